@@ -9,7 +9,11 @@ from labctl.i18n.text import Text
 
 def describe_active_faults(folder: Path) -> Text | None:
     """Name a lab's active faults and how to heal them; None if it has none."""
-    active = Ledger(folder).active()
+    active = [  # only the nodes know whether a fault with a count is used up
+        entry
+        for entry in Ledger(folder).active()
+        if not any(command.get("count") for command in entry.client_commands)
+    ]
     if not active:
         return None
     names = tuple(

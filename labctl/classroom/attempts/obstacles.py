@@ -1,5 +1,6 @@
 """Says why a step is not done and how to go on, from the evaluation of its marks."""
 
+import shlex
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import NamedTuple
@@ -159,6 +160,13 @@ class _Diagnosis:
 
     def _departed(self, departure: RecordedChange, flaw: Text | None) -> Obstacle:
         cause = flaw or self._departure_cause(departure)
+        request = self.todo[0].request if self.todo and not flaw else None
+        if request and self.comparison.can_correct and self.todo[0].is_write:
+            change = departure.change
+            if (request.kind, request.path) == (change.detail, change.path):
+                line = shlex.join(["set", request.path, request.data])
+                rest = commands_for(self.todo[1:], self.window.cluster)
+                return Obstacle(cause, [["labctl", "do", line], *rest])
         can_go_on = self.comparison.can_undo and self.remaining and not flaw
         if can_go_on and (
             undo := _undo(departure.before, self.window.cluster, self.todo[0])

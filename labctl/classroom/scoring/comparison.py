@@ -57,6 +57,7 @@ class Comparison:
         self.batches: list[list[RecordedChange]] = [[]]  # the last one is open
         self.departure: RecordedChange | None = None
         self.can_undo = False  # the departure began a detour that is still under way
+        self.can_correct = False  # the last change is a write that a `set` can correct
         self.split: Task | None = None  # its pieces have another effect than the whole
         self.cluster = NO_LAB  # where the comparison ended
         self._patterns = patterns_of(steps, variables)
@@ -119,6 +120,7 @@ class Comparison:
         later = [m for m in self._queue if m.change.kind not in (READ, FAILED_WRITE)]
         counts_versions = any(p.get("result") == "BAD_VERSION" for p in self._patterns)
         if not later or counts_versions:
+            self.can_correct = not counts_versions
             return made
         correction = later[0].change
         if correction != Change(WRITE, correction.targets, "set", change.path, planned):

@@ -111,6 +111,16 @@ def test_check_can_insist_on_a_kill(box, tmp_path, pattern):
     assert '"stop 2" is not what this step asks about' in output
 
 
+def test_mistyped_value_is_corrected_without_a_retry(box):
+    *_, warning, check = play(box, "no-majority; up; do create {path} 11; ex check")
+    assert "ex retry" not in warning
+    correction = commands(check)[0]
+    assert " do " in correction
+    box.run(correction)
+    box.run("kill followers")
+    assert box.run("ex check").code == 0
+
+
 def test_missing_read_is_named(box):
     script = f"network-split; up --nodes 5; partition 1,3 / rest; {WRITE}; ex next; "
     check = play(box, script + "heal --all; do --node 5 get {path}; ex check")[-1]
