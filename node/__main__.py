@@ -17,7 +17,6 @@ from io import TextIOWrapper
 from typing import NoReturn
 
 from node.config import Config, ConfigError, load_config
-from node.shell.breakpoints import exit_at_breakpoints
 from node.shell.data_folders import FolderError, locked_data_folders
 from node.shell.eventlog import EventLog
 from node.shell.own_certificate import host_warnings
@@ -47,6 +46,8 @@ def main() -> None:
     if isinstance(sys.stdout, TextIOWrapper):  # a code page may lack a path's letters
         sys.stdout.reconfigure(errors="backslashreplace")
     if "QUORUMLAB_BOOT" in os.environ:  # a lab has started us in the background
+        from node.shell.breakpoints import exit_at_breakpoints
+
         exit_at_breakpoints()
     try:
         config = load_config(sys.argv[1])

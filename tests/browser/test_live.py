@@ -193,7 +193,7 @@ def test_exercise_can_be_completed_on_the_live_page(browser: Page, cli: Cli) -> 
             "{ const form = document.querySelector('#exercise form');"
             "form.querySelector('input').value = 'n1'; form.requestSubmit(); }"
         )
-        assert "Who leads, n1 or n3? 1" in wait_for_command_output(browser)
+        assert "Who leads then? 1" in wait_for_command_output(browser)
         for line in ("start 2", "kill 3", f"do --node 1 create {path} 1"):
             run(browser, *line.split(maxsplit=3))
         for line in ("kill 2", "kill 1", "start 1", "start 3"):

@@ -58,13 +58,20 @@ def random_run(world, rng):
         "watcher-gap",
     ]
 )
-@pytest.mark.parametrize("name", WRONG_RECIPES)
+@pytest.mark.parametrize("name", sorted({*WRONG_RECIPES} - {"reader-gives-up-sync"}))
 def test_counterexample_happens_on_real_servers(name):
     source = source_of(name)
     failure = check(source).failure
     outcome = run_plan(failure.plan, source)
     assert is_same_harm(failure.kind, outcome.harm), outcome
     assert outcome.followed
+
+
+def test_stale_read_just_after_a_reconnect_is_reported_as_unconfirmed():
+    """A held follower cannot resume a session; chapter 10 names this limit."""
+    source = source_of("reader-gives-up-sync")
+    outcome = run_plan(check(source).failure.plan, source)
+    assert (outcome.harm, outcome.followed) == (None, False)
 
 
 @pytest.mark.full(

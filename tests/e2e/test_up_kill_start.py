@@ -77,7 +77,8 @@ def test_up_with_different_options_conflicts_with_the_existing_lab(
     other = lab_cli.run("up", "--nodes", "5")
     assert other.returncode == 5
     assert "--nodes: has 3, asked for 5" in other.stdout
-    assert "another --lab" in other.stderr
+    assert "add --lab NAME" in other.stderr
+    assert "labctl down" in other.stderr
 
 
 def test_locked_lab_error_names_the_holder(lab_cli: Cli) -> None:

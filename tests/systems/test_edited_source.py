@@ -34,6 +34,7 @@ class Checkout:
         for package in ("labctl", "node", "simulator"):
             ignored = shutil.ignore_patterns("frontend")
             shutil.copytree(ROOT / package, folder / package, ignore=ignored)
+        shutil.copy(ROOT / "Dockerfile", folder)
 
     def replace(self, file, old, new):
         """Edit a file; return the place of the edit as FILE:LINE."""

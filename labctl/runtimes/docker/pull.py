@@ -54,11 +54,11 @@ def pull_if_missing(
         }
         if error := error_in(message):
             raise _record_failure(image, _reason(error))
-        if is_optional and download.is_slow:
-            raise _record_failure(image, Text("pull.why.slow"))
         if elapsed_s >= _ADVICE_AFTER_S and not has_advised:
             has_advised = True
             yield Text("pull.advice")
+        if is_optional and download.is_slow:
+            raise _record_failure(image, Text("pull.why.slow"))
         yield Text("pull.progress" if download.size else "pull.connecting", params)
     if _has_failed_recently(image):
         (home() / _FAILURE_FILE).unlink(missing_ok=True)

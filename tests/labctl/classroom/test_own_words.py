@@ -20,7 +20,7 @@ FAIR_RUNS = {
     "leader-first": (
         f"kill-leader --student Alice; up --nodes 5; {WRITE}; kill 3; ex next; "
         "start down; kill 5; do create /mine 1; stop 4; do create {path}-2; "
-        "kill all; start 5; start 4; start 1"
+        "kill all; start 5; start 4; start 2"
     ),
     "interim-leader": "next-in-line; up --nodes 5; kill 3; kill 5",
     "probes": (

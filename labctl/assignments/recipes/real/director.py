@@ -33,6 +33,7 @@ from labctl.assignments.recipes.world import (
     LOCAL,
     LOSE_REPLY,
 )
+from labctl.errors import NO_MATCH, LabError
 from labctl.system import clock
 from labctl.usercode.source import Source
 
@@ -226,9 +227,13 @@ class _Director:
             self.judge.running.remove(name)
         if not client.session:  # it is between two sessions, so it has none to lose
             raise _Diverged
-        self._lab.run(
-            "disconnect" if move == DISCONNECT else "expire", hex(client.session)
-        )
+        command = "disconnect" if move == DISCONNECT else "expire"
+        try:
+            self._lab.run(command, hex(client.session))
+        except LabError as error:
+            if error.code == NO_MATCH:  # it has not reconnected since the last fault
+                raise _Diverged from error
+            raise
         if move != DISCONNECT:
             self.judge.end_session(name)
         self._await_followers()
