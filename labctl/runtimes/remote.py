@@ -169,8 +169,9 @@ class RemoteFiles(Runtime):
         return lines, OutputTail(lambda: self._open_stream(sid, events=False))
 
     def recent_errors(self, sid: int) -> list[str]:
-        """Return the end of the node's log, in which stderr and stdout are mixed."""
-        return self._lines(sid, events=False, last=200)
+        """Return the end of the node's log and of its stderr, which a pod mixes."""
+        log = self._lines(sid, events=False, last=200)
+        return log + self._lines(sid, events=True, last=200)
 
     def save_logs(self, to: Path) -> None:
         """Copy every node's output."""
