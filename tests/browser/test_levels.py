@@ -149,7 +149,7 @@ def test_last_unsolved_level_ends_the_game_and_leads_into_code(browser, url, tmp
     reader.click(f'.tile[href="#level={level_ids()[-1]}"]')
     solve_level(reader, level_ids()[-1])
     assert browser.evaluate("quorumlab.player.hurries"), "it has seen an election"
-    reader.click("#level-next")
+    reader.click('#panel a[href="#levels"]')
     assert reader.texts(".ending") == []
     browser.evaluate("""quorumlab.app.screen.levels.slice(1).forEach(
       (level) => quorumlab.app.screen.progress.finish(level, 99))""")
