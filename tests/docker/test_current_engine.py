@@ -37,12 +37,14 @@ def test_engine_is_current_and_uses_the_containerd_image_store():
         ["tests/e2e/test_up_kill_start_docker.py", "tests/e2e/test_real_faults.py"],
         ["tests/e2e/test_leftovers_docker.py"],
         ["tests/docker/test_compose.py"],
-        ["tests/docker/test_lab_image.py", "tests/docker/test_pull.py", "-knot socket"],
+        ["tests/docker/test_lab_image.py", "tests/docker/test_pull.py"],
     ],
     ids=["lab", "prune", "compose", "image"],
 )
 def test_container_tests_pass_on_a_current_engine(paths):
-    output = run_with_current_engine(sys.executable, "-m", "pytest", "-q", *paths)
+    # This engine has its own /usr, so it cannot mount the machine's Java or Python.
+    options = ("-q", "-k", "not java_container and not socket")
+    output = run_with_current_engine(sys.executable, "-m", "pytest", *options, *paths)
     assert " passed" in output
 
 
