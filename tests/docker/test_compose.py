@@ -103,7 +103,8 @@ EMPTY_DATA_NOTICE = "quorumlab: /data has no data: this server starts empty"
 def test_compose_brings_up_a_quorum_and_observers_if_asked(
     version: str, builder: str, project: ComposeProject, tmp_path: Path
 ) -> None:
-    plugins = ["docker-buildx"]
+    # A current Compose refuses conda-forge's buildx, which calls itself version 0.
+    plugins = [] if "CURRENT_DOCKER" in os.environ else ["docker-buildx"]
     if version == "current":
         plugins.append("docker-compose")
         project.command = ["docker", "compose"]
