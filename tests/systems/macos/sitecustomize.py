@@ -29,6 +29,8 @@ class MacModuleProxy:
         dotted_name = f"{self.module.__name__}.{name}"
         if dotted_name in MISSING_ATTRIBUTES:
             raise AttributeError(f"macOS has no {dotted_name}")
+        if name == "__all__":
+            return [public for public in self.module.__all__ if hasattr(self, public)]
         if dotted_name == "psutil.net_connections":  # for root only
             raise self.module.AccessDenied
         return "darwin" if dotted_name == "sys.platform" else getattr(self.module, name)
