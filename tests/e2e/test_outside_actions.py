@@ -66,12 +66,12 @@ def test_server_that_returns_under_another_address_joins_the_election(cli, docke
         template = "{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}"
         return docker("inspect", sid, "-f", template)
 
-    lowest, _, highest = sorted((1, 2, 3), key=address)
+    lowest, middle, highest = sorted((1, 2, 3), key=address)
     old_address = address(highest)
     network = f"quorumlab-{cli.environment['LABCTL_LAB']}"
+    cli.ok("kill", str(lowest))  # Docker hands out the lowest free address
     docker(f"network disconnect {network}", highest)
-    docker("kill", lowest)  # Docker hands out the lowest free address
-    cli.ok("wait", "no-leader")
+    cli.ok("wait", f"n{middle}=LOOKING")
     assert "quorum: yes (2/3" in cli.ok("heal", "--all")
     assert address(highest) != old_address
 
