@@ -62,7 +62,7 @@ def _simulate(command: Sequence[str]) -> int:
         os.environ.update(LABCTL_HOME=folder, LABCTL_RUNTIME="sim", LABCTL_LAB="")
         if command[0] != "up":
             # In another process, so that breakpoints do not stop in this election.
-            up = subprocess.run(  # noqa: S603
+            up = subprocess.run(  # noqa: S603  (our own interpreter and module)
                 python("-m", "labctl", "up", "--json"),
                 env=our_environment(),
                 stdout=subprocess.DEVNULL,

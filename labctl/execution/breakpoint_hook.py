@@ -29,7 +29,7 @@ def handling_breakpoints(
 
 def _hook_for(stop: Callable[[FrameType], None]) -> Callable[..., None]:
     def hook(*args: Any, **kwargs: Any) -> None:
-        frame = sys._getframe(1)  # noqa: SLF001
+        frame = sys._getframe(1)  # noqa: SLF001  (the caller of `breakpoint()`)
         if frame.f_globals.get("__name__", "").startswith("node."):
             stop(frame)
         else:

@@ -88,7 +88,7 @@ def _report_stale_leaders(monitor: EventMonitor) -> None:
             monitor.note(peer.sid, Text("zombie", params), Text("zombie.why", params))
 
 
-def settle(  # noqa: PLR0913
+def settle(  # noqa: PLR0913  (the last three are optional keywords)
     lab: OpenLab,
     monitor: EventMonitor,
     blocked_links: LinkSet = NO_BLOCKED_LINKS,
