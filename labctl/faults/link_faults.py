@@ -25,10 +25,10 @@ from labctl.faults.outcome import (
     print_fault_end,
     print_outcome,
     print_sides,
-    refresh_resumed_nodes,
     settle,
     skips_settling,
 )
+from labctl.faults.resuming import recall_paused_roles, refresh_resumed_nodes
 from labctl.i18n.text import Text
 from labctl.lab.monitor import EventMonitor
 from labctl.lab.open_lab import OpenLab
@@ -256,6 +256,8 @@ def _heal(
     # False for the faults of a disk or a clock.
     reopens_links = links or paused or any(row.link for row in rows)
     with lab.monitor() as monitor:
+        if paused:
+            recall_paused_roles(lab, monitor)
         lab.record_command("heal", [_format_argument(links)] if links else names, ())
         with monitor.noting(None, what, Text("heal.why") if reopens_links else None):
             if links:

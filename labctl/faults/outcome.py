@@ -1,7 +1,7 @@
 """Narrate the effects of a fault until the lab settles, and report the outcome."""
 
 import math
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from typing import Any
 
 from labctl.errors import TIMED_OUT, LabError
@@ -15,11 +15,10 @@ from labctl.events.settled import (
     leader_of,
     settled,
 )
-from labctl.events.states import LEADING
 from labctl.faults import stepping
 from labctl.faults.timeouts import describe_active_faults
 from labctl.i18n.text import Text, text_or_literal
-from labctl.lab.monitor import EventMonitor, state_from_views
+from labctl.lab.monitor import EventMonitor
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.status import verdict
 from labctl.runtimes.base import DOWN, UP
@@ -61,31 +60,6 @@ def _describe_detection(event: Any, sync_limit_s: float) -> Text:
     if isinstance(event, events.LearnerLost) and event.why == "silent":
         return Text("rule.unanswered", params)  # it may answer PINGs but not PROPOSALs
     return text_or_literal(f"rule.{event.why}", event.why, params)
-
-
-def refresh_resumed_nodes(
-    lab: OpenLab, monitor: EventMonitor, sids: Sequence[int]
-) -> None:
-    """Query resumed nodes for their state; later changes arrive as events."""
-    end = clock.monotonic() + 5.0
-    while clock.monotonic() < end:
-        views = lab.look()
-        if all(v.answer or not v.up for v in views if v.node.sid in sids):
-            monitor.cluster = state_from_views(lab.topology, views)._replace(
-                rule=monitor.cluster.rule
-            )
-            _report_stale_leaders(monitor)
-            return
-        monitor.until(lambda _cluster: True, 0.2)
-
-
-def _report_stale_leaders(monitor: EventMonitor) -> None:
-    """Report a resumed node that still acts as leader of an older epoch."""
-    leader = monitor.cluster.leader()
-    for peer in monitor.cluster.alive():
-        if leader is not None and peer.state == LEADING and peer.epoch < leader.epoch:
-            params = {"epoch": peer.epoch, "new": leader.sid, "new_epoch": leader.epoch}
-            monitor.note(peer.sid, Text("zombie", params), Text("zombie.why", params))
 
 
 def settle(  # noqa: PLR0913  (the last three are optional keywords)

@@ -108,6 +108,7 @@ class EventMonitor:
         self.elections = 0  # how many times a voter began to vote
         self.losses: dict[int, Record] = {}  # the first that each node reported
         self.next_check_s = 0.0
+        self.noted_ms = 0.0  # when this command's latest action began
         self.checked: set[str] = set()  # ids of starts, stops and outside actions
         self.narrated_early: set[str] = set()  # ids; see `narrate_pending`
         self.is_closed = False
@@ -134,9 +135,13 @@ class EventMonitor:
         """Narrate the enclosed action ahead of its effects, unless it fails."""
         self._read()
         self._release_records(float("inf"))
-        now_ms = clock.now_ms()
+        self.noted_ms = clock.now_ms()
         yield
-        self.hooks.show(Line(now_ms, sid, STORY, what, why, turning=True), None)
+        self.add_to_note(sid, what, why)
+
+    def add_to_note(self, sid: int | None, what: Text, why: Text | None) -> None:
+        """Narrate something that was true at the time of the latest action."""
+        self.hooks.show(Line(self.noted_ms, sid, STORY, what, why, turning=True), None)
 
     def until(
         self,

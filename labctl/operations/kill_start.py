@@ -15,11 +15,11 @@ from labctl.faults.outcome import (
     print_obstacles,
     print_outcome,
     print_sides,
-    refresh_resumed_nodes,
     settle,
     skips_settling,
 )
 from labctl.faults.pausing import forget_pause, pause_nodes, resume_node
+from labctl.faults.resuming import recall_paused_roles, refresh_resumed_nodes
 from labctl.faults.signals import end_process
 from labctl.faults.stepping import is_step_mode
 from labctl.i18n.text import Text
@@ -75,6 +75,7 @@ def pause(lab: OpenLab, targets: Sequence[str], for_ms: int = 0) -> None:
 def resume(lab: OpenLab, targets: Sequence[str]) -> None:
     """Resume paused nodes, and narrate the effects."""
     with lab.monitor() as monitor:
+        recall_paused_roles(lab, monitor)
         target_sids = _resolve_targets(lab, "resume", targets, monitor.before)
         for sid in target_sids:
             if lab.condition(sid) != PAUSED:
