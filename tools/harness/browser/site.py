@@ -1,7 +1,9 @@
 """Serves the static site, and drives it as a user would in any browser."""
 
 import json
+import math
 import shutil
+import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from functools import partial
@@ -29,6 +31,9 @@ _CLICK_POINT_JS = """(selector, index) => {
   if (!part.contains(hit)) throw Error(`${selector} is hidden by ${hit?.outerHTML}`);
   return point;
 }"""
+# Taps that are further apart than either of these are never a double tap.
+_DOUBLE_TAP_PX = 50
+_DOUBLE_TAP_S = 0.5
 
 
 def missing_programs() -> str:
@@ -76,6 +81,7 @@ class Reader:
 
     def __init__(self, page: Browser, download_dir: Path) -> None:
         self.page = page
+        self._last_tap: list[int] | None = None
         self.downloads = download_dir
 
     def visit(self, url: str, size: tuple[int, int] = (1440, 900)) -> None:
@@ -103,8 +109,16 @@ class Reader:
         point = self.page.evaluate(
             f"({_CLICK_POINT_JS})({json.dumps(selector)}, {index})"
         )
+        if self.page.pointer_type == "touch":
+            self._avoid_double_tap(point)
         self.page.click_at(*point)
         self._await_idle()
+
+    def _avoid_double_tap(self, point: list[int]) -> None:
+        """Scrolling can put two targets in one place; the page ignores a second tap."""
+        if self._last_tap and math.dist(point, self._last_tap) < _DOUBLE_TAP_PX:
+            time.sleep(_DOUBLE_TAP_S)
+        self._last_tap = point
 
     def fill(self, selector: str, text: str) -> None:
         """Click a text field and type into it."""
