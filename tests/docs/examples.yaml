@@ -72,7 +72,6 @@ simulated:
   labctl ex look: {after: [ex start bug-counting]}
   labctl ex reveal: {after: [ex start bug-counting, ex predict majority]}
   labctl ex retry: {after: [ex start first-quorum, ex predict 2, up], add: [--yes]}
-  labctl ex solve: {after: [ex start first-quorum, ex predict 2]}
   labctl ex *: {after: [ex start first-quorum, ex predict 2, up]}
   labctl why --run FILE *: {with: {FILE: submissions/a.sub.gz}, after: &handed_in
     [ex start first-quorum, ex predict 2, up, ex submit --student Lin -o submissions/a.sub.gz]}

@@ -60,9 +60,10 @@ def test_startup_errors_page_matches_the_test_cases(
     name: str, language: int, titles: tuple[str, str]
 ) -> None:
     path = REFERENCE_DIR / name
+    differing = tuple(case for case in CONFIG_CASES if case.java[0] != case.ours[0])
     tables = [
         table(title, rows, language)
-        for title, rows in zip(titles, (CONFIG_CASES, DATA_CASES), strict=True)
+        for title, rows in zip(titles, (differing, DATA_CASES), strict=True)
     ]
     text = path.read_text(encoding="utf-8")
     assert len(TABLE_PATTERN.findall(text)) == len(tables)

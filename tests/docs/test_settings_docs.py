@@ -11,14 +11,15 @@ import pytest
 from labctl.i18n.text import CATALOG
 from node.config_keys import KEYS, SUPPORT_LEVELS
 from tests.support.goldens import assert_matches_golden
+from tools.references.markdown import code
 
 DOCS = Path(__file__).parents[2] / "docs" / "reference"
 TITLE = ("# zoo.cfg settings", "# zoo.cfg 的设置")
 INTRO = (
     "Every key that ZooKeeper 3.9 knows, and what our node does with it. `labctl "
-    "config explain KEY` shows the same information.",
-    "ZooKeeper 3.9 的全部配置项，以及本服务器如何处理。`labctl config explain KEY` 也能"
-    "查到同样的内容。",
+    "config explain KEY` gives the meaning and default of any of them.",
+    "ZooKeeper 3.9 的全部配置项，以及本服务器如何处理。`labctl config explain KEY` 可以"
+    "查询任意一项的含义和默认值。",
 )
 SECTIONS = {
     "obeyed": ("Supported", "支持"),
@@ -26,6 +27,17 @@ SECTIONS = {
     "jvm-only": ("Not for zoo.cfg", "不属于 zoo.cfg"),
 }
 HEAD = ("| key | default | meaning |", "| 键 | 默认 | 含义 |")
+# Ignored keys are only named, unless there is more to say about this server.
+CAVEATS = {
+    "snapshot.compression.method",
+    "ssl.*",
+    "security.auth_to_local",
+    "fips-mode",
+}
+CAVEATS_INTRO = (
+    "These are ignored too, except as noted:",
+    "下列配置项同样被忽略，但有例外：",
+)
 
 
 def page(language: int) -> Iterator[str]:
@@ -37,11 +49,26 @@ def page(language: int) -> Iterator[str]:
             text = CATALOG[f"key.{support_level}"][language]
             yield text[0].upper() + text[1:] + ".。"[language]
             yield ""
-        yield from (HEAD[language], "| --- | --- | --- |")
-        for key in (key for key in KEYS.values() if key.fate == support_level):
-            default = f"`{key.default}`" if key.default else ""
-            meaning = CATALOG[f"set.{key.name}"][language]
-            yield f"| `{key.name}` | {default} | {meaning} |"
+        keys = [key for key in KEYS.values() if key.fate == support_level]
+        if support_level == "obeyed":
+            yield from table(keys, language)
+        else:
+            yield code(sorted(key.name for key in keys if key.name not in CAVEATS))
+        if caveats := [key for key in keys if key.name in CAVEATS]:
+            yield from ("", CAVEATS_INTRO[language], "", *table(caveats, language))
+
+
+def table(keys, language: int) -> Iterator[str]:
+    """Yield a table in which keys with the same default and meaning share a row."""
+    names_by_row = {}
+    for key in keys:
+        default = f"`{key.default}`" if key.default else ""
+        row = default, CATALOG[f"set.{key.name}"][0]
+        names_by_row.setdefault(row, []).append(key.name)
+    yield from (HEAD[language], "| --- | --- | --- |")
+    for (default, _), names in names_by_row.items():
+        cell = "<br>".join(f"`{name}`" for name in names)
+        yield f"| {cell} | {default} | {CATALOG[f'set.{names[0]}'][language]} |"
 
 
 @pytest.mark.parametrize(

@@ -1,6 +1,6 @@
 """We refuse to start wherever Java does, and every difference is documented.
 
-The cases are the rows of docs/reference/startup-errors.md, plus randomly damaged data
+The cases are those behind docs/reference/startup-errors.md, plus randomly damaged data
 directories.
 """
 

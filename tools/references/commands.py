@@ -1,6 +1,9 @@
 """Generates the command reference from the commands' declarations."""
 
-from labctl.execution.declaration import TOPICS, all_commands, subcommands
+from collections import Counter
+from collections.abc import Collection, Iterable, Iterator
+
+from labctl.execution.declaration import TOPICS, Command, all_commands, subcommands
 from labctl.execution.help import param_rows
 from labctl.execution.shared_options import SHARED_PARAMS
 from labctl.i18n.text import Text, text
@@ -8,45 +11,62 @@ from tools.references.markdown import table
 
 # Nearly every command has these options, so the page's introduction describes them.
 _FORMAT_OPTIONS = {"--json", "--format text|json", "-o, --format, --output text|json"}
-_TAKES = {"en": "takes", "zh": "参数为"}
+_COMMON_MIN = 3  # a row that this many commands have is explained only once
+_COMMON_TITLE = {"en": "options for several commands", "zh": "多个命令共有的选项"}
+_TAKES = {"en": "takes", "zh": "接受"}
+
+Row = tuple[str, str]  # an option's syntax and meaning
 
 
-def reference(lang):
+def reference(lang: str) -> str:
     """Return the page's text after its introduction."""
+    commands_by_topic = {topic: list(_commands(topic)) for topic in TOPICS}
+    uses: Counter[Row] = Counter()
+    for commands in commands_by_topic.values():
+        uses.update(row for command in commands for row in _rows(command, lang))
+    common = sorted(row for row, count in uses.items() if count >= _COMMON_MIN)
     blocks = [
         f"## {text(Text('help.table.shared'), lang)}",
-        _options_table(SHARED_PARAMS, "", lang),
+        _options_table(param_rows(SHARED_PARAMS, "", lang)),
+        f"## {_COMMON_TITLE[lang]}",
+        _options_table(common),
     ]
-    for topic in TOPICS:
+    for topic, commands in commands_by_topic.items():
         blocks.append(f"## {text(Text(f'help.panel.{topic}'), lang)}")
-        for command in all_commands().values():
-            if command.topic == topic:
-                blocks += _command_section(command, lang)
+        for command in commands:
+            blocks += _command_section(command, common, lang)
     return "\n" + "\n\n".join(filter(None, blocks)) + "\n"
 
 
-def _command_section(command, lang):
+def _commands(topic: str) -> Iterator[Command]:
+    for command in all_commands().values():
+        if command.topic == topic:
+            yield command
+            yield from subcommands(command.name).values()
+
+
+def _rows(command: Command, lang: str) -> list[Row]:
+    rows = param_rows(command.params, command.name, lang)
+    return [row for row in rows if row[0] not in _FORMAT_OPTIONS]
+
+
+def _command_section(
+    command: Command, common: Collection[Row], lang: str
+) -> Iterator[str]:
     yield f"### {command.name}"
     yield text(Text(command.help_key), lang)
-    usage = [f"`{command.example}`"]
-    for syntax, meaning in param_rows(command.params, command.name, lang):
-        if _lists_nodes(meaning, lang):
-            usage.append(f"{_TAKES[lang]} `{syntax}`")
-    yield text(Text("help.example", {"words": " · ".join(usage)}), lang)
-    yield _options_table(command.params, command.name, lang)
-    for member in subcommands(command.name).values():
-        yield from _command_section(member, lang)
+    rows = _rows(command, lang)
+    usage = []
+    if command.example != f"labctl {command.name}":
+        usage.append(
+            text(Text("help.example", {"words": f"`{command.example}`"}), lang)
+        )
+    if names := [f"`{row[0]}`" for row in rows if row in common]:
+        usage.append(f"{_TAKES[lang]} {' '.join(names)}")
+    yield " · ".join(usage)
+    yield _options_table(row for row in rows if row not in common)
 
 
-def _lists_nodes(meaning, lang):
-    """Return whether this is the help of `NODES`, which the introduction gives once."""
-    return meaning == text(Text("option.targets"), lang)
-
-
-def _options_table(params, command, lang):
-    rows = [
-        (f"`{syntax}`", meaning.replace("*", r"\*"))
-        for syntax, meaning in param_rows(params, command, lang)
-        if syntax not in _FORMAT_OPTIONS and not _lists_nodes(meaning, lang)
-    ]
-    return table(("", ""), rows) if rows else ""
+def _options_table(rows: Iterable[Row]) -> str:
+    cells = [(f"`{syntax}`", meaning.replace("*", r"\*")) for syntax, meaning in rows]
+    return table(("", ""), cells) if cells else ""

@@ -15,6 +15,8 @@ from tools.references.markdown import code, table
 _HEADER = {"en": ("command", "fields"), "zh": ("命令", "字段")}
 _CONFIG_PATH = shlex.quote(str(ROOT / "docs/doctor/zoo3.cfg"))
 _LOG_PATH = shlex.quote(str(ROOT / "docs/logs/unconnected.log"))
+# The keys of these objects are data, so the page shows a placeholder.
+_KEY_BY_MAP = {"znodes": "PATH", "layout": "NAME"}
 # Each command with sample arguments, in an order in which all have something to show.
 SAMPLE_ARGS_BY_COMMAND = {
     "up": "",
@@ -72,7 +74,7 @@ def _field_paths(value: Any, parent: str) -> Iterator[tuple[str, str]]:
             yield from _field_paths(item, f"{parent}[]")
     elif isinstance(value, dict):
         for key, item in value.items():
-            name = "ID" if key.isdigit() else key
+            name = _KEY_BY_MAP.get(parent, "ID" if key.isdigit() else key)
             yield parent, name
             yield from _field_paths(item, f"{parent}.{name}".lstrip("."))
 
