@@ -81,7 +81,8 @@ def test_every_lesson_and_level_is_playable_readable_and_accessible(
                 FIND_UNREADABLE_TEXT_JS
             ) + serious_violations(page)
             reader.click("#to-levels")
-        assert {place: found for place, found in problems.items() if found} == {}
+        lines = [f"{place}: {found}" for place, found in problems.items() if found]
+        assert not lines, "\n".join(lines)
 
 
 def play_story(reader: Reader, index: int) -> None:

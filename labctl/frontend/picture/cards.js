@@ -155,7 +155,8 @@ export class ServerCard {
     this.disk.append(this.gaps, this.marks);
     // For voice control, the name begins with the visible text.
     const visible = [...this.disk.querySelectorAll(simple ? "b" : "b, small")].map((part) => part.textContent).join(" ");
-    element.setAttribute("aria-label", [`n${sid}`, epoch, role, visible, ...described].filter(Boolean).join(", "));
+    const details = server.state === "REMOVED" ? [role] : [epoch, role, visible, ...described];
+    element.setAttribute("aria-label", [`n${sid}`, ...details].filter(Boolean).join(", "));
   }
 
   /**
