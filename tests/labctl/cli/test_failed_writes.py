@@ -73,7 +73,8 @@ def visible_state(desk):
     assert "cannot" not in runs.out
     status = desk.run("status")
     state["lab"] = status.error.message.key if status.error else status.out
-    if (desk.home / "classroom" / "current").exists():
+    current = desk.home / "classroom" / "current"
+    if current.exists() and current.read_text().strip():  # `ex leave` empties it
         probe = desk.folder.with_name("probe.sub.gz").as_posix()
         desk.ok("ex show", f"ex submit -o {probe}")
         (row,) = json.loads(desk.ok(f"grade {probe} --json"))["submissions"]
