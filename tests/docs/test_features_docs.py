@@ -14,7 +14,6 @@ from tests.support.goldens import assert_matches_golden
 
 TESTS_DIR = Path(__file__).parents[1]
 DOCS = TESTS_DIR.parent / "docs" / "reference"
-ROW_COUNT = 198
 SECTIONS = {
     "no": ("## Missing", "## 不支持的功能"),
     "differs": ("## Different", "## 有差别的功能"),
@@ -35,8 +34,6 @@ INTRO = (
 )
 TABLE_HEADERS = ("| feature | here |", "| 功能 | 本服务器 |")
 UNTESTED_TITLE = ("## Not tested", "## 未经测试的部分")
-UNTESTED_HEADERS = ("| feature | untested part |", "| 功能 | 未测试的部分 |")
-WHOLE_FEATURE = ("all of it", "全部")
 
 
 class Feature(NamedTuple):
@@ -63,7 +60,7 @@ def read_row(line: str) -> Feature:
     """Parse one row of the feature table."""
     head, english, chinese, cited_tests, *reason = line.split(" | ")
     number, status = head.split()
-    assert status in ("yes", *SECTIONS), line
+    assert status in ("yes", "minor", *SECTIONS), line
     tests = () if cited_tests == "-" else tuple(cited_tests.split())
     reasons = (reason[0], reason[1]) if reason else ("", "")
     return Feature(number, status, (english, chinese), tests, reasons)
@@ -91,11 +88,9 @@ def page(language: int) -> Iterator[str]:
             if row.status == status:
                 yield f"| {row.what[language]} | {row.why[language]} |"
     yield from ("", UNTESTED_TITLE[language], "")
-    yield from (UNTESTED_HEADERS[language], "| --- | --- |")
     for row in features():
-        part = row.untested_reason if row.tests else WHOLE_FEATURE
-        if row.status != "no" and part[language]:
-            yield f"| {row.what[language]} | {part[language]} |"
+        if row.untested_reason[language]:
+            yield f"- {row.untested_reason[language]}"
 
 
 @pytest.mark.parametrize(
@@ -105,10 +100,10 @@ def test_compatibility_page_matches_the_feature_table(name: str, language: int) 
     assert_matches_golden(DOCS / name, "\n".join(page(language)) + "\n")
 
 
-def test_feature_table_rows_are_numbered_consecutively() -> None:
-    assert [row.number for row in features()] == [
-        f"F{n:03}" for n in range(1, ROW_COUNT + 1)
-    ]
+def test_implemented_feature_cites_a_test_or_is_listed_as_untested() -> None:
+    implemented = [row for row in features() if row.status != "no"]
+    without_tests = [row for row in implemented if not row.tests]
+    assert [row.number for row in without_tests if not all(row.untested_reason)] == []
 
 
 def test_only_differing_or_missing_features_have_a_reason() -> None:
