@@ -1,8 +1,7 @@
 """Writes the figures of `results.json` into the performance pages and the READMEs.
 
 Each table stands between `<!-- make bench NAME -->` and `<!-- -->`.  The suites
-`compare`, `pythons` and `scale` rewrite them, and a test compares them with the
-results.
+that store results rewrite them, and a test compares them with the results.
 """
 
 import json
@@ -109,24 +108,9 @@ def _tables(results: dict[str, Any], language: int) -> dict[str, list[str]]:
     return {
         "": [_SUMMARY[language].format(**ratios)],
         "java": _table(compared, [ours, java], language),
-        "pythons": _pythons_table(results["pythons"], language),
         "scale": _scale_table(results["scale"]["points"], language),
         "hardware": _hardware(results),
     }
-
-
-def _pythons_table(part: dict[str, Any], language: int) -> list[str]:
-    """Return ratios to the first interpreter, or its figures if it is the only one."""
-    first, *others = part["sides"]
-    if not others:
-        return _table(part["rows"], [first], language)
-    lines = _columns([f"{side} / {first.removeprefix('CPython ')}" for side in others])
-    for row in part["rows"]:
-        if row["unit"] == "ops/s":
-            base, *medians = map(median, row["samples"])
-            ratios = " | ".join(f"{value / base:.1f}" for value in medians)
-            lines.append(f"| {row['what']} | {ratios} |")
-    return lines
 
 
 def _ratio(row: dict[str, Any]) -> float:

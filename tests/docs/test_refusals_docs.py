@@ -24,7 +24,6 @@ START_OUTCOMES = {
     "0": ("starts, empty", "启动，数据为空"),
     "": ("starts without it", "丢弃该部分后启动"),
 }
-SAME_TEXT = ("the same", "相同")
 NO_MESSAGE_TEXT = ("no message", "没有说明")
 
 
@@ -38,14 +37,14 @@ def outcome_cell(start: tuple[int, str], language: int) -> str:
 
 
 def table(title: str, rows: tuple[RefusalCase, ...], language: int) -> str:
-    """Return the lines of one table."""
+    """Return a table of the cases in which the exit codes differ."""
     lines = [f"| {title} | Java | {HERE[language]} |", "| --- | --- | --- |"]
     for row in rows:
+        if row.java[0] == row.ours[0]:
+            continue
         cause = (row.cause, row.chinese)[language]
         java, ours = outcome_cell(row.java, language), outcome_cell(row.ours, language)
-        lines.append(
-            f"| {cause} | {java} | {SAME_TEXT[language] if ours == java else ours} |"
-        )
+        lines.append(f"| {cause} | {java} | {ours} |")
     return "\n".join(lines) + "\n"
 
 
@@ -60,10 +59,9 @@ def test_startup_errors_page_matches_the_test_cases(
     name: str, language: int, titles: tuple[str, str]
 ) -> None:
     path = REFERENCE_DIR / name
-    differing = tuple(case for case in CONFIG_CASES if case.java[0] != case.ours[0])
     tables = [
         table(title, rows, language)
-        for title, rows in zip(titles, (differing, DATA_CASES), strict=True)
+        for title, rows in zip(titles, (CONFIG_CASES, DATA_CASES), strict=True)
     ]
     text = path.read_text(encoding="utf-8")
     assert len(TABLE_PATTERN.findall(text)) == len(tables)

@@ -321,8 +321,8 @@ DATA_CASES = (
         files={LAST_LOG: LOGS[LAST_LOG][:-9]},
     ),
     RefusalCase(
-        "the newest log ends within its header: the same",
-        "最新日志在文件头里就断了：同上",
+        "the newest log ends within its header",
+        "最新日志的文件头不完整",
         *((1, "null"), LOSSY_START_OUTCOME),
         files={LAST_LOG: LOGS[LAST_LOG][:9]},
     ),
