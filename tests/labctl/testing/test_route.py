@@ -2,6 +2,7 @@
 
 import socket
 from contextlib import ExitStack, closing
+from select import select
 
 import pytest
 
@@ -88,12 +89,17 @@ def test_server_stays_cut_off_until_its_last_cut_is_healed(network):
     assert server.recv(1) == b"x"
 
 
-@pytest.mark.skipif(not CONNECT_HANGS, reason="only Linux can ignore a connect")
-def test_connect_hangs_during_each_cut(network):
+def test_new_connection_gets_no_answer_during_each_cut(network):
     for _ in range(2):
-        with network.route.cut(1), pytest.raises(TimeoutError):
-            network.dial(1, SILENCE_S)
-        network.dial(1)
+        with network.route.cut(1):
+            if CONNECT_HANGS:
+                with pytest.raises(TimeoutError):
+                    network.dial(1, SILENCE_S)
+            else:
+                network.dial(1)
+            assert not select([network.servers[1]], [], [], SILENCE_S)[0]
+        network.servers[1].accept()[0].close()  # it waited in the relay's queue
+        network.connect(1)
 
 
 def test_connection_to_a_server_that_is_down_is_closed(network):
