@@ -1,4 +1,4 @@
-"""Read the messages of a pull or a build without blocking during a silence."""
+"""Read the messages of a pull, a build or a log without blocking during a silence."""
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from queue import Empty, SimpleQueue

@@ -39,6 +39,7 @@ from labctl.runtimes.docker.containers import DockerRuntime
 from labctl.runtimes.docker.engine import address, call, connect, find
 from labctl.runtimes.docker.labels import labels_of
 from labctl.runtimes.docker.output import follow
+from labctl.runtimes.docker.streams import error_in, messages_of
 from labctl.runtimes.owner import NODE
 from labctl.runtimes.remote import Output, RemoteFiles, lines_of
 
@@ -192,7 +193,7 @@ class SwarmRuntime(DockerRuntime):
 
         try:
             wait_until(finished, _REMOVAL_S)  # a host that is cut off never finishes
-            return lines_of(call(lambda: b"".join(service.logs(stdout=True))))
+            return service_lines(self.client, service, stderr=False)
         finally:
             call(service.remove)
 
@@ -265,13 +266,9 @@ class SwarmRuntime(DockerRuntime):
         """
         service = self._service(sid)
         tasks = (find(service.tasks) if service is not None else None) or []
-        lost_hosts = self._lost_hosts()
+        lost_hosts = _lost_hosts(self.client)
         tasks = [task for task in tasks if task.get("NodeID") not in lost_hosts]
         return sorted(tasks, key=lambda task: str(task["CreatedAt"]), reverse=True)
-
-    def _lost_hosts(self) -> set[str]:
-        hosts = _all_hosts(self.client)
-        return {str(host["ID"]) for host in hosts if host["Status"]["State"] != "ready"}
 
     def _container_by_name(self, sid: int) -> Container | None:
         """Return the container of the node's task, if it runs on our engine."""
@@ -287,11 +284,7 @@ class SwarmRuntime(DockerRuntime):
         service = self._service(sid)
         if service is None:
             return []
-        lost_hosts = self._lost_hosts()
-        if any(task.get("NodeID") in lost_hosts for task in call(service.tasks)):
-            return []  # the swarm would wait for the host that is cut off
-        chunks = call(lambda: list(service.logs(stdout=not events, stderr=events)))
-        return lines_of(b"".join(chunks))
+        return service_lines(self.client, service, stderr=events)
 
     def _open_stream(self, sid: int, *, events: bool) -> Output | None:
         """Return the service's output stream, which spans all of its tasks."""
@@ -305,6 +298,31 @@ class SwarmRuntime(DockerRuntime):
             # Asking for a service's last line would wait for a host that is cut off.
             lambda: self._clock_ms() / 1000,
         )
+
+
+def service_lines(client: DockerClient, service: Service, *, stderr: bool) -> list[str]:
+    """Return one output stream of a service; nothing if one of its hosts is cut off.
+
+    The swarm waits forever for the log of such a host, and takes some seconds to notice
+    the cut. So the hosts are checked during every silence.
+    """
+    logs = partial(service.logs, stdout=not stderr, stderr=stderr)
+    chunks = []
+    for message in messages_of(lambda: ({"output": chunk} for chunk in logs())):
+        if error := error_in(message):
+            raise LabError.of("docker.failed", ENVIRONMENT, why=error)
+        if message:
+            chunks.append(message["output"])
+            continue
+        hosts = {task.get("NodeID") for task in call(service.tasks)}
+        if hosts & _lost_hosts(client):
+            return []
+    return lines_of(b"".join(chunks))
+
+
+def _lost_hosts(client: DockerClient) -> set[str]:
+    hosts = _all_hosts(client)
+    return {str(host["ID"]) for host in hosts if host["Status"]["State"] != "ready"}
 
 
 def _all_hosts(client: DockerClient) -> list[dict[str, Any]]:
