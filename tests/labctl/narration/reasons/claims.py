@@ -428,8 +428,13 @@ def too_few_synced(c):
     return len(c.event.synced) < c.facts.majority
 
 
-@claim("<N> is elected too, but neither has established an epoch")
-def rival_is_only_elected(c, sid):
+@claim(
+    r"It has <#> of <#> votes\. <N> is elected too,"
+    " but neither has established an epoch"
+)
+def rival_is_only_elected(c, available, voters, sid):
+    if not more_than_half(c, available, voters):
+        return False
     rival = c.facts.nodes[sid]
     is_elected = rival.election.decision and rival.election.decision.leader == sid
     return is_elected and not rival.serving and not c.node.serving
