@@ -129,6 +129,7 @@ RARELY_REACHED = {
     "OBSERVING <- LOOKING, older round": LATE_DECISION_REASON,
     "OBSERVING <- LOOKING, same round": VOTES_CROSSED_REASON,
     "observer in synchronization <- INFORM": "a commit while a SNAP is written",
+    "observer in synchronization <- TRUNC": "its last leader was never established",
     "sync DIFF in-log": LEARNER_BEHIND_REASON,
     "sync DIFF in-log + outstanding": LEARNER_BEHIND_REASON,
     "sync TRUNC unknown-tail": "zxids of one epoch have no holes: a foreign log only",
