@@ -304,8 +304,10 @@ def service_lines(client: DockerClient, service: Service, *, stderr: bool) -> li
     """Return one output stream of a service; nothing if one of its hosts is cut off.
 
     The swarm waits forever for the log of such a host, and takes some seconds to notice
-    the cut. So the hosts are checked during every silence.
+    the cut. So the hosts are checked again during every silence.
     """
+    if _has_lost_host(client, service):
+        return []
     logs = partial(service.logs, stdout=not stderr, stderr=stderr)
     chunks = []
     for message in messages_of(lambda: ({"output": chunk} for chunk in logs())):
@@ -313,11 +315,14 @@ def service_lines(client: DockerClient, service: Service, *, stderr: bool) -> li
             raise LabError.of("docker.failed", ENVIRONMENT, why=error)
         if message:
             chunks.append(message["output"])
-            continue
-        hosts = {task.get("NodeID") for task in call(service.tasks)}
-        if hosts & _lost_hosts(client):
+        elif _has_lost_host(client, service):
             return []
     return lines_of(b"".join(chunks))
+
+
+def _has_lost_host(client: DockerClient, service: Service) -> bool:
+    lost_hosts = _lost_hosts(client)
+    return any(task.get("NodeID") in lost_hosts for task in call(service.tasks))
 
 
 def _lost_hosts(client: DockerClient) -> set[str]:

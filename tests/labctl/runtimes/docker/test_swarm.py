@@ -1,4 +1,4 @@
-"""Choosing a swarm's hosts; the services themselves are tested in tests/e2e."""
+"""Choosing a swarm's hosts and reading its logs; tests/e2e runs real services."""
 
 from threading import Event
 from types import SimpleNamespace
@@ -68,6 +68,7 @@ def test_slow_log_of_a_reachable_host_is_read_whole():
         return [{"NodeID": "a"}]
 
     def logs(**_streams):
+        hosts_were_checked.clear()
         yield b"first\n"
         hosts_were_checked.wait()
         yield b"second\n"
