@@ -42,7 +42,8 @@ def ask(tab, target, **request):
 
 
 @pytest.mark.parametrize(
-    ("entry", "next_leader"), [("7d925a5f", 1), ("f3567cf8", 2), ("6bcbc3a2", 2)]
+    ("entry", "next_leader"),
+    [("7d925a5f", 1), ("f3567cf8", 2), ("6bcbc3a2", 2), ("1ccadfda", 2)],
 )
 def test_a_saved_attempt_keeps_its_score_and_can_be_finished(tab, entry, next_leader):
     lab = SAVED_LABS[entry]

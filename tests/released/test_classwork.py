@@ -10,7 +10,7 @@ from tests.released.entries import HERE, entries_with, unpack_simulation
 
 RECIPES = HERE.parent / "data" / "recipes" / "right"
 KEPT_FIELDS = ("student", "score", "max_score", "refused", "version", "conduct", "code")
-FORMATS = {"f3567cf8": [2, 2, 2], "6bcbc3a2": [2, 2, 2, 3]}
+FORMATS = {"f3567cf8": [2, 2, 2], "6bcbc3a2": [2, 2, 2, 3], "1ccadfda": [2, 2, 2, 3]}
 
 
 @pytest.fixture(params=entries_with("classwork.tar.gz"))

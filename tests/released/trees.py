@@ -17,7 +17,14 @@ from tests.support.archives import extract
 
 ROOT = Path(__file__).resolve().parents[2]
 # The oldest first.  Each has a folder here, which `python -m tests.released` writes.
-RELEASED_COMMITS = ("3c1348b", "eb8646a", "7d925a5f", "f3567cf8", "6bcbc3a2")
+RELEASED_COMMITS = (
+    "3c1348b",
+    "eb8646a",
+    "7d925a5f",
+    "f3567cf8",
+    "6bcbc3a2",
+    "1ccadfda",
+)
 # They do not run on typer 0.29, so `make` installs an older one here for them.
 _LIBRARIES_DIR = Path(sys.prefix, "released")
 _IMAGE_LINE = b'IMAGE = f"quorumlab/node:'
