@@ -210,6 +210,8 @@ def _fault_cause_filter(record: Record) -> Callable[[Record], bool] | None:
             return lambda r: _starts(r, record.node)
         case events.NodeStopped(exit_code=0):
             return lambda r: _is(r, lab_events.NodeEnded) and r.event.sid == record.node
+        case lab_events.NodeEnded(sid=sid, how="unsynced-lost"):
+            return lambda r: _is(r, lab_events.VerbGiven) and sid in r.event.nodes
         case lab_events.NodeResumed(sid=sid, outside=""):
             return lambda r: _is(r, lab_events.NodePaused) and r.event.sid == sid
         case fault_events.LinkFaultCleared(fault=name, why="time-up"):

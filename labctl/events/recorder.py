@@ -4,7 +4,7 @@ import contextlib
 import itertools
 import math
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
@@ -33,9 +33,10 @@ class Recorder:
         self.boot = boot or clock.token(4)  # of this command
         self.numbers = itertools.count(1)
 
-    def record(self, event: Any, *cause: str) -> str:
-        """Record an event now; return its id, for use as the cause of others."""
-        at_ms = clock.current().stamp_ms()
+    def record(self, event: Any, *cause: str, at_ms: float | None = None) -> str:
+        """Record an event; return its id, for use as the cause of others."""
+        if at_ms is None:
+            at_ms = clock.current().stamp_ms()
         return self.append(event, next(self.numbers), at_ms, _caller_location(), *cause)
 
     def record_action(
@@ -46,13 +47,19 @@ class Recorder:
         The event has the time at which the action began, so it precedes its effects.
         """
         seq = next(self.numbers)
+        with self.pending() as at_ms:
+            action()
+            self.append(event, seq, at_ms, _caller_location(), *cause)
+
+    @contextlib.contextmanager
+    def pending(self) -> Iterator[float]:
+        """Yield the time of events that the block records once they have happened."""
         at_ms = clock.current().stamp_ms()
         pending = self.folder / _PENDING_FILE
         with contextlib.suppress(OSError):  # it only keeps live views in order
             pending.write_bytes(str(at_ms).encode())
         try:
-            action()
-            self.append(event, seq, at_ms, _caller_location(), *cause)
+            yield at_ms
         finally:
             with contextlib.suppress(OSError):
                 pending.unlink()

@@ -18,7 +18,7 @@ from labctl.faults.inject import LinkFaultSpec, heal, set_links
 from labctl.faults.node_faults import NodeFaultSpec, cut_power, set_node_fault
 from labctl.faults.outcome import CLOSE_GRACE_S, SETTLE_TIMEOUT_S, settle
 from labctl.faults.pausing import pause_nodes
-from labctl.faults.signals import end_process
+from labctl.faults.signals import end_processes
 from labctl.i18n.text import Text
 from labctl.lab.monitor import EventMonitor
 from labctl.lab.open_lab import OpenLab
@@ -205,7 +205,7 @@ def _begin_step(lab: OpenLab, monitor: EventMonitor, step: ChaosStep) -> None:
         for sid in running_sids:
             monitor.expect_exit(sid)
             with monitor.noting(sid, Text("NodeEnded.killed")):
-                end_process(lab, sid, graceful=False)
+                end_processes(lab, [sid], graceful=False)
             _await_exit(lab, monitor, sid)
     elif step.kind == "crash":
         for sid in cut_power(lab, monitor, running_sids, torn=False):

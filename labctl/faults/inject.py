@@ -14,7 +14,7 @@ from labctl.errors import PARTLY, USAGE, LabError
 from labctl.events.lab_events import FaultHealed, FaultSet
 from labctl.faults.active import NETWORK, FaultRow, fault_rows
 from labctl.faults.grammar import Delay, Link
-from labctl.faults.signals import resume_process
+from labctl.faults.signals import resume_processes
 from labctl.i18n.text import Text
 from labctl.lab.fault_sync import (
     apply_container_faults,
@@ -23,6 +23,7 @@ from labctl.lab.fault_sync import (
 )
 from labctl.lab.open_lab import OpenLab, open_lab
 from labctl.runtimes.base import PAUSED, UP
+from labctl.runtimes.together import batches, for_each_node
 from labctl.shipped import python
 from labctl.system import clock
 from labctl.system.processes.spawn import spawn
@@ -74,19 +75,26 @@ def inject(lab: OpenLab, fault: FaultSet, command: str, bodies: BodiesByNode) ->
     if in_containers and fault.for_ms:  # first, in case we are killed
         schedule_expiry(lab, fault_id)
     conditions = (UP, PAUSED) if in_containers else (UP,)
-    reached_sids: list[int] = []
-    try:
-        for sid in lab.nodes(*conditions, among=bodies):
-            reached_sids.append(sid)
-            if in_containers:
-                apply_container_faults(lab.runtime, [sid])
-            else:
+    reached_sids: set[int] = set()
+    confirmed_sids: set[int] = set()
+
+    def apply(sid: int) -> None:
+        reached_sids.add(sid)  # a step that fails may still have been carried out
+        if in_containers:
+            apply_container_faults(lab.runtime, [sid])
+        else:
+            try:
                 lab.admin.send(sid, command, bodies[sid])
+            except LabError as error:
+                if error.message.key != "admin.unheard":
+                    reached_sids.remove(sid)
+                raise
+        confirmed_sids.add(sid)
+
+    try:
+        for_each_node(lab.runtime, apply, lab.nodes(*conditions, among=bodies))
     except LabError as error:
-        confirmed_sids = reached_sids[:-1]
-        # The step that failed may have been carried out, in part or unanswered.
-        is_uncertain = in_containers or error.message.key == "admin.unheard"
-        sids = reached_sids if is_uncertain else confirmed_sids
+        sids = [sid for sid in bodies if sid in reached_sids]
         stuck_sids = _roll_back(lab, fault_id, command, sids)
         if in_force := [sid for sid in stuck_sids if sid in confirmed_sids]:
             lab.record_event(_part_on(fault, in_force))
@@ -101,7 +109,8 @@ def _roll_back(lab: OpenLab, name: str, command: str, sids: Iterable[int]) -> li
     stuck_sids = []
     for sid in sids:
         try:
-            _clear_on_node(lab, sid, command, name)
+            if _can_clear(command, lab.condition(sid)):
+                _clear_on_node(lab, sid, command, name)
         except LabError:
             stuck_sids.append(sid)
     Ledger(lab.folder).keep_on(name, stuck_sids)
@@ -124,6 +133,16 @@ def _stuck_error(
     return LabError(error.message, Text("fault.stuck", params), PARTLY)
 
 
+def _can_clear(command: str, condition: str) -> bool:
+    """Return False for a fault that a node must clear itself, once it runs again."""
+    return condition == UP or command in (CONTAINER_FAULTS, NETWORK)
+
+
+def _conditions(lab: OpenLab, rows: Iterable[FaultRow]) -> dict[int, str]:
+    """Ask in advance, so that no request to an engine delays a part of the change."""
+    return {sid: lab.condition(sid) for sid in sorted({row.sid for row in rows})}
+
+
 def _clear_on_node(
     lab: OpenLab, sid: int, command: str, name: str, healing: Collection[str] = ()
 ) -> None:
@@ -138,7 +157,7 @@ def _clear_on_node(
             healed = FaultHealed(name, "asked")
             lab.record_action(healed, lambda: lab.runtime.reconnect(sid))
             reapply_container_faults(lab.runtime)  # its address may be new
-    elif lab.condition(sid) == UP:
+    else:
         lab.admin.clear(sid, command, name)
 
 
@@ -176,21 +195,11 @@ def heal(lab: OpenLab, names: Sequence[str], why: str = "asked") -> None:
     rows = [row for row in fault_rows(lab) if row.fault in names]
     for name in names:
         ledger.mark_unapplied(name)  # in case we are killed half way
-    errors = []  # a silent node must not keep the others from being healed
+    errors: list[LabError] = []
     stuck_sids: dict[str, set[int]] = {name: set() for name in names}
-    resumed_sids = []
-    for sid, command, name in sorted({(r.sid, r.command, r.fault) for r in rows}):
-        try:
-            if command:
-                _clear_on_node(lab, sid, command, name, healing=names)
-            elif lab.condition(sid) == PAUSED:
-                resume_process(lab, sid)
-                resumed_sids.append(sid)
-                reconcile_faults(Ledger(lab.folder), lab.admin, sid, healing=names)
-        except LabError as error:
-            errors.append(error)
-            if command or sid not in resumed_sids:
-                stuck_sids[name].add(sid)
+    for batch in batches(lab.runtime, sorted({row.sid for row in rows})):
+        batch_rows = [row for row in rows if row.sid in batch]
+        errors += _heal_together(lab, batch_rows, stuck_sids)
     for name, sids in stuck_sids.items():
         ledger.keep_on(name, sids)
         if not sids and name not in _network_faults(rows):
@@ -202,6 +211,36 @@ def heal(lab: OpenLab, names: Sequence[str], why: str = "asked") -> None:
         raise LabError(errors[0].message, errors[0].hint, PARTLY)
 
 
+def _heal_together(
+    lab: OpenLab, rows: Sequence[FaultRow], stuck_sids: Mapping[str, set[int]]
+) -> list[LabError]:
+    """Undo these rows; add to `stuck_sids`, by fault, the nodes where that fails."""
+    errors = []  # a silent node must not keep the others from being healed
+    healing = stuck_sids.keys()
+    conditions = _conditions(lab, rows)
+    paused = {r.sid for r in rows if not r.command and conditions[r.sid] == PAUSED}
+    resumed: list[int] = []
+    try:
+        resume_processes(lab, sorted(paused), resumed.append)
+    except LabError as error:
+        errors.append(error)
+    conditions |= dict.fromkeys(resumed, UP)
+    for sid, command, name in sorted({(r.sid, r.command, r.fault) for r in rows}):
+        try:
+            if command:
+                if _can_clear(command, conditions[sid]):
+                    _clear_on_node(lab, sid, command, name, healing)
+            elif sid in resumed:
+                reconcile_faults(Ledger(lab.folder), lab.admin, sid, healing)
+            elif sid in paused:
+                stuck_sids[name].add(sid)
+        except LabError as error:
+            errors.append(error)
+            if command:
+                stuck_sids[name].add(sid)
+    return errors
+
+
 def _network_faults(rows: Iterable[FaultRow]) -> set[str]:
     """Return the disconnections, whose end is recorded as they are healed."""
     return {row.fault for row in rows if row.command == NETWORK}
@@ -211,12 +250,14 @@ def heal_links(lab: OpenLab, links: Collection[Link]) -> None:
     """Lift all faults from these directions, leaving other links as they are."""
     ledger = Ledger(lab.folder)
     rows = fault_rows(lab)
+    conditions = _conditions(lab, rows)
     errors = []
     for row in rows:
         if row.link not in links:
             continue
         try:
-            _clear_on_node(lab, row.sid, row.command, row.part_id)
+            if _can_clear(row.command, conditions[row.sid]):
+                _clear_on_node(lab, row.sid, row.command, row.part_id)
         except LabError as error:
             ledger.mark_unapplied(row.fault)
             errors.append(_stuck_error(lab, error, row.fault, [row.sid]))
@@ -284,8 +325,8 @@ def expire_fault(lab: OpenLab, entry: Entry) -> None:
         heal(lab, [entry.id], "time-up")
         return
     paused = lab.nodes(PAUSED, among=entry.paused)
-    for sid in paused:
-        resume_process(lab, sid)
+    for batch in batches(lab.runtime, paused):
+        resume_processes(lab, batch)
     lab.recorder.record(FaultHealed(entry.id, "time-up"))
     for sid in paused:
         reconcile_faults(Ledger(lab.folder), lab.admin, sid)

@@ -8,12 +8,13 @@ from labctl.config.fault_ledger import CONTAINER_FAULTS
 from labctl.errors import CONFLICT, USAGE, LabError
 from labctl.events.lab_events import FaultSet, NodeEnded, NodeWiped
 from labctl.faults.inject import inject, next_fault_id
-from labctl.faults.pausing import resume_node
+from labctl.faults.pausing import resume_nodes
 from labctl.i18n.text import Text
 from labctl.lab.monitor import EventMonitor
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.status import NodeView
 from labctl.runtimes.base import DOWN, PAUSED
+from labctl.runtimes.together import batches
 
 WIPE_GLOBS = {
     "log": ("log.*",),
@@ -66,18 +67,24 @@ def cut_power(
     """Make running nodes lose unsynced data and exit; return their ids."""
     lab.topology.require_python(sids, "crash")
     conditions = {sid: lab.condition(sid) for sid in sids}
-    for sid, condition in conditions.items():
-        if condition == PAUSED:  # it loses power the moment it resumes
-            with monitor.noting(sid, Text("crash.resumed"), Text("crash.resumed.why")):
-                resume_node(lab, sid)
-            monitor.set_paused(sid, paused=False)
-        if condition == DOWN:
+    running = [sid for sid in sids if conditions[sid] != DOWN]
+    paused = [sid for sid in sids if conditions[sid] == PAUSED]
+    for sid in sids:
+        if sid not in running:
             monitor.note(sid, Text("already", {"sid": sid}))
-    running = [sid for sid, condition in conditions.items() if condition != DOWN]
-    for sid in running:
-        monitor.expect_exit(sid)
-        lab.admin.send(sid, "power", {"torn_tail": True} if torn else {})
-        lab.recorder.record(NodeEnded(sid, "unsynced-lost"))
+    for batch in batches(lab.runtime, paused):  # they lose power the moment they resume
+        note = monitor.begin_note(Text("crash.resumed"), Text("crash.resumed.why"))
+        resume_nodes(lab, batch, note)
+    for sid in paused:
+        monitor.set_paused(sid, paused=False)
+    # A node cuts its own power, so it cannot be frozen first. Instead the leader goes
+    # last: the loss of a follower starts no election.
+    leaders = {peer.sid for peer in monitor.cluster.leaders()}
+    for batch in batches(lab.runtime, running):
+        for sid in sorted(batch, key=lambda sid: sid in leaders):
+            monitor.expect_exit(sid)
+            lab.admin.send(sid, "power", {"torn_tail": True} if torn else {})
+            lab.recorder.record(NodeEnded(sid, "unsynced-lost"))
     return running
 
 

@@ -5,8 +5,8 @@ the node when the time is up; it exits as soon as the pause is healed or the lab
 gone.
 """
 
-from collections.abc import Callable, Sequence
-from contextlib import AbstractContextManager, nullcontext, suppress
+from collections.abc import Sequence
+from contextlib import suppress
 
 from labctl.config.fault_ledger import Entry, Ledger
 from labctl.errors import LabError
@@ -16,22 +16,22 @@ from labctl.faults.inject import (
     next_fault_id,
     schedule_expiry,
 )
-from labctl.faults.signals import pause_process, resume_process
+from labctl.faults.signals import OnSent, pause_processes, resume_processes
 from labctl.lab.fault_sync import reconcile_faults
 from labctl.lab.open_lab import OpenLab
 from labctl.runtimes.base import PAUSED
+from labctl.runtimes.together import batches
 
 
 def pause_nodes(
     lab: OpenLab,
     sids: Sequence[int],
     for_ms: int,
-    noting: Callable[[int], AbstractContextManager[object]] = nullcontext,
+    on_sent: OnSent = None,
 ) -> Entry | None:
     """Pause these nodes as one fault, which is written to the ledger first.
 
-    If a node cannot be paused, the fault covers those before it. `noting` narrates
-    each pause.
+    If a node cannot be paused, the fault covers only those that were.
     """
     if not sids:
         return None
@@ -42,32 +42,40 @@ def pause_nodes(
         schedule_expiry(lab, entry.id)
     paused: list[int] = []
     try:
-        for sid in sids:
-            with noting(sid):
-                pause_process(lab, sid)
-                paused.append(sid)
+        for batch in batches(lab.runtime, sids):
+            pause_processes(lab, batch, paused.append)
     except LabError:
         ledger.keep_on(entry.id, paused)
         raise
     finally:
+        if on_sent:
+            for sid in paused:
+                on_sent(sid)
         if paused:
             lab.record_event(FaultSet(entry.id, "pause", tuple(paused), (), "", for_ms))
     ledger.mark_applied(entry.id)
     return entry
 
 
-def resume_node(lab: OpenLab, sid: int) -> None:
-    """Resume a node, and send it the commands that it missed."""
-    resume_process(lab, sid)
-    forget_pause(lab, sid)
-    with suppress(LabError):  # it may be busy: `status` shows what is active
-        reconcile_faults(Ledger(lab.folder), lab.admin, sid)
+def resume_nodes(lab: OpenLab, sids: Sequence[int], on_sent: OnSent = None) -> None:
+    """Resume nodes together, and send them the commands that they missed."""
+    resumed: list[int] = []
+    try:
+        resume_processes(lab, sids, resumed.append)
+    finally:
+        forget_pauses(lab, resumed)
+        for sid in resumed:
+            with suppress(LabError):  # it may be busy: `status` shows what is active
+                reconcile_faults(Ledger(lab.folder), lab.admin, sid)
+            if on_sent:
+                on_sent(sid)
 
 
-def forget_pause(lab: OpenLab, sid: int) -> None:
-    """Remove this node's pause fault, unless it still pauses another node."""
+def forget_pauses(lab: OpenLab, sids: Sequence[int]) -> None:
+    """Remove these nodes' pause faults, unless they still pause another node."""
     ledger = Ledger(lab.folder)
     for entry in ledger:
-        if sid in entry.paused and not lab.nodes(PAUSED, among=entry.paused):
+        others = set(entry.paused) - set(sids)
+        if set(entry.paused) & set(sids) and not lab.nodes(PAUSED, among=others):
             ledger.drop(entry.id)
             lab.record_event(FaultHealed(entry.id, "asked"))

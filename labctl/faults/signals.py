@@ -1,51 +1,79 @@
-"""Pause, resume or end a node's process, and record that only if it happened."""
+"""Pause, resume or end nodes together, and record that only where it happened."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
+from contextlib import nullcontext
 from functools import partial
+from typing import NamedTuple
 
 from labctl.errors import LabError
 from labctl.events.lab_events import NodeEnded, NodePaused, NodeResumed
 from labctl.lab.open_lab import OpenLab
 from labctl.runtimes.base import DOWN, PAUSED, UP, wait_until
+from labctl.runtimes.together import for_each_node, frozen
 
 _EXIT_LIMIT_S = 2.0  # for a node that may have got its signal despite an error
 
-
-def pause_process(lab: OpenLab, sid: int) -> None:
-    """Pause a node."""
-    pause = partial(_send, lab, lab.runtime.pause, sid, PAUSED)
-    lab.record_action(NodePaused(sid), pause)
+# Called for each node that got its signal, even if another node did not.
+OnSent = Callable[[int], None] | None
 
 
-def resume_process(lab: OpenLab, sid: int) -> None:
-    """Resume a node, and record that as the cause of what it does next."""
-    resume = partial(_send, lab, lab.runtime.resume, sid, UP)
-    lab.record_action(NodeResumed(sid), resume)
+class _Signal(NamedTuple):
+    send: Callable[[int], None]
+    result: str  # the node's condition afterwards
+    event_of: Callable[[int], object]
 
 
-def end_process(lab: OpenLab, sid: int, *, graceful: bool) -> None:
-    """Send a node SIGTERM or SIGKILL, without waiting for its exit."""
-    was_paused = lab.condition(sid) == PAUSED
-    signal = lab.runtime.terminate if graceful else lab.runtime.kill
-    event = NodeEnded(sid, "terminated" if graceful else "killed")
-    try:
-        lab.record_action(event, partial(_send, lab, signal, sid, DOWN))
-    except LabError:
-        # A runtime resumes a paused node first, so that it gets the signal.
-        if was_paused and lab.condition(sid) == UP:
-            lab.record_event(NodeResumed(sid))
-        raise
+def pause_processes(lab: OpenLab, sids: Sequence[int], on_sent: OnSent = None) -> None:
+    """Pause nodes."""
+    _send_all(lab, _Signal(lab.runtime.pause, PAUSED, NodePaused), sids, on_sent)
 
 
-def _send(lab: OpenLab, signal: Callable[[int], None], sid: int, result: str) -> None:
+def resume_processes(lab: OpenLab, sids: Sequence[int], on_sent: OnSent = None) -> None:
+    """Resume nodes, and record that as the cause of what they do next."""
+    _send_all(lab, _Signal(lab.runtime.resume, UP, NodeResumed), sids, on_sent)
+
+
+def end_processes(
+    lab: OpenLab, sids: Sequence[int], on_sent: OnSent = None, *, graceful: bool
+) -> None:
+    """Send nodes SIGTERM or SIGKILL, without waiting for their exit."""
+    send = lab.runtime.terminate if graceful else lab.runtime.kill
+    event_of = partial(NodeEnded, how="terminated" if graceful else "killed")
+    _send_all(lab, _Signal(send, DOWN, event_of), sids, on_sent)
+
+
+def _send_all(
+    lab: OpenLab, signal: _Signal, sids: Sequence[int], on_sent: OnSent
+) -> None:
+    """Signal nodes, and date all their events before the first effect."""
+    if not sids:
+        return
+    sent: list[int] = []
+
+    def send(sid: int) -> None:
+        _send(lab, signal, sid)
+        sent.append(sid)
+
+    with lab.recorder.pending() as began_ms:
+        try:
+            with frozen(lab.runtime, sids) if signal.result == DOWN else nullcontext():
+                for_each_node(lab.runtime, send, sids)
+        finally:
+            for sid in sorted(sent):
+                lab.record_event(signal.event_of(sid), at_ms=began_ms)
+                if on_sent:
+                    on_sent(sid)
+
+
+def _send(lab: OpenLab, signal: _Signal, sid: int) -> None:
     """Signal a node. An engine may act and then fail, so the node's state decides."""
     run = lab.runtime.process_state(sid)
     try:
-        signal(sid)
+        signal.send(sid)
     except LabError:
-        limit_s = _EXIT_LIMIT_S if result == DOWN else 0.0
-        if not wait_until(lambda: lab.condition(sid) == result, limit_s):
+        limit_s = _EXIT_LIMIT_S if signal.result == DOWN else 0.0
+        if not wait_until(lambda: lab.condition(sid) == signal.result, limit_s):
             raise
-    if result == PAUSED:  # a process stops only once it is scheduled
+    if signal.result == PAUSED:  # a process stops only once it is scheduled
         wait_until(lambda: lab.condition(sid) != UP, _EXIT_LIMIT_S, 0.005)
-    lab.observer.expect(sid, result, run)
+    lab.observer.expect(sid, signal.result, run)

@@ -133,11 +133,18 @@ class EventMonitor:
         self, sid: int | None, what: Text, why: Text | None = None
     ) -> Iterator[None]:
         """Narrate the enclosed action ahead of its effects, unless it fails."""
+        note = self.begin_note(what, why)
+        yield
+        note(sid)
+
+    def begin_note(
+        self, what: Text, why: Text | None = None
+    ) -> Callable[[int | None], None]:
+        """Begin an action; return the function that narrates it for one node."""
         self._read()
         self._release_records(float("inf"))
         self.noted_ms = clock.now_ms()
-        yield
-        self.add_to_note(sid, what, why)
+        return lambda sid: self.add_to_note(sid, what, why)
 
     def add_to_note(self, sid: int | None, what: Text, why: Text | None) -> None:
         """Narrate something that was true at the time of the latest action."""

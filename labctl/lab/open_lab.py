@@ -129,9 +129,10 @@ class OpenLab:
         event = VerbGiven(command, tuple(args), tuple(nodes))
         self.command_id = self.recorder.record(event)
 
-    def record_event(self, event: Any) -> None:
+    def record_event(self, event: Any, *, at_ms: float | None = None) -> None:
         """Record an event that the latest command caused."""
-        self.recorder.record(event, *([self.command_id] if self.command_id else []))
+        cause = [self.command_id] if self.command_id else []
+        self.recorder.record(event, *cause, at_ms=at_ms)
         if isinstance(event, LabOpened):
             from labctl.events.quorum_rule import record_rule
 

@@ -8,7 +8,7 @@ from labctl.config.topology import COMPOSE, Topology, load, traits
 from labctl.console.console import Console
 from labctl.errors import CONFLICT, ENVIRONMENT, NO_SPACE_ERRNOS, LabError
 from labctl.events.lab_events import NodeEnded
-from labctl.faults.signals import end_process
+from labctl.faults.signals import end_processes
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.resources import Inventory, find, foreign_paths, is_in_this_home
@@ -172,7 +172,7 @@ def _stop_and_archive(lab: OpenLab, running: list[int]) -> Path | None:
         lab.record_command("down", (), running)
     for sid in running:
         with suppress(OSError):
-            end_process(lab, sid, graceful=False)
+            end_processes(lab, [sid], graceful=False)
             unrecorded.remove(sid)
     await_exit(lab, running)
     try:

@@ -1,7 +1,6 @@
 """Stop, kill, pause, resume and start nodes, narrating until the lab settles."""
 
 from collections.abc import Sequence
-from functools import partial
 
 from labctl.config.fault_ledger import Entry
 from labctl.errors import LabError
@@ -18,9 +17,9 @@ from labctl.faults.outcome import (
     settle,
     skips_settling,
 )
-from labctl.faults.pausing import forget_pause, pause_nodes, resume_node
+from labctl.faults.pausing import forget_pauses, pause_nodes, resume_nodes
 from labctl.faults.resuming import recall_paused_roles, refresh_resumed_nodes
-from labctl.faults.signals import end_process
+from labctl.faults.signals import end_processes
 from labctl.faults.stepping import is_step_mode
 from labctl.i18n.text import Text
 from labctl.lab.monitor import EventMonitor
@@ -28,6 +27,7 @@ from labctl.lab.open_lab import OpenLab
 from labctl.lab.status import NodeView, verdict
 from labctl.operations.start import start_nodes
 from labctl.runtimes.base import DOWN, PAUSED, UP
+from labctl.runtimes.together import batches
 from labctl.system import clock
 
 STOP_LIMIT_S = 10.0  # then SIGTERM becomes SIGKILL
@@ -64,9 +64,8 @@ def pause(lab: OpenLab, targets: Sequence[str], for_ms: int = 0) -> None:
         for sid in target_sids:
             if sid not in running:
                 monitor.note(sid, Text("already", {"sid": sid}))
-        why = Text("NodePaused.why")
-        noting = partial(monitor.noting, what=Text("NodePaused"), why=why)
-        fault = pause_nodes(lab, running, for_ms, noting)
+        note = monitor.begin_note(Text("NodePaused"), Text("NodePaused.why"))
+        fault = pause_nodes(lab, running, for_ms, note)
         for sid in running:
             monitor.set_paused(sid, paused=True)
         _settle_and_report(lab, monitor, pause=fault)
@@ -77,12 +76,14 @@ def resume(lab: OpenLab, targets: Sequence[str]) -> None:
     with lab.monitor() as monitor:
         recall_paused_roles(lab, monitor)
         target_sids = _resolve_targets(lab, "resume", targets, monitor.before)
+        paused = lab.nodes(PAUSED, among=target_sids)
         for sid in target_sids:
-            if lab.condition(sid) != PAUSED:
+            if sid not in paused:
                 monitor.note(sid, Text("already", {"sid": sid}))
-                continue
-            with monitor.noting(sid, Text("NodeResumed"), Text("NodeResumed.why")):
-                resume_node(lab, sid)
+        for batch in batches(lab.runtime, paused):
+            note = monitor.begin_note(Text("NodeResumed"), Text("NodeResumed.why"))
+            resume_nodes(lab, batch, note)
+        for sid in paused:
             monitor.set_paused(sid, paused=False)
         refresh_resumed_nodes(lab, monitor, target_sids)
         _settle_and_report(lab, monitor, stable_s=CLOSE_GRACE_S)
@@ -176,14 +177,13 @@ def stop_nodes(
         if sid not in running:
             monitor.note(sid, Text("already", {"sid": sid}))
     what = Text("NodeEnded.terminating" if graceful else "NodeEnded.killed")
+    for sid in running:
+        monitor.expect_exit(sid)
     try:
-        for sid in running:
-            monitor.expect_exit(sid)
-            with monitor.noting(sid, what):
-                end_process(lab, sid, graceful=graceful)
+        for batch in batches(lab.runtime, running):
+            end_processes(lab, batch, monitor.begin_note(what), graceful=graceful)
     except LabError:
-        for sid in lab.nodes(UP, DOWN, among=paused):
-            forget_pause(lab, sid)
+        forget_pauses(lab, lab.nodes(UP, DOWN, among=paused))
         raise
     if not _await_exit(lab, monitor, running):
         for sid in lab.nodes(UP, PAUSED, among=running):
@@ -194,7 +194,7 @@ def stop_nodes(
         if graceful:
             lab.runtime.collect_events(sid)
         if sid in paused:
-            forget_pause(lab, sid)
+            forget_pauses(lab, [sid])
         monitor.mark_down(sid)
 
 

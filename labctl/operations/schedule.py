@@ -21,7 +21,7 @@ from labctl.events.recording import Recording
 from labctl.faults.grammar import Delay
 from labctl.faults.inject import LinkFaultSpec, heal, set_links
 from labctl.faults.node_faults import NodeFaultSpec, set_node_fault
-from labctl.faults.pausing import forget_pause, pause_nodes, resume_node
+from labctl.faults.pausing import forget_pauses, pause_nodes, resume_nodes
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.runs import current_recording
@@ -185,7 +185,7 @@ class _LabHost(Host):
         lab = self.world.lab
         lab.runtime.kill(self.sid)
         lab.record_event(NodeEnded(self.sid, _EXIT_KINDS[how]))
-        forget_pause(lab, self.sid)
+        forget_pauses(lab, [self.sid])
         self.process.save()
 
     def run(
@@ -210,7 +210,7 @@ class _LabHost(Host):
     def resume(self) -> None:
         if self.inbox is not None:
             super().resume()
-            resume_node(self.world.lab, self.sid)
+            resume_nodes(self.world.lab, [self.sid])
 
     def slow(self, by_ms: int = NORMAL_DELAY_MS) -> None:
         self._set_node_fault(

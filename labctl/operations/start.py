@@ -20,6 +20,7 @@ from labctl.lab.open_lab import OpenLab
 from labctl.lab.spent_faults import full_disk
 from labctl.operations.progress import waiting_for_engine
 from labctl.runtimes.exits import exception_hint, exit_cause
+from labctl.runtimes.together import for_each_node
 from labctl.system import clock
 
 STEP_LIMIT_S = 40.0  # initLimit is 20 s; a busy machine may need two tries
@@ -34,10 +35,14 @@ def start_nodes(
     with waiting_for_engine(lab, Text("up.preparing")):
         lab.runtime.prepare_starts(order)
     for batch in [order] if together else [[sid] for sid in order]:
-        for sid in batch:
-            with waiting_for_engine(lab, Text("start.waiting", {"sid": sid})):
-                lab.start_node(sid)
+        try:
+            with waiting_for_engine(
+                lab, Text("start.waiting", {"nodes": tuple(batch)})
+            ):
+                for_each_node(lab.runtime, lab.start_node, batch)
+        finally:  # some may have started
             reapply_container_faults(lab.runtime)
+        for sid in batch:
             monitor.expect_running(sid)
         _await_start(lab, monitor, batch)
 

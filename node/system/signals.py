@@ -18,16 +18,20 @@ else:
 def on_stop_signal(stop: Callable[[str], object]) -> None:
     """Have the running loop call `stop` with the name of the signal that arrives."""
     loop = asyncio.get_running_loop()
+
+    def deliver(number: int, _frame: object = None) -> None:
+        with suppress(RuntimeError):  # the loop has ended already
+            loop.call_soon_threadsafe(stop, signal.Signals(number).name)
+
     if sys.platform == "win32":
         from node.system.windows import on_stop_event
-
-        def deliver(number: int, _frame: object = None) -> None:
-            with suppress(RuntimeError):  # the loop has ended already
-                loop.call_soon_threadsafe(stop, signal.Signals(number).name)
 
         signal.signal(signal.SIGINT, deliver)
         signal.signal(signal.SIGBREAK, deliver)
         on_stop_event(lambda: deliver(signal.SIGTERM))
     else:
         for number in (signal.SIGTERM, signal.SIGINT):
-            loop.add_signal_handler(number, stop, number.name)
+            # asyncio's handler only wakes the loop. It runs after all waiting input, so
+            # a server that was paused would still cast a vote before it stopped.
+            loop.add_signal_handler(number, lambda: None)
+            signal.signal(number, deliver)

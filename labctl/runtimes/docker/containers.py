@@ -177,16 +177,28 @@ class DockerRuntime(ContainerOutput):
         if container is None or container.status not in ("running", "paused"):
             return
         is_paused = container.status == "paused"
-        if name == "STOP" and not is_paused:
-            call(container.pause)
-        if name != "STOP" and is_paused:
-            call(container.unpause)
-        if name in ("TERM", "CONT") and freezing.is_frozen(
+        if name == "STOP":
+            if not is_paused:
+                call(container.pause)
+            return
+        is_frozen = name != "KILL" and freezing.is_frozen(
             container, self.node_folder(sid)
-        ):
-            call(container.kill, signal="SIGCONT")
-        if name in ("TERM", "KILL"):
+        )
+        if (
+            name != "CONT"
+        ):  # first, or a paused server would do more work before it ends
             call(container.kill, signal=f"SIG{name}")
+        if is_frozen:
+            call(container.kill, signal="SIGCONT")
+        if is_paused:
+            self._unpause(sid, container)
+
+    def _unpause(self, sid: int, container: Container) -> None:
+        try:
+            call(container.unpause)
+        except LabError:  # Docker itself unpauses a container that gets a fatal signal
+            if self.process_state(sid).condition == PAUSED:
+                raise
 
     def impair(self, sid: int, impairments: Impairments) -> None:
         """Set the container's network rules and limits."""

@@ -1,0 +1,70 @@
+"""Acts on several nodes at the same moment.
+
+A request to a container engine can take longer than an election. If the requests of one
+command followed each other, the nodes named last would react to the loss of the first.
+"""
+
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager, suppress
+from functools import partial
+
+from labctl.config.topology import traits
+from labctl.errors import LabError
+from labctl.runtimes.base import UP, Runtime
+
+_REQUESTS_MAX = 10  # as many connections as the Docker SDK keeps
+
+
+def batches(runtime: Runtime, sids: Sequence[int]) -> list[Sequence[int]]:
+    """Group the nodes that get one action, and so one timestamp.
+
+    Simulated nodes go one by one. They cannot run in between, and stored runs depend
+    on the order of their events.
+    """
+    if traits(runtime.name).virtual_time:
+        return [[sid] for sid in sids]
+    return [sids] if sids else []
+
+
+def for_each_node(
+    runtime: Runtime, action: Callable[[int], object], sids: Sequence[int]
+) -> None:
+    """Run an action for each node, side by side on an engine; raise the first error."""
+    if traits(runtime.name).local or len(sids) < 2:
+        for sid in sids:
+            action(sid)
+        return
+    from concurrent.futures import ThreadPoolExecutor  # a browser has no threads
+
+    with ThreadPoolExecutor(_REQUESTS_MAX) as pool:
+        futures = [pool.submit(action, sid) for sid in sids]
+    for future in futures:
+        future.result()
+
+
+@contextmanager
+def frozen(runtime: Runtime, sids: Sequence[int]) -> Iterator[None]:
+    """Pause nodes that the block will end, so that none sees another one exit.
+
+    Peers take seconds to notice a pause, so its order does not matter. If the block
+    fails, the nodes are resumed.
+    """
+    paused: list[int] = []
+
+    def pause(sid: int) -> None:
+        if runtime.process_state(sid).condition == UP:
+            paused.append(sid)
+            runtime.pause(sid)
+
+    try:
+        if len(sids) > 1:  # a rootless engine may be unable to pause, yet able to kill
+            for_each_node(runtime, partial(_attempt, pause), sids)
+        yield
+    except BaseException:
+        for_each_node(runtime, partial(_attempt, runtime.resume), paused)
+        raise
+
+
+def _attempt(action: Callable[[int], None], sid: int) -> None:
+    with suppress(LabError):
+        action(sid)
