@@ -24,7 +24,12 @@ from tools.harness.browser import chromium, site
 load()  # the commands, for every Sandbox
 gc.set_threshold(50_000)  # as in `labctl`: the default collects too often
 
-pytest_plugins = ["tests.systems.support", "tests.support.fixtures", "tests.tiers"]
+pytest_plugins = [
+    "tests.systems.support",
+    "tests.support.fixtures",
+    "tests.tiers",
+    "tests.support.isolation",
+]
 
 
 def _systemd_missing() -> str:

@@ -5,14 +5,17 @@ The docker SDK is slow to import, so code outside `runtimes/` imports this lazil
 
 import os
 import re
+import warnings
 from collections.abc import Callable, Mapping
 from contextlib import closing, suppress
 from pathlib import Path
+from traceback import walk_tb
 from typing import Any, ParamSpec, TypeVar
 from urllib.parse import urlsplit
 
 import docker
 import docker.errors
+import docker.transport
 import requests
 from docker import DockerClient
 from docker.context import ContextAPI
@@ -45,15 +48,22 @@ def connect(url: str = "") -> DockerClient:
 
     A LabError if it does not answer.
     """
-    url = url or endpoint()
+    return call(_open_client, url or endpoint())
+
+
+def _open_client(url: str) -> DockerClient:
     parameters = _connection_parameters(url)
+    if hasattr(docker.transport, "NpipeSocket"):  # only on Windows
+        from labctl.runtimes.docker.named_pipe import keep_open_for_readers
+
+        keep_open_for_readers()
     try:
         client = DockerClient(timeout=_TIMEOUT_S, use_ssh_client=True, **parameters)
         if url.startswith("unix:"):  # a socket needs no proxy
             client.api.trust_env = False  # else it is looked for with each request
         tolerate_broken_helpers(client)
         client.ping()
-    except (docker.errors.DockerException, OSError) as error:
+    except docker.errors.APIError as error:  # Desktop's proxy, without its engine
         raise _no_engine_error(error) from error
     return client
 
@@ -104,7 +114,7 @@ def endpoint() -> str:
     A lab stores the URL, since another terminal may use a different engine.
     """
     docker_host = os.environ.get("DOCKER_HOST")
-    if url := docker_host or ContextAPI.kwargs_from_context().get("base_url", ""):
+    if url := docker_host or call(ContextAPI.kwargs_from_context).get("base_url", ""):
         return str(url)
     name = os.environ.get("DOCKER_CONTEXT") or get_current_context_name()
     raise LabError.of("docker.no-context", ENVIRONMENT, name=name)
@@ -113,7 +123,9 @@ def endpoint() -> str:
 def _connection_parameters(url: str) -> dict[str, Any]:
     """Return what the SDK needs to reach this engine: its URL, perhaps certificates."""
     if os.environ.get("DOCKER_HOST") != url:
-        names = (context.Name for context in ContextAPI.contexts())
+        # The SDK leaves the contexts' files open.
+        with warnings.catch_warnings(action="ignore", category=ResourceWarning):
+            names = [context.Name for context in ContextAPI.contexts()]
         for name in (None, *names):  # None: the current one
             parameters = ContextAPI.kwargs_from_context(name)
             if parameters.get("base_url") == url:
@@ -128,8 +140,23 @@ def call(method: Callable[P, T], /, *args: P.args, **kwargs: P.kwargs) -> T:
     """
     try:
         return method(*args, **kwargs)
-    except (docker.errors.DockerException, requests.RequestException) as error:
-        raise _as_lab_error(error) from error
+    except Exception as error:
+        if is_engine_error(error):
+            raise _as_lab_error(error) from error
+        raise
+
+
+def is_engine_error(error: Exception) -> bool:
+    """Return whether an exception came from the engine or the connection to it.
+
+    Its type does not tell: a named pipe raises RuntimeError and `pywintypes.error`.
+    """
+    if isinstance(error, docker.errors.DockerException | requests.RequestException):
+        return True
+    modules = (
+        frame.f_globals.get("__name__", "") for frame, _ in walk_tb(error.__traceback__)
+    )
+    return any(module.startswith(("docker.", "requests.")) for module in modules)
 
 
 def find(method: Callable[P, T], /, *args: P.args, **kwargs: P.kwargs) -> T | None:

@@ -19,12 +19,14 @@ _SIGNALS = {"9": "kill", "18": "unpause", "19": "pause"}
 def recent_events(client: DockerClient, now_ms: float) -> list[dict[str, Any]]:
     """Return the engine's events; Podman may keep none. `now_ms` is its own time."""
     span: Any = {"since": 1, "until": f"{now_ms / 1000:.6f}"}
-    with suppress(LabError):
-        stream = call(
-            lambda: client.events(filters={"event": _ACTIONS}, decode=True, **span)
-        )
+
+    def read() -> list[dict[str, Any]]:
+        stream = client.events(filters={"event": _ACTIONS}, decode=True, **span)
         with closing(stream):
-            return call(lambda: list(stream))
+            return list(stream)
+
+    with suppress(LabError):
+        return call(read)
     return []
 
 

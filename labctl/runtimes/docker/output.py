@@ -9,13 +9,12 @@ from functools import cached_property, partial
 from pathlib import Path
 from typing import Any
 
-from docker.errors import DockerException
 from docker.models.containers import Container
-from requests import RequestException
 
 from labctl.config import config_files
 from labctl.config.fault_ledger import token
 from labctl.config.topology import Topology
+from labctl.errors import LabError
 from labctl.runtimes.base import (
     UP,
     LineTail,
@@ -197,8 +196,10 @@ def follow(
     logs: Callable[..., Iterator[bytes]], since: float | None
 ) -> Iterator[bytes]:
     """Yield the output of a container or service until it ends or is removed."""
-    with suppress(DockerException, RequestException):
-        yield from logs(follow=True, since=since)
+    with suppress(LabError):
+        chunks = call(logs, follow=True, since=since)
+        while (chunk := call(lambda: next(chunks, None))) is not None:
+            yield chunk
 
 
 def _end_of_log(container: Container) -> float | None:

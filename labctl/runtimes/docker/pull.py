@@ -3,7 +3,7 @@
 import json
 import re
 import time
-from collections.abc import Iterator
+from collections.abc import Generator, Iterator
 from contextlib import suppress
 
 from docker import DockerClient
@@ -11,7 +11,7 @@ from docker import DockerClient
 from labctl.errors import ENVIRONMENT, LabError
 from labctl.i18n.text import Text
 from labctl.runtimes.docker.download import Download
-from labctl.runtimes.docker.engine import find
+from labctl.runtimes.docker.engine import call, find
 from labctl.runtimes.docker.streams import error_in, messages_of
 from labctl.system.atomic import write_atomically
 from labctl.system.home import home
@@ -33,12 +33,27 @@ _REASONS = {
 def pull_if_missing(
     client: DockerClient, image: str, *, is_optional: bool
 ) -> Iterator[Text]:
-    """Yield the download's progress. An optional one is given up if it is slow."""
+    """Yield the download's progress. An optional one is given up if it is slow.
+
+    A sleeping Docker Desktop lists an image, but denies it by name. A pull wakes it.
+    """
     if find(client.images.get, image):
         return
-    if is_optional and _has_failed_recently(image):
+    has_failed = _has_failed_recently(image)
+    if is_optional and has_failed and not call(client.api.images, image):
         raise LabError.of("pull.earlier", ENVIRONMENT, "pull.failed.hint", image=image)
     yield Text("pull.started", {"image": image})
+    failure = yield from _pull(client, image, is_optional=is_optional)
+    if failure and not find(client.images.get, image):
+        raise _record_failure(image, failure)
+    if has_failed:
+        (home() / _FAILURE_FILE).unlink(missing_ok=True)
+
+
+def _pull(
+    client: DockerClient, image: str, *, is_optional: bool
+) -> Generator[Text, None, Text | None]:
+    """Yield the download's progress; return why it failed, if it did."""
     download = Download()
     has_advised = False
     began_s = time.monotonic()
@@ -53,15 +68,14 @@ def pull_if_missing(
             "seconds": int(elapsed_s),
         }
         if error := error_in(message):
-            raise _record_failure(image, _reason(error))
+            return _reason(error)
         if elapsed_s >= _ADVICE_AFTER_S and not has_advised:
             has_advised = True
             yield Text("pull.advice")
         if is_optional and download.is_slow:
-            raise _record_failure(image, Text("pull.why.slow"))
+            return Text("pull.why.slow")
         yield Text("pull.progress" if download.size else "pull.connecting", params)
-    if _has_failed_recently(image):
-        (home() / _FAILURE_FILE).unlink(missing_ok=True)
+    return None
 
 
 def _reason(error: str) -> Text:

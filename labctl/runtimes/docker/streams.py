@@ -5,10 +5,10 @@ from queue import Empty, SimpleQueue
 from threading import Event, Thread
 from typing import Any
 
-from docker.errors import APIError, DockerException
-from urllib3.exceptions import HTTPError
+from docker.errors import APIError
 
 from labctl.errors import root_cause_text
+from labctl.runtimes.docker.engine import is_engine_error
 
 Message = Mapping[str, Any]
 _SILENCE_S = 0.5
@@ -27,10 +27,11 @@ def messages_of(request: Callable[[], Iterable[Message]]) -> Iterator[Message]:
                 queue.put(message)
         except APIError as error:
             queue.put({"error": str(error.explanation or error)})
-        except (DockerException, HTTPError, OSError) as error:
-            queue.put({"error": root_cause_text(error)})
-        except Exception as error:  # noqa: BLE001 (raised in the caller's thread)
-            queue.put(error)
+        except Exception as error:  # noqa: BLE001 (a bug is raised in the caller's thread)
+            if is_engine_error(error):
+                queue.put({"error": root_cause_text(error) or type(error).__name__})
+            else:
+                queue.put(error)
         queue.put(None)
 
     Thread(target=read, daemon=True).start()

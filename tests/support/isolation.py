@@ -1,0 +1,35 @@
+"""A pytest plugin that hides the user's own set-up from the quick tests."""
+
+import os
+from tempfile import TemporaryDirectory
+
+import pytest
+
+from tests.tiers import tier
+
+_HOME = pytest.StashKey[str]()
+
+
+def pytest_configure(config):
+    folder = TemporaryDirectory(ignore_cleanup_errors=True)
+    config.add_cleanup(folder.cleanup)
+    config.stash[_HOME] = folder.name
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_protocol(item):
+    """Unlike a fixture, this also covers the set-up of a module's fixtures."""
+    with pytest.MonkeyPatch.context() as patch:
+        if tier(item) == "quick":
+            _isolate(patch, item.config.stash[_HOME])
+        return (yield)
+
+
+def _isolate(patch, folder):
+    for name in list(os.environ):
+        if name.startswith(("DOCKER_", "LABCTL_")) or name.lower().endswith("_proxy"):
+            patch.delenv(name)
+    patch.setenv("DOCKER_CONFIG", folder)
+    patch.setenv("DOCKER_HOST", "unix:///nonexistent/docker.sock")
+    patch.setenv("LABCTL_HOME", folder)
+    patch.setenv("LABCTL_LANG", "en")
