@@ -7,7 +7,7 @@ import pytest
 
 from labctl.config.config_files import IMAGE
 from tests.docker.own_engine import machine_lock
-from tests.docs.shell import clean_environment, run
+from tests.docs.shell import clean_environment, installed, run
 from tools.harness.pages import ROOT
 
 pytestmark = [
@@ -42,6 +42,8 @@ def test_engine_is_current_and_uses_the_containerd_image_store():
     ids=["lab", "prune", "compose", "image"],
 )
 def test_container_tests_pass_on_a_current_engine(paths):
+    for plugin in ("docker-buildx", "docker-compose"):
+        installed(plugin)  # now: nothing can be downloaded beside that engine
     # This engine has its own /usr, so it cannot mount the machine's Java or Python.
     options = ("-q", "-k", "not java_container and not socket")
     output = run_with_current_engine(sys.executable, "-m", "pytest", *options, *paths)
