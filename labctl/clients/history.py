@@ -11,10 +11,12 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from labctl.system.atomic import write_atomically
+from labctl.system.inputs import read_limited
 
 WRITE_OPS = frozenset({"create", "set", "delete"})
 READ_OPS = frozenset({"get", "exists", "children"})
 EVENT_NAMES = {1: "created", 2: "deleted", 3: "changed", 4: "children"}
+_FILE_BYTES_MAX = 1 << 30
 
 
 class ZnodeStat(NamedTuple):
@@ -116,7 +118,8 @@ class History:
 def load(path: Path) -> History:
     """Read a history from a file of JSON lines."""
     history = History()
-    for line in path.read_text(encoding="utf-8").splitlines(keepends=True):
+    data = read_limited(path, _FILE_BYTES_MAX, "data.check.shorten")
+    for line in data.decode("utf-8").splitlines(keepends=True):
         try:
             document = json.loads(line)
         except RecursionError:

@@ -26,6 +26,7 @@ from labctl.runtimes.java.streams import all_events
 from labctl.system import clock
 from labctl.system.atomic import write_atomically
 from labctl.system.home import home, lab_folder, lab_names
+from labctl.system.inputs import read_limited
 from labctl.system.outputs import (
     GZIP_MAGIC,
     HEAD_BYTES,
@@ -40,6 +41,7 @@ if TYPE_CHECKING:
 RECORDINGS_KEPT = 20
 _MAX_ID_SHIFT_S = 1000
 _UNPACKED_BYTES_ALLOWED = 128 << 20  # however small the file is
+_PLAIN_BYTES_MAX = 512 << 20  # of a file that is not compressed
 _COMPRESSION_RATIO_MAX = 50  # recordings shrink to about a tenth
 _MTIME_TOLERANCE_S = 2  # from a gzip header's whole second until the file is written
 LATEST = "latest"
@@ -178,7 +180,10 @@ def find(
 def load(path: Path) -> Recording:
     """Read a recording from a file."""
     try:
-        text = _unpack(path) if _is_packed(path) else path.read_bytes()
+        if _is_packed(path):
+            text = _unpack(path)
+        else:
+            text = read_limited(path, _PLAIN_BYTES_MAX, "run.compress", NO_MATCH)
         lines = text.decode("utf-8", "replace").splitlines()
     except (OSError, EOFError, zlib.error) as error:
         params = {"path": path, "why": str(error)}

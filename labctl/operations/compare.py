@@ -17,16 +17,19 @@ from labctl.config.topology import JAVA, LabSpec, free_base_port
 from labctl.console.console import Console
 from labctl.console.results import Json, Result
 from labctl.errors import ASKED_FALSE, DONE, USAGE, LabError, root_cause_text
+from labctl.i18n.decoding import decode_text
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
 from labctl.operations.up import kill_nodes, up
 from labctl.runtimes.java.choice import parse
 from labctl.runtimes.java.distribution import is_image, locate
 from labctl.system import clock
+from labctl.system.inputs import read_limited
 from labctl.system.lock import locked
 from node.zxid import counter_of
 
 _PORT = 21_010  # clear of the ports of `play`
+_SCRIPT_BYTES_MAX = 16 << 20
 _SESSION_TIMEOUT_MS = 40_000
 KINDS = ANSWER, EVENTS, TREE = "answer", "events", "tree"
 
@@ -66,13 +69,13 @@ def compare(
 def read_script(path: Path) -> Script:
     """Parse a script of `labctl sh` commands; an error names its line."""
     try:
-        lines = path.read_text(encoding="utf-8-sig").splitlines()
+        data = read_limited(path, _SCRIPT_BYTES_MAX, "compare.shorten")
     except (OSError, ValueError) as error:
         raise LabError.of(
             "compare.unreadable", USAGE, path=path, why=root_cause_text(error)
         ) from None
     script = {}
-    for number, line in enumerate(map(str.strip, lines), 1):
+    for number, line in enumerate(map(str.strip, decode_text(data).splitlines()), 1):
         if not line or line.startswith("#"):
             continue
         try:

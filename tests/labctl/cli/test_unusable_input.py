@@ -6,10 +6,12 @@ import io
 
 import pytest
 
-from labctl.errors import DONE, NO_MATCH, USAGE
+from labctl.errors import DONE, NO_MATCH, USAGE, LabError
 from labctl.execution.parser import parse
 from labctl.execution.sandbox import Sandbox
 from labctl.lab import runs
+from labctl.operations.compare import read_script
+from labctl.system.inputs import read_limited
 
 GBK_CHARACTER = b"\xd6\xd0".decode("utf-8", "surrogateescape")
 
@@ -19,6 +21,15 @@ def sandbox():
     with Sandbox() as sandbox:
         sandbox.run("up")
         yield sandbox
+
+
+@pytest.fixture(scope="module")
+def huge_file(tmp_path_factory):
+    path = tmp_path_factory.mktemp("sparse") / "huge.jsonl"
+    with path.open("wb") as file:
+        file.truncate((1 << 30) + 1)
+    yield path
+    path.unlink()
 
 
 @pytest.mark.parametrize(
@@ -39,6 +50,39 @@ def test_gzip_that_unpacks_beyond_the_limit_is_refused(sandbox, tmp_path, monkey
     result = sandbox.run(["export", str(path)])
     assert result.code == NO_MATCH
     assert "unpacks to more than 1 MiB" in result.err
+
+
+@pytest.mark.parametrize(
+    ("command", "code"),
+    [("replay", NO_MATCH), ("why --run", NO_MATCH), ("check history", USAGE)],
+)
+def test_huge_file_is_refused(sandbox, huge_file, command, code):
+    result = sandbox.run([*command.split(), str(huge_file)])
+    assert (result.code, "is larger than" in result.err) == (code, True)
+
+
+def test_huge_compare_script_is_refused(huge_file):
+    with pytest.raises(LabError, match="is larger than 16 MiB"):
+        read_script(huge_file)
+
+
+def test_limit_also_holds_for_a_file_that_has_no_size(tmp_path, monkeypatch):
+    path = tmp_path / "pipe"
+    path.touch()
+    no_size = path.stat()
+    path.write_bytes(b"12345")
+    with monkeypatch.context() as patch:
+        patch.setattr(type(path), "stat", lambda _path: no_size)
+        assert read_limited(path, 5, "run.hint") == b"12345"
+        with pytest.raises(LabError):
+            read_limited(path, 4, "run.hint")
+
+
+@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16", "gbk"])
+def test_compare_script_is_read_as_windows_saves_it(tmp_path, encoding):
+    path = tmp_path / "script.txt"
+    path.write_bytes("create /a 无花果\r\n".encode(encoding))
+    assert list(read_script(path)) == ["1: create /a 无花果"]
 
 
 def test_real_recording_opens_whatever_its_size(sandbox, tmp_path, monkeypatch):
