@@ -59,6 +59,7 @@ def go(ctx: Context) -> None:
 @timeline_command("labctl undo 3", access=Access.REWIND, reveals_outcome=False)
 def undo(ctx: Context, count: Annotated[int, Argument(min=1)] = 1) -> None:
     """Take back the last commands of a simulated lab."""
+    from labctl.config.rewrites import reporting_rewrites
     from labctl.execution.simulated import simulation_of
     from labctl.runtimes.sim_script import CachedClock, read_script, simulated
     from labctl.system import clock
@@ -76,7 +77,8 @@ def undo(ctx: Context, count: Annotated[int, Argument(min=1)] = 1) -> None:
             from labctl.classroom.attempts.sim_time import rewind_journal
 
             rewind_journal(ctx.lab, kept_commands[-1].at_ms, count)
-        simulation.rewind(script._replace(commands=kept_commands), ctx.console)
+        with reporting_rewrites(folder, ctx.console.remark):
+            simulation.rewind(script._replace(commands=kept_commands), ctx.console)
     for undone_entry in reversed(script.commands[-count:]):
         ctx.console.print(Text("undo.done", {"verb": shlex.join(undone_entry.args)}))
     with clock.use_clock(CachedClock(folder)):

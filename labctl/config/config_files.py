@@ -136,6 +136,11 @@ def write_node(folder: Path, node: Node, config: str) -> None:
     folder.mkdir(parents=True, exist_ok=True)
     remove_files(folder.parent, only=rf"n{node.sid}/zoo\.cfg\.")
     write_atomically(folder / "zoo.cfg", config.encode())
+    ensure_my_id(node)
+
+
+def ensure_my_id(node: Node) -> None:
+    """Write a node's `myid` if it has none."""
     data = Path(node.data_dir)
     data.mkdir(parents=True, exist_ok=True)
     if not (data / "myid").exists():

@@ -30,7 +30,8 @@ def recovered(name: str, folder: Path) -> Topology | None:
         runtime = make_runtime(topology, folder)
         assert isinstance(runtime, RemoteFiles)
         for sid in topology.sids:
-            runtime.write_config(sid)
+            if not runtime.has_config(sid):
+                runtime.write_config(sid)
         save(topology, folder)  # last: this file is what makes it a lab
         return topology
     return compose_lab(name, folder, None)

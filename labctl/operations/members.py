@@ -10,6 +10,7 @@ from collections.abc import Mapping, Sequence
 
 from labctl.clients import reconfig
 from labctl.clients.endpoints import nodes_to_try
+from labctl.config.rewrites import reporting_rewrites
 from labctl.config.topology import (
     MAX_NODES_UNCONFIRMED,
     OBSERVER,
@@ -72,8 +73,9 @@ def _configure_new_nodes(lab: OpenLab, target: Topology, sids: Sequence[int]) ->
     before = lab.topology
     lab.set_topology(target)
     try:
-        for sid in sids:
-            lab.runtime.configure(sid)
+        with reporting_rewrites(lab.folder, lab.console.remark):
+            for sid in sids:
+                lab.runtime.configure(sid)
     except BaseException:
         lab.set_topology(before)
         raise

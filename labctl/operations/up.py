@@ -10,6 +10,7 @@ from pathlib import Path
 from labctl.config import topology as plans
 from labctl.config.adopt import adopt, matches
 from labctl.config.adopted_files import adoption_notes
+from labctl.config.rewrites import reporting_rewrites
 from labctl.config.topology import MAX_NODES_UNCONFIRMED, LabSpec, Topology, traits
 from labctl.console.console import Console
 from labctl.console.line import BRIEF
@@ -334,7 +335,26 @@ def prepare(lab: OpenLab, sids: Sequence[int], *, fresh: bool, together: bool) -
     flags = {"--together": together, "--dynamic": topology.dynamic}
     flags["--patient"] = plans.PATIENT_SETTINGS.items() <= topology.settings.items()
     lab.record_command("up", [flag for flag, is_set in flags.items() if is_set], sids)
-    print_progress(lab.runtime.create(), lab.console)
+    with reporting_rewrites(lab.folder, lab.console.remark):
+        for sid in topology.sids:
+            if _is_config_outdated(lab, sid, fresh=fresh):
+                lab.runtime.configure(sid)
+        print_progress(lab.runtime.create(), lab.console)
+
+
+def _is_config_outdated(lab: OpenLab, sid: int, *, fresh: bool) -> bool:
+    """Return whether a zoo.cfg is an earlier lab's, or older than its original."""
+    topology = lab.topology
+    if topology.dynamic or traits(topology.runtime).virtual_time:
+        return False  # the file belongs to the server, or to the simulation's script
+    if not lab.runtime.has_config(sid):
+        return False
+    if fresh:
+        return True
+    if sid not in topology.files or not Path(topology.files[sid]).exists():
+        return False
+    copy = lab.runtime.node_folder(sid) / "zoo.cfg"
+    return Path(topology.files[sid]).stat().st_mtime > copy.stat().st_mtime
 
 
 def _bring_up(

@@ -91,6 +91,10 @@ class Runtime(Protocol):
     def configure(self, sid: int) -> None:
         """Rewrite one node's files with the current members."""
 
+    def has_config(self, sid: int) -> bool:
+        """Return whether a node has a zoo.cfg, which the user may have edited."""
+        return (self.node_folder(sid) / "zoo.cfg").exists()
+
     def update_code(self) -> Iterator[Text]:
         """Make the nodes that start next run the current source; yield progress."""
         yield from ()  # a process reads it when it starts

@@ -76,11 +76,14 @@ class ProcessRuntime(LocalFiles):
         self.outside_servers: dict[int, tuple[int, str]] = {}  # pid and command line
 
     def create(self) -> Iterator[Text]:
-        """Write each node's config files, preserving dynamic membership files."""
-        for sid in self.topology.sids:
-            config = self.node_folder(sid) / "zoo.cfg"
-            if not (self.topology.dynamic and config.exists()):
-                self.configure(sid)
+        """Write the config files that are missing."""
+        from labctl.config.config_files import ensure_my_id
+
+        for node in self.topology.nodes:
+            if self.has_config(node.sid):
+                ensure_my_id(node)
+            else:
+                self.configure(node.sid)
         yield from ()
 
     def start(self, sid: int) -> None:

@@ -98,7 +98,11 @@ class DockerRuntime(ContainerOutput):
         self._is_image_current = not self._chosen_image()
         self._ensure_network()
         for sid in self.topology.sids:
-            if not (self.topology.dynamic and self._container_by_name(sid)):
+            # With reconfig, only a node's container has its current members.
+            is_dynamic = self.topology.dynamic
+            if not (
+                self._container_by_name(sid) if is_dynamic else self.has_config(sid)
+            ):
                 self.configure(sid)
         if (host := self.topology.nodes[0].host) != LOOPBACK:
             yield Text("docker.remote", {"host": host})

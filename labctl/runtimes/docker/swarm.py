@@ -88,7 +88,8 @@ class SwarmRuntime(DockerRuntime):
         yield from self.update_code()
         self._ensure_network()
         for sid in self.topology.sids:
-            config_files.write_container_config(self.folder, self.topology, sid)
+            if self.topology.dynamic or not self.has_config(sid):
+                config_files.write_container_config(self.folder, self.topology, sid)
 
     def prepare_starts(self, sids: Sequence[int]) -> None:
         """Do nothing: a service starts as soon as it is created."""

@@ -73,7 +73,8 @@ class KubernetesRuntime(RemoteFiles):
         self._check_names_are_free()
         store_owner(self.folder, self.labels)
         for sid in self.topology.sids:
-            self.configure(sid)
+            if not self.has_config(sid):
+                self.configure(sid)
         texts = {sid: self._zoo_cfg(sid) for sid in self.topology.sids}
         objects.remember_context(self.cluster)
         annotation = {TOPOLOGY: to_json(self.topology)}

@@ -1,0 +1,40 @@
+"""Tells the user when a command replaces a zoo.cfg, which they may have edited."""
+
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
+from pathlib import Path
+
+from labctl.i18n.decoding import decode_text
+from labctl.i18n.text import Text
+from node.config_keys import hide_secret
+
+# With reconfig, a server moves these between zoo.cfg and its dynamic file by itself.
+_MEMBERSHIP = ("server.", "group.", "weight.", "clientPort", "dynamicConfigFile")
+
+
+@contextmanager
+def reporting_rewrites(folder: Path, report: Callable[[Text], None]) -> Iterator[None]:
+    """Report the lines that the block changes in a lab's existing zoo.cfg files."""
+    before = _lines_by_node(folder)
+    try:
+        yield
+    finally:
+        for node, new in _lines_by_node(folder).items():
+            old = before.get(node, new)
+            changes = [f"- {line}" for line in old if line not in new]
+            changes += [f"+ {line}" for line in new if line not in old]
+            if changes:
+                report(Text("config.rewritten", {"node": node}))
+            for change in changes:
+                report(Text("as-is", {"text": f"  {hide_secret(change)}"}))
+
+
+def _lines_by_node(folder: Path) -> dict[str, list[str]]:
+    found = {}
+    for path in sorted(folder.glob("n*/zoo.cfg")):
+        with suppress(OSError):
+            lines = list(filter(str.strip, decode_text(path.read_bytes()).splitlines()))
+            if "reconfigEnabled=true" in lines:
+                lines = [line for line in lines if not line.startswith(_MEMBERSHIP)]
+            found[path.parent.name] = lines
+    return found

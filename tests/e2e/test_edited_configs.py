@@ -1,0 +1,90 @@
+"""A command keeps the user's edit of a zoo.cfg, or shows the lines that it replaces."""
+
+import os
+import shutil
+
+import pytest
+
+from tools.harness.labs import sample_config_files
+
+pytestmark = pytest.mark.e2e
+
+EDIT = "maxClientCnxns=7"
+RUNTIMES = ["sim", "process", pytest.param("docker", marks=pytest.mark.docker)]
+
+
+def edit(cli):
+    paths = sorted(cli.home.glob("labs/*/n?/zoo.cfg"))
+    assert len(paths) == 3
+    for path in paths:
+        path.write_text(f"{path.read_text()}{EDIT}\n")
+    return paths
+
+
+def remarks(cli, *args):
+    result = cli.run(*args)
+    assert result.returncode == 0, result
+    return [line.strip() for line in result.stderr.splitlines()]
+
+
+def replaced(sid, *changes):
+    return [f"n{sid}'s zoo.cfg was replaced, which changes these lines:", *changes]
+
+
+@pytest.mark.parametrize("runtime", RUNTIMES)
+def test_up_keeps_edits(cli, runtime):
+    cli.runtime = runtime
+    cli.up()
+    paths = edit(cli)
+    cli.ok("kill", "1")
+    if runtime == "docker":  # the lab is then recovered from its containers
+        (paths[0].parents[1] / "lab.json").unlink()
+    assert remarks(cli, "up") == []
+    assert all(EDIT in path.read_text() for path in paths)
+
+
+def test_up_writes_a_deleted_config_and_myid_again(lab_cli):
+    lab_cli.ok("kill", "1,3")
+    (lab_cli.home / "labs/default/n1/zoo.cfg").unlink()
+    shutil.rmtree(lab_cli.home / "labs/default/n3/data")
+    assert "3/3 voters" in lab_cli.ok("up")
+
+
+def test_newer_original_replaces_only_its_own_copy(cli, tmp_path):
+    cli.files = sample_config_files(tmp_path, cli.base_port)
+    cli.up()
+    paths = edit(cli)
+    original = min(tmp_path.glob("zoo_sample*.cfg"))
+    original.write_text(f"{original.read_text()}\nsnapCount=77\n")
+    os.utime(paths[0], (0, 0))
+    cli.ok("kill", "1")
+    assert remarks(cli, "up") == replaced(1, f"- {EDIT}", "+ snapCount=77")
+    assert [EDIT in path.read_text() for path in paths] == [False, True, True]
+
+
+def test_new_lab_on_the_data_of_a_lost_one_shows_the_edits(lab_cli):
+    edit(lab_cli)
+    lab_cli.ok("kill", "all")
+    (lab_cli.home / "labs/default/lab.json").unlink()
+    options = ("--runtime", "process", "--base-port", str(lab_cli.base_port))
+    assert remarks(lab_cli, "up", *options).count(f"- {EDIT}") == 3
+
+
+@pytest.mark.full(but=["sim"])
+@pytest.mark.parametrize("runtime", RUNTIMES)
+def test_adding_a_removed_server_shows_its_edit_and_nothing_else(cli, runtime):
+    cli.runtime = runtime
+    cli.up("--dynamic")
+    cli.ok("remove", "3")
+    edit(cli)
+    assert remarks(cli, "add", "3") == replaced(3, f"- {EDIT}")
+
+
+@pytest.mark.parametrize("line", ["undo", "start 1"])
+def test_simulated_lab_that_goes_back_shows_the_edits(cli, line):
+    cli.ok("up", "--runtime", "sim")
+    cli.ok("kill", "1")
+    if line != "undo":  # as a killed command leaves it
+        (cli.home / "labs/default/sim/busy").touch()
+    edit(cli)
+    assert remarks(cli, *line.split()).count(f"- {EDIT}") == 3
