@@ -15,7 +15,6 @@ from labctl.i18n.text import Text
 from labctl.runtimes.sim_script import (
     CachedClock,
     Script,
-    read_cached_status,
     read_script,
 )
 from labctl.system import clock
@@ -91,31 +90,16 @@ def run_in_virtual_time(ctx: Context, action: Action, new: Script | None = None)
     if ctx.caller.may_debug and not ctx.console.prints_json:
         action = partial(run_with_breakpoints, ctx, action)
     with simulation.locked(ctx.command.name):
-        try:
-            script: Script | None = new or read_script(simulation.folder)
-        except LabError:
-            if not ctx.command.removes_lab:  # a damaged lab can still be removed
-                raise
-            script = None
-        if script is None or (script.rules and ctx.command.removes_lab):
-            # The script or the student's code may be gone.
-            script = _empty_script(ctx)
+        args = ctx.invocation.args
+        if ctx.command.removes_lab:
+            with _report_violations(ctx):
+                return simulation.remove(args, action, console)
+        script = new or read_script(simulation.folder)
         needs_monitor = script.bug or script.rules
         if needs_monitor:  # the evidence of a bug is in the steps that a summary omits
             ctx.console.prefers_summary = False
         with _report_violations(ctx) if needs_monitor else nullcontext():
-            args = ctx.invocation.args
-            try:
-                return simulation.perform(script, args, action, console)
-            except SourceError:
-                if not ctx.command.removes_lab:
-                    raise
-                return simulation.perform(_empty_script(ctx), args, action, console)
-
-
-def _empty_script(ctx: Context) -> Script:
-    """Return a script for removing a lab whose own cannot be replayed."""
-    return Script(0, origin_ms=read_cached_status(ctx.folder).now_ms)
+            return simulation.perform(script, args, action, console)
 
 
 @contextmanager

@@ -23,6 +23,8 @@ from labctl.operations.prune import (
 from labctl.operations.up import await_exit
 from labctl.runtimes.base import PAUSED, UP
 from labctl.runtimes.owner import OWNER_FILE
+from labctl.runtimes.sim_script import CachedClock
+from labctl.system import clock
 from labctl.system.home import default_runtime, lab_folder, lab_names
 from labctl.system.lock import lock_holder, locked
 from labctl.system.ownership import contents, remove_files, remove_if_empty
@@ -125,7 +127,7 @@ def _take_down(
     try:
         with waiting_for_engine(lab, Text("down.waiting")):
             end_helpers(folder)
-            running = lab.nodes(UP, PAUSED)
+            running = _running_nodes(lab)
             record = _stop_and_archive(lab, running)
             removed_names = lab.remove()
     except BaseException as error:
@@ -146,6 +148,13 @@ def _take_down(
         if not node.owns_data:
             console.print(Text("down.stays", {"folder": node.data_dir}))
     return True
+
+
+def _running_nodes(lab: OpenLab) -> list[int]:
+    if not traits(lab.topology.runtime).virtual_time:
+        return lab.nodes(UP, PAUSED)
+    with clock.use_clock(CachedClock(lab.folder)):  # its servers may not be loaded
+        return lab.nodes(UP, PAUSED)
 
 
 def _stop_and_archive(lab: OpenLab, running: list[int]) -> Path | None:

@@ -2,6 +2,8 @@
 
 Unpickling runs code, so each checkpoint is signed with a key that copying invalidates.
 It is valid only for the same code, Python version, folder and commands.
+
+A checkpoint is only a cache: if it cannot be saved or loaded, the script is replayed.
 """
 
 import hmac
@@ -10,7 +12,7 @@ import pickle
 import re
 import sys
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from functools import cache
 from pathlib import Path
 from typing import NamedTuple
@@ -56,11 +58,9 @@ class CheckpointCache:
 
     def save(self, folder: Path, script: Script, machine: VirtualMachine) -> None:
         """Save the state after the whole script, if it can be pickled now."""
-        from simulator.lab.pickling import dump_machine
-
         checkpoints = self._prefix_checkpoints(script)
         if (checkpoints and checkpoints[-1].script == script) or not (
-            pickled := dump_machine(machine)
+            pickled := _pickled(machine)
         ):
             return
         files = checkpoints[-1].blocks.values() if checkpoints else ()
@@ -74,11 +74,13 @@ class CheckpointCache:
 
     def load(self, script: Script) -> Checkpoint | None:
         """Return the newest cached checkpoint taken at a prefix of this script."""
+        from simulator.lab.pickling import load_machine
+
         if not (checkpoints := self._prefix_checkpoints(script)):
             return None
         prefix, pickled, blocks = checkpoints[-1]
         files = {name: b"".join(file) for name, file in blocks.items()}
-        return Checkpoint(len(prefix.commands), pickle.loads(pickled), files)  # noqa: S301
+        return Checkpoint(len(prefix.commands), load_machine(pickled), files)
 
     def _prefix_checkpoints(self, script: Script) -> list[_CachedCheckpoint]:
         return [entry for entry in self._entries if script.begins_with(entry.script)]
@@ -88,18 +90,22 @@ def _split_blocks(data: bytes) -> list[bytes]:
     return [data[pos : pos + _BLOCK_BYTES] for pos in range(0, len(data), _BLOCK_BYTES)]
 
 
-def save(folder: Path, script: Script, machine: VirtualMachine) -> None:
-    """Save the state after the whole script, if it can be pickled now."""
+def _pickled(machine: VirtualMachine) -> bytes | None:
     from simulator.lab.pickling import dump_machine
 
-    if (pickled := dump_machine(machine)) is not None:
+    with suppress(Exception):  # edited source may keep anything in a server
+        return dump_machine(machine)
+    return None
+
+
+def save(folder: Path, script: Script, machine: VirtualMachine) -> None:
+    """Save the state after the whole script, if it can be pickled now."""
+    if (pickled := _pickled(machine)) is None:
+        return
+    count = len(script.commands)
+    with suppress(OSError, UnicodeError):  # the key may be damaged
         body = pickle.dumps((pickled, read_files(folder)))
-        count = len(script.commands)
-        try:
-            signature = _signature(folder, script, body)
-            write_atomically(_path(folder, count), signature + body)
-        except OSError:  # it is only a cache: the script can be replayed
-            return
+        write_atomically(_path(folder, count), _signature(folder, script, body) + body)
         saved_numbers = [n for n in range(count) if _path(folder, n).exists()]
         for old in saved_numbers[: 1 - DISK_CHECKPOINTS_MAX]:
             _path(folder, old).unlink()
@@ -107,8 +113,10 @@ def save(folder: Path, script: Script, machine: VirtualMachine) -> None:
 
 def load(folder: Path, script: Script) -> Checkpoint | None:
     """Load the newest valid checkpoint taken at a prefix of this script."""
+    from simulator.lab.pickling import load_machine
+
     for count in range(len(script.commands), 0, -1):
-        if _path(folder, count).exists():
+        with suppress(Exception):  # unpickling can raise anything
             data = _path(folder, count).read_bytes()
             body = data[_SIGNATURE_BYTES:]
             expected = _signature(
@@ -116,7 +124,7 @@ def load(folder: Path, script: Script) -> Checkpoint | None:
             )
             if hmac.compare_digest(data[:_SIGNATURE_BYTES], expected):
                 pickled, files = pickle.loads(body)  # noqa: S301  (signed by us)
-                return Checkpoint(count, pickle.loads(pickled), files)  # noqa: S301
+                return Checkpoint(count, load_machine(pickled), files)
     return None
 
 

@@ -12,12 +12,13 @@ import os
 import re
 import shlex
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import AbstractContextManager, contextmanager, nullcontext
+from contextlib import AbstractContextManager, ExitStack, contextmanager, nullcontext
 from functools import partial
 from pathlib import Path
 from typing import NoReturn
 
 from labctl.config import topology
+from labctl.config.rewrites import reporting_rewrites
 from labctl.console.console import Console
 from labctl.console.streams import redirected
 from labctl.errors import INTERRUPTED, NO_SPACE_ERRNOS, TIMED_OUT, USAGE, LabError
@@ -107,9 +108,13 @@ class Simulation:
         edits = self._cfg_edits()
         is_new = not (self.folder / "lab.json").exists()
         with self._patched_servers(script):
-            self._restore(script, console)
+            with ExitStack() as stack:
+                # After a killed command, an edit cannot be told from its writes.
+                if (self.folder / BUSY_MARKER).exists():
+                    stack.enter_context(reporting_rewrites(self.folder, console.remark))
+                self._restore(script, console)
             before = self.script
-            sizes = {path: path.stat().st_size for path in self._event_log_paths()}
+            sizes = self._log_sizes()
             try:
                 return self._run_and_save(ScriptEntry(tuple(args), files=edits), action)
             except LabError:
@@ -138,12 +143,36 @@ class Simulation:
                     console.remark(Text("sim.rolled-back"))
                 raise
 
+    def remove(
+        self, args: Sequence[str], action: Callable[[], int], console: Console
+    ) -> int:
+        """Run the command that removes the lab, without replaying its script."""
+        if self.machine is not None and not self.script.rules:  # those may be gone
+            return self.perform(self.script, args, action, console)
+        self.close()
+        now_ms = math.ceil(read_cached_status(self.folder).now_ms)
+        sizes = self._log_sizes()
+        try:
+            with clock.use_clock(clock.VirtualClock(VirtualMachine(0, now_ms))):
+                return action()
+        except BaseException as error:
+            self._truncate_logs(sizes)
+            if isinstance(error, OSError | KeyboardInterrupt):
+                console.remark(Text("sim.unchanged"))
+            raise
+
+    def _log_sizes(self) -> dict[Path, int]:
+        return {path: path.stat().st_size for path in self._event_log_paths()}
+
+    def _truncate_logs(self, sizes: Mapping[Path, int]) -> None:
+        for path, size in self._log_sizes().items():
+            os.truncate(path, min(sizes.get(path, 0), size))
+
     def _roll_back(
         self, script: Script, sizes: Mapping[Path, int], console: Console
     ) -> None:
         """Undo a failed command, given the script and the logs' sizes before it."""
-        for path in self._event_log_paths():  # first, because it needs no space
-            os.truncate(path, min(sizes.get(path, 0), path.stat().st_size))
+        self._truncate_logs(sizes)  # first, because it needs no space
         if self.script != script:
             write_script(self.folder, script)
         self._restore(script, console)
@@ -239,7 +268,7 @@ class Simulation:
         machine = self.machine
         assert machine is not None
         self._write(entry.files)
-        sizes = {path: path.stat().st_size for path in self._event_log_paths()}
+        sizes = self._log_sizes()
         began_s = machine.now_s
         machine.deadline_s = began_s + self.limit_s
         virtual_clock = clock.VirtualClock(machine)

@@ -2,12 +2,16 @@
 
 A running coroutine cannot be pickled; examples are a background client, or a server
 that is connecting over a cut link.
+
+Sockets lead from each server to all the others, which would make the pickler recurse
+too deeply in a large lab. So a socket is stored empty, and filled by a later pickle.
 """
 
 import asyncio
 import io
 import itertools
 import marshal
+import pickle
 import struct
 import threading
 from types import CodeType
@@ -17,6 +21,7 @@ import cloudpickle  # type: ignore[import-untyped]
 
 from simulator.lab.loop import Loop
 from simulator.lab.machine import VirtualMachine
+from simulator.lab.sockets import Socket
 
 _LOCK_TYPE = type(threading.RLock())
 
@@ -29,12 +34,34 @@ def dump_machine(machine: VirtualMachine) -> bytes | None:
         if call.loop.is_closed():
             call.cancel()
     data = io.BytesIO()
-    _Pickler(data).dump(machine)
+    pickler = _Pickler(data)
+    pickler.dump(machine)
+    while sockets := pickler.empty_sockets:
+        pickler.empty_sockets = []
+        pickler.dump([(socket, vars(socket)) for socket in sockets])
+    pickler.dump([])
     return data.getvalue()
 
 
+def load_machine(data: bytes) -> VirtualMachine:
+    """Return the machine that `dump_machine` stored; the data must be trusted."""
+    unpickler = pickle.Unpickler(io.BytesIO(data))  # noqa: S301
+    machine: VirtualMachine = unpickler.load()
+    while states := unpickler.load():
+        for socket, state in states:
+            vars(socket).update(state)
+    return machine
+
+
 class _Pickler(cloudpickle.Pickler):  # type: ignore[misc]
+    def __init__(self, file: io.BytesIO) -> None:
+        super().__init__(file)
+        self.empty_sockets: list[Socket] = []
+
     def reducer_override(self, obj: Any) -> Any:
+        if isinstance(obj, Socket):
+            self.empty_sockets.append(obj)
+            return object.__new__, (type(obj),)
         if isinstance(obj, asyncio.Future):  # nobody awaits it: there is no task
             return _restore_future, (obj.get_loop(), obj.done())
         if isinstance(obj, asyncio.StreamReaderProtocol):  # of a client that has left

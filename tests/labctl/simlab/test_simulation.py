@@ -15,6 +15,7 @@ from labctl.errors import CONFLICT, ENVIRONMENT, INTERRUPTED, NO_MATCH, USAGE
 from labctl.execution.context import Caller
 from labctl.execution.execute import run_command_line
 from labctl.execution.sandbox import Sandbox
+from labctl.lab import runs
 from labctl.lab.open_lab import OpenLab
 from labctl.runtimes.sim_script import SCRIPT_FILE, read_script
 from labctl.simlab.simulation import Simulation
@@ -119,6 +120,37 @@ def test_checkpoint_avoids_a_replay_unless_the_lab_was_copied(folder, replayed) 
     shutil.copytree(folder.rename(folder.with_name("original")), folder)
     run_commands("tree", "tree")
     assert replayed == ["up", "kill", "start"]
+
+
+@pytest.mark.usefixtures("folder")
+def test_large_lab_gets_a_checkpoint_too(replayed):
+    run_commands("up --runtime sim --nodes 21 --yes", "kill 1")
+    assert replayed == []
+
+
+@pytest.mark.usefixtures("folder")
+@pytest.mark.parametrize("function", ["dump_machine", "load_machine"])
+def test_failing_checkpoint_only_costs_a_replay(replayed, monkeypatch, function):
+    monkeypatch.setattr(f"simulator.lab.pickling.{function}", lambda _: 1 / 0)
+    run_commands(UP_COMMAND, "kill 1")
+    assert replayed == ["up"]
+
+
+def test_down_replays_nothing_and_records_whom_it_killed(folder, replayed):
+    run_commands(UP_COMMAND, "kill 1", "load --background")  # so no checkpoint is saved
+    run_commands("down --yes")
+    assert replayed == []
+    *_, command, first, second = runs.load(runs.saved_paths()[0]).records
+    assert (command.event.verb, first.event.sid, second.event.sid) == ("down", 2, 3)
+    assert not folder.exists()
+
+
+def test_down_that_cannot_save_the_recording_changes_nothing(folder):
+    run_commands(UP_COMMAND, "kill 1")
+    before = recording(folder), read_script(folder)
+    runs.folder().write_text("a file in the folder's place")
+    run_commands("down --yes", code=ENVIRONMENT)
+    assert (recording(folder), read_script(folder)) == before
 
 
 @pytest.mark.usefixtures("folder")
