@@ -329,7 +329,10 @@ class TlsListener:
         """Stop listening, and drop the handshakes in progress."""
         for task in self.tasks:
             task.cancel()
-        for sock in self.listening:
+        while self.listening:
+            sock = self.listening.pop()
+            # Windows' select() fails if the loop still waits for a closed socket.
+            asyncio.get_running_loop().remove_reader(sock)
             sock.close()
 
     def _run(self, work: Coroutine[Any, Any, None]) -> None:
