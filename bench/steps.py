@@ -266,7 +266,12 @@ def _zoo_cfg(folder: Path, sid: int) -> Path:
     data = folder / str(sid)
     data.mkdir()
     (data / "myid").write_text(f"{sid}\n")
-    lines = [f"dataDir={data}", "clientPort=2181", "initLimit=10", "syncLimit=5"]
+    lines = [
+        f"dataDir={data.as_posix()}",
+        "clientPort=2181",
+        "initLimit=10",
+        "syncLimit=5",
+    ]
     lines += [f"server.{n}=127.0.0.1:288{n}:388{n}" for n in SIDS]
     path = data / "zoo.cfg"
     path.write_text("\n".join(["tickTime=2000", *lines]))

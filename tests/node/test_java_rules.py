@@ -35,13 +35,13 @@ def test_node_accepts_a_config_that_java_rejects_and_doctor_flags_it(
     )
     (tmp_path / "myid").write_text("1\n")
     (warning,) = load_config(str(path)).warnings
-    assert warning.startswith(f"{path}:{line}: Java ZooKeeper would not start")
+    assert warning.startswith(f"{path!s}:{line}: Java ZooKeeper would not start")
     findings = report.check_files([path], lambda _: ["127.0.0.1"])
     faults = [
         (finding.key, finding.where)
         for finding in findings
         if finding.severity == "fix"
     ]
-    assert faults == [("java-refuses", f"{path}:{line}")]
+    assert faults == [("java-refuses", f"{path!s}:{line}")]
     assert "trailing" not in {finding.key for finding in findings}
     report.require_valid_config(Console("en"), [path])  # `labctl up --config` goes on

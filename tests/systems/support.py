@@ -30,6 +30,11 @@ POSIX_ONLY_TESTS = {
         labctl/console/test_console.py::test_broken_pipe_is_recorded
         labctl/live/test_security.py::test_token_is_created_once
     """,
+    "symbolic links": "labctl/system/test_ownership.py::test_links_are_neither",
+    "the number of modules that Python loads on POSIX": """
+        labctl/cli/test_app.py::test_command_imports_only_the_modules_it_needs[words2
+        labctl/cli/test_completion.py::test_completion_imports_few_modules
+    """,
     "a clock finer than 16 ms": """
         node/faults/test_active.py::test_replacing_a_fault
         node/faults/test_link_faults.py::test_link_fault_expires
@@ -89,6 +94,10 @@ if sys.platform == "win32":
 
         def __format__(self, _spec):
             return self.as_posix()
+
+        def write_text(self, data, encoding=None, errors=None, newline="\n"):
+            """Keep the test's own line endings, which `doctor` examines."""
+            return super().write_text(data, encoding, errors, newline)
 
     @pytest.fixture
     def tmp_path(tmp_path):

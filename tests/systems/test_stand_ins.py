@@ -1,21 +1,56 @@
 """Runs other tests under wine, and without the features that macOS lacks."""
 
 import pytest
+import yaml
 
 from tests.docker.own_engine import machine_lock
+from tests.docker.slow_engine import slow_engine
 from tests.docs.shell import clean_environment, run
 from tools.harness.pages import ROOT
 
 pytestmark = pytest.mark.slow
 
 
-@pytest.mark.wine
+def under_wine(test):
+    """These tests share one wine prefix, so each may have to wait for the others."""
+    return pytest.mark.wine(pytest.mark.timeout(3 * 3600)(test))
+
+
+def make_windows(args, **variables):
+    with machine_lock("quorumlab-wine"):
+        command = ["make", "windows", f"ARGS={args}"]
+        return run(command, ROOT, clean_environment() | variables)
+
+
+@under_wine
 @pytest.mark.full(but=["short"])
 @pytest.mark.parametrize("args", ["--short", ""], ids=["short", "whole"])
 def test_lab_works_on_cpython_for_windows(args):
-    with machine_lock("quorumlab-wine"):  # both cases use one wine prefix
-        output = run(["make", "windows", f"ARGS={args}"], ROOT, clean_environment())
-    assert " passed" in output
+    assert " passed" in make_windows(args)
+
+
+@under_wine
+@pytest.mark.full
+@pytest.mark.parametrize("part", ["1/3", "2/3", "3/3"])
+def test_quick_tests_of_the_windows_workflow_pass(part):
+    assert " passed" in make_windows(f"--tier quick --shard {part} tests")
+
+
+@under_wine
+@pytest.mark.full
+def test_system_tests_of_the_windows_workflow_pass():
+    workflow = yaml.safe_load((ROOT / ".github/workflows/systems.yml").read_bytes())
+    options = workflow["jobs"]["test"]["steps"][-1]["env"]["ARGS"]
+    assert " passed" in make_windows("--tier system tests", PYTEST_ADDOPTS=options)
+
+
+@under_wine
+@pytest.mark.full
+@pytest.mark.docker
+def test_lab_works_on_an_engine_behind_a_named_pipe():
+    with slow_engine() as url:
+        output = make_windows("tests/systems/over_named_pipe.py", TEST_ENGINE=url)
+    assert "1 passed" in output
 
 
 @pytest.mark.full(but=["short"])

@@ -46,7 +46,7 @@ def _is_local(address: str) -> bool:
     """Return whether this machine has the address, by binding a socket to it."""
     family = socket.AF_INET6 if ":" in address else socket.AF_INET
     try:
-        with socket.socket(family, socket.SOCK_DGRAM) as probe:
+        with socket.socket(family) as probe:
             probe.bind((address, 0))
     except OSError:
         return False

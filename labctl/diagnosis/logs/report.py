@@ -80,7 +80,7 @@ def read_files(
 
 def _short_names(names: Sequence[str]) -> list[str]:
     """Return the suffix of each path that distinguishes it from the others."""
-    parts = [re.split("[/!]", name) for name in names]
+    parts = [re.split(r"[/\\!]", name) for name in names]
     for length in range(1, max(map(len, parts), default=1)):
         short_names = ["/".join(part[-length:]) for part in parts]
         if len(set(short_names)) == len(short_names):

@@ -32,7 +32,7 @@ steps:
 def start_exercise_and_run(sandbox, version, *lines):
     path = sandbox.home / "returns.yaml"
     path.write_text(EXERCISE.replace("VERSION", version))
-    for line in (f"ex start {path}", *lines):
+    for line in (["ex", "start", str(path)], *lines):
         assert sandbox.run(line).code == 0, line
 
 

@@ -202,7 +202,7 @@ def test_named_student_passes_by_following_the_printed_commands(name):
             return commands(console)
 
         student.work(student.type(f"ex start {name} --student Kim"), play_turn)
-        sandbox.run(f"ex submit -o {sandbox.home}/work.sub.gz")
+        sandbox.run(["ex", "submit", "-o", str(sandbox.home / "work.sub.gz")])
         result = grade(sandbox.home / "work.sub.gz", Console("en"), rerun_seed=11)
     assert student.causes == []
     assert result.marks.exercise.version == max(versions(library.path_of(name)))
@@ -236,7 +236,7 @@ def test_prediction_earns_nothing_on_a_lab_of_the_wrong_size():
         sandbox.run("ex predict 2")
         sandbox.run("up")
         feedback = sandbox.run("ex check").out
-        sandbox.run(f"ex submit -o {sandbox.home}/work.sub.gz")
+        sandbox.run(["ex", "submit", "-o", str(sandbox.home / "work.sub.gz")])
         result = grade(sandbox.home / "work.sub.gz", Console("en"))
     assert result.marks.score == 0
     assert "has 3 servers" in feedback

@@ -6,6 +6,7 @@ import gzip
 import html
 import io
 import json
+import os
 import re
 from collections.abc import Sequence
 from html.parser import HTMLParser
@@ -33,6 +34,7 @@ from labctl.console.console import Console
 from labctl.errors import ASKED_FALSE, DONE, INCONCLUSIVE, LabError
 from labctl.events.lab_events import FaultSet
 from labctl.execution.sandbox import Sandbox
+from labctl.i18n.quoting import join_command
 from labctl.i18n.text import LANGUAGES
 from node.events import Record
 from tests.labctl.classroom.consumers import (
@@ -85,7 +87,8 @@ def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
     (class_dir / "empty.sub.gz").touch()
     (class_dir / "noise.sub.gz").write_bytes(bytes(range(256)))
     write_gzip_bomb(class_dir / "bomb.sub.gz", [])
-    (class_dir / "link.sub.gz").symlink_to("/etc/passwd")
+    if os.name != "nt":  # there, making a link takes a privilege
+        (class_dir / "link.sub.gz").symlink_to("/etc/passwd")
     (class_dir / "readme.txt").touch()
     for number in range(30 - len(submissions(class_dir))):
         student = f"more{number}"
@@ -164,7 +167,7 @@ def test_each_submission_gets_the_expected_score(graded: list[Graded]) -> None:
         "empty.sub.gz": "sub.empty",
         "noise.sub.gz": "sub.not-packed",
         "bomb.sub.gz": "sub.bomb",
-        "link.sub.gz": "sub.no-file",
+        **({} if os.name == "nt" else {"link.sub.gz": "sub.no-file"}),
     }
 
 
@@ -178,7 +181,7 @@ def test_failed_check_names_its_event_and_draws_the_cluster_at_that_time(
     event = moment.name
     assert re.fullmatch(r"e\d+", event)
     assert "leads epoch 2" in submission.evidence[failed_line.evidence[-1]].words
-    command = f"labctl export {moment.file} --at {event}"
+    command = join_command(["labctl", "export", moment.file, "--at", event])
     assert "NEWLEADER" in moment.columns("en")
     for lang in LANGUAGES:
         row = json.loads(documents.render([submission], lang))["submissions"][0]
@@ -188,11 +191,11 @@ def test_failed_check_names_its_event_and_draws_the_cluster_at_that_time(
         for render in (formats.as_junit, formats.as_gradescope, formats.as_nbgrader):
             output = html.unescape(render([submission], lang))
             assert event in output
-            assert command in output
+            assert command in output or json.dumps(command)[1:-1] in output
             assert "NEWLEADER" in output
         (cells,) = csv.DictReader(io.StringIO(formats.as_csv([submission], lang)))
         assert (cells["lost"], cells["events"]) == (failed_line.id, event)
-        assert command in page.render([submission], lang)
+        assert command in html.unescape(page.render([submission], lang))
         (svg_base64,) = re.findall(
             r"svg\+xml;base64,([\w+/=]+)", page.render([submission], lang)
         )

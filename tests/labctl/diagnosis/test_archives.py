@@ -73,8 +73,10 @@ def test_doctor_examines_files_inside_an_archive(tmp_path: Path, pack: str) -> N
     path = PACKERS[pack](tmp_path, ALL_FILES)
     findings = report.check_files([path], lambda _: ["192.0.2.1"])
     locations = {finding.key: finding.where for finding in findings}
-    assert locations["typo"] == f"{path}!a/conf/zoo.cfg:3"
-    assert locations["data-log-empty"] == f"{path}!a/var/lib/zk/version-2/log.200000002"
+    assert locations["typo"] == f"{path!s}!a/conf/zoo.cfg:3"
+    assert (
+        locations["data-log-empty"] == f"{path!s}!a/var/lib/zk/version-2/log.200000002"
+    )
     assert "my-id-missing" not in locations  # it is in there
     assert sorted(tmp_path.iterdir()) == [path]
 

@@ -58,7 +58,8 @@ def write_configs(folder, ids):
     )
     for n, sid in enumerate(ids):
         (folder / f"zoo{sid}.cfg").write_text(
-            f"tickTime=2000\ninitLimit=10\nsyncLimit=5\ndataDir={folder}/data{sid}\n"
+            "tickTime=2000\ninitLimit=10\nsyncLimit=5\n"
+            f"dataDir={folder.as_posix()}/data{sid}\n"
             f"clientPort={2181 + n}\nadmin.serverPort={8081 + n}\n{members}"
         )
 

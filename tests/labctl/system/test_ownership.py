@@ -1,6 +1,7 @@
 """Commands that delete files leave the user's, and none of the lab's."""
 
 import shutil
+from pathlib import Path
 
 import pytest
 
@@ -53,8 +54,9 @@ def test_planted_files_survive_every_command_that_deletes(box, monkeypatch):
 def test_down_and_prune_name_what_they_keep(box):
     ok(box, "up")
     plant(box.home, ("labs/default/notes.md", "classroom/week1/plan.md"))
-    assert "kept labs/default/notes.md in" in ok(box, "down --yes")
-    assert "kept labs/default, classroom/week1 in" in ok(box, "prune --yes")
+    lab, week = Path("labs/default"), Path("classroom/week1")
+    assert f"kept {lab / 'notes.md'} in" in ok(box, "down --yes")
+    assert f"kept {lab}, {week} in" in ok(box, "prune --yes")
 
 
 @pytest.mark.parametrize("lab", ["lab2", "lab3", "lab4"])
