@@ -155,7 +155,7 @@ class DockerRuntime(ContainerOutput):
             call(self._prepared.pop(sid))
         else:
             call(self._replace_container(sid).start)
-        holding.marker(self.node_folder(sid)).unlink(missing_ok=True)
+        self._mark_released(sid)
         (self.node_folder(sid) / _SAVED_CONF).unlink(missing_ok=True)
 
     def _replace_container(self, sid: int, entrypoint: Sequence[str] = ()) -> Container:

@@ -127,11 +127,13 @@ class CopyingTail:
     def __init__(
         self,
         path: Path,
+        await_release: Callable[[], bool],
         is_running: Callable[[], bool],
         from_node: Callable[[], bool],
         from_engine: Callable[[], None],
     ) -> None:
         self.tail = FileTail(path)
+        self.await_release = await_release
         self.is_running = is_running
         self.from_node = from_node
         self.from_engine = from_engine
@@ -149,6 +151,8 @@ class CopyingTail:
 
     def _run(self) -> None:
         while not self.closed.is_set():
+            if not self.await_release():  # polling held nodes would swamp the engine
+                continue
             with suppress(LabError, OSError):  # the command itself reports these
                 if self.is_running():
                     self._follow_node()

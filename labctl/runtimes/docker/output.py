@@ -7,6 +7,7 @@ from contextlib import suppress
 from datetime import datetime
 from functools import cached_property, partial
 from pathlib import Path
+from threading import Condition
 from typing import Any
 
 from docker.models.containers import Container
@@ -32,6 +33,7 @@ from labctl.system.atomic import append_lines, write_atomically
 
 EVENTS_LABEL = "quorumlab.events"  # the container's server writes them to its volume
 CHOSEN_IMAGE_FILE = "image-name"  # in the lab's folder
+_HELD_WAIT_S = 0.2  # another command may release a server, too
 _ROUNDING_S = 2e-6  # a timestamp has nanoseconds, of which Python keeps microseconds
 
 
@@ -43,6 +45,7 @@ class ContainerOutput(RemoteFiles):
         super().__init__(topology, folder)
         self.image = ""  # the id of the image for new servers, once it is ready
         self._copies: dict[int, EventCopy] = {}
+        self._released = Condition()
 
     def write_config(self, sid: int) -> None:
         """Write a node's zoo.cfg; one of an earlier release goes on logging events."""
@@ -63,16 +66,17 @@ class ContainerOutput(RemoteFiles):
 
         def is_running() -> bool:
             is_python = sid in self.topology.sids and sid not in self.topology.java
-            return is_python and (
-                self._is_held(sid) or self.process_state(sid).condition == UP
-            )
+            return is_python and self.process_state(sid).condition == UP
 
         def from_engine() -> None:
             if current := self._container(sid):
                 self._copy(sid).from_engine(self.client, current)
 
         from_node = partial(self._copy_from_node, sid, wait=True)
-        return CopyingTail(self._copy(sid).path, is_running, from_node, from_engine)
+        await_release = partial(self._await_release, sid)
+        return CopyingTail(
+            self._copy(sid).path, await_release, is_running, from_node, from_engine
+        )
 
     def history(self, sid: int) -> list[str]:
         """Return all events that the node has written so far."""
@@ -116,6 +120,16 @@ class ContainerOutput(RemoteFiles):
 
     def _is_held(self, sid: int) -> bool:
         return holding.marker(self.node_folder(sid)).exists()
+
+    def _await_release(self, sid: int) -> bool:
+        """Wait a while for a held server to start; return whether it is released."""
+        with self._released:
+            return self._released.wait_for(lambda: not self._is_held(sid), _HELD_WAIT_S)
+
+    def _mark_released(self, sid: int) -> None:
+        holding.marker(self.node_folder(sid)).unlink(missing_ok=True)
+        with self._released:
+            self._released.notify_all()
 
     def _copy(self, sid: int) -> EventCopy:
         path = self.node_folder(sid) / "events.jsonl"
@@ -197,7 +211,7 @@ def follow(
 ) -> Iterator[bytes]:
     """Yield the output of a container or service until it ends or is removed."""
     with suppress(LabError):
-        chunks = call(logs, follow=True, since=since)
+        chunks = iter(call(logs, follow=True, since=since))
         while (chunk := call(lambda: next(chunks, None))) is not None:
             yield chunk
 
