@@ -108,6 +108,8 @@ def _check_node_count(spec: LabSpec, console: Console, *, sure: bool) -> None:
     if spec.nodes == 1 and standalone:
         raise LabError.of("up.few", USAGE)
     count = (spec.nodes or 3) + (spec.observers or 0)
+    if count > plans.MAX_NODES:
+        raise LabError.of("up.too-many", USAGE, n=count, most=plans.MAX_NODES)
     if count <= MAX_NODES_UNCONFIRMED or sure:
         return
     if console.prints_json or not console.confirm(Text("up.many.sure", {"n": count})):
