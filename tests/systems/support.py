@@ -32,7 +32,7 @@ POSIX_ONLY_TESTS = {
     """,
     "symbolic links": "labctl/system/test_ownership.py::test_links_are_neither",
     "the number of modules that Python loads on POSIX": """
-        labctl/cli/test_app.py::test_command_imports_only_the_modules_it_needs[words2
+        labctl/cli/test_app.py::test_command_imports_only_the_modules_it_needs
         labctl/cli/test_completion.py::test_completion_imports_few_modules
     """,
     "a clock finer than 16 ms": """

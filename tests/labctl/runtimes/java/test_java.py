@@ -108,7 +108,7 @@ def test_compare_reports_a_znode_missing_from_one_ensemble():
 
 @pytest.mark.parametrize(
     ("content", "words"),
-    [(b"ls /\n\nfly /", "script:3"), (b"# no", "no command"), (b"\xff", "decode")],
+    [(b"ls /\n\nfly /", "script:3"), (b"# no", "no command"), (b"\xff", "script:1")],
 )
 def test_invalid_compare_script_is_refused(tmp_path, content, words):
     (tmp_path / "script").write_bytes(content)
