@@ -169,6 +169,10 @@ labctl heal --all --brief
 labctl wait synced
 labctl limit 1 --cpus 0.5 2>&1 || labctl fault ls
 labctl kill leader
+labctl start down
+labctl kill 1,3
+labctl start down
+labctl stop 1,3
 network=quorumlab-$LABCTL_LAB
 podman run -d --name app --network "$network" {base} sleep 600
 labctl down --yes
@@ -196,6 +200,7 @@ def test_lab_runs_on_podman(cli, tmp_path):
     if "cannot change the limits" in output:  # Podman 4.3
         assert "no fault is active" in output.partition("cannot change the limits")[2]
     assert "new leader: n2 → n3" in output
+    assert output.count("no leader: 1 of 3 voters up") == 2
     assert "still running: app\nthe network is gone\n nothing is left over" in output
 
 

@@ -21,9 +21,10 @@ LINUX_ONLY_TESTS = {
     """,
 }
 POSIX_ONLY_TESTS = {
-    "signals, sh, flock, FIFOs, file modes": """
+    "signals, fork, sh, flock, FIFOs, file modes": """
         e2e released node/image labctl/runtimes/test_process.py
         labctl/system/test_parallel.py node/shell/test_data_folders.py
+        labctl/assignments/test_rules_check.py::test_report_is_the_same_for_any
         labctl/classroom/test_solutions.py
         labctl/classroom/test_submission.py::test_malformed_submission
         labctl/faults/test_faults.py::test_lab_token_is_readable_only
