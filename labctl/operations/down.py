@@ -124,6 +124,7 @@ def _take_down(
         console.print(Text("prune.guest", {"name": guest}))
     with suppress(OSError):  # on a full disk, running commands notice it later
         lab.down_marker.touch()
+    record = None
     try:
         with waiting_for_engine(lab, Text("down.waiting")):
             end_helpers(folder)
@@ -133,6 +134,8 @@ def _take_down(
     except BaseException as error:
         lab.down_marker.unlink(missing_ok=True)  # the lab is still there
         is_undone = traits(topology.runtime).virtual_time  # by its simulation
+        if is_undone and record and (folder / "lab.json").exists():
+            record.unlink()  # or an exercise would count the lab's events twice
         if isinstance(error, KeyboardInterrupt) and not is_undone:
             console.remark(Text("down.interrupted", {"name": name}))
         raise
