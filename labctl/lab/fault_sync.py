@@ -1,6 +1,7 @@
 """Gives nodes and their containers the faults that the ledger lists for them."""
 
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
+from contextlib import contextmanager
 from typing import Any
 
 from labctl.config.fault_ledger import CONTAINER_FAULTS, Ledger
@@ -9,11 +10,15 @@ from labctl.runtimes.base import DOWN, Runtime
 
 
 def apply_container_faults(
-    runtime: Runtime, sids: Iterable[int], without: Collection[str] = ()
+    runtime: Runtime,
+    sids: Iterable[int],
+    without: Collection[str] = (),
+    held: Collection[int] = (),
 ) -> None:
     """Apply the ledger's network and resource faults to these nodes' containers.
 
-    `without` names faults, or links such as `f1>3`, that are being undone.
+    `without` names faults, or links such as `f1>3`, that are being undone. `held` names
+    nodes whose containers run before their servers do.
     """
     entries = [
         entry
@@ -21,7 +26,7 @@ def apply_container_faults(
         if not entry.has_expired and entry.id not in without
     ]
     for sid in sids:
-        if runtime.process_state(sid).condition == DOWN:
+        if sid not in held and runtime.process_state(sid).condition == DOWN:
             continue
         impairments = [
             impairment
@@ -34,11 +39,31 @@ def apply_container_faults(
 
 def reapply_container_faults(runtime: Runtime) -> None:
     """Reapply all container faults after a start, since addresses may change."""
+    if _has_container_faults(runtime):
+        apply_container_faults(runtime, runtime.topology.sids)
+
+
+@contextmanager
+def starting_with_faults(runtime: Runtime, sids: Collection[int]) -> Iterator[None]:
+    """Give the nodes that the block starts their container faults.
+
+    Where possible that happens first, or a vote could cross a partition.
+    """
+    held = list(filter(runtime.hold, sids)) if _has_container_faults(runtime) else []
+    if held:
+        apply_container_faults(runtime, runtime.topology.sids, held=held)
+    try:
+        yield
+    finally:  # some may have started
+        if len(held) < len(sids):
+            reapply_container_faults(runtime)
+
+
+def _has_container_faults(runtime: Runtime) -> bool:
     parts = (
         part for entry in Ledger(runtime.folder) for part in entry.commands.values()
     )
-    if any(CONTAINER_FAULTS in part for part in parts):
-        apply_container_faults(runtime, runtime.topology.sids)
+    return any(CONTAINER_FAULTS in part for part in parts)
 
 
 def reconcile_faults(

@@ -14,7 +14,7 @@ from labctl.events.settled import has_started_voting, settled
 from labctl.faults.active import blocked_links
 from labctl.faults.stepping import is_step_mode
 from labctl.i18n.text import Text
-from labctl.lab.fault_sync import reapply_container_faults
+from labctl.lab.fault_sync import starting_with_faults
 from labctl.lab.monitor import EventMonitor
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.spent_faults import full_disk
@@ -35,13 +35,9 @@ def start_nodes(
     with waiting_for_engine(lab, Text("up.preparing")):
         lab.runtime.prepare_starts(order)
     for batch in [order] if together else [[sid] for sid in order]:
-        try:
-            with waiting_for_engine(
-                lab, Text("start.waiting", {"nodes": tuple(batch)})
-            ):
-                for_each_node(lab.runtime, lab.start_node, batch)
-        finally:  # some may have started
-            reapply_container_faults(lab.runtime)
+        message = Text("start.waiting", {"nodes": tuple(batch)})
+        with waiting_for_engine(lab, message), starting_with_faults(lab.runtime, batch):
+            for_each_node(lab.runtime, lab.start_node, batch)
         for sid in batch:
             monitor.expect_running(sid)
         _await_start(lab, monitor, batch)

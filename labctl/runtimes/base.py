@@ -103,6 +103,10 @@ class Runtime(Protocol):
         """Do in advance, side by side, whatever starting these nodes allows."""
         return  # only containers have anything to prepare
 
+    def hold(self, sid: int) -> bool:
+        """Start a node's container, but not yet its server; False if impossible."""
+        return False
+
     def cancel_prepared_starts(self) -> None:
         """Free the ports of nodes that a killed command prepared and did not start."""
         return

@@ -139,6 +139,16 @@ class DockerRuntime(ContainerOutput):
         """Make a node's container; return the call that starts its server."""
         if sid in self.topology.java or not self._is_image_current:
             return self._replace_container(sid).start
+        return self._start_held(sid)
+
+    def hold(self, sid: int) -> bool:
+        """Start a node's container, but not yet its server; False if impossible."""
+        if self.name != "docker" or sid in self.topology.java or self._chosen_image():
+            return False  # the container or its image is not made by labctl
+        self._prepared[sid] = self._start_held(sid)
+        return True
+
+    def _start_held(self, sid: int) -> Callable[[], object]:
         container = self._replace_container(sid, holding.ENTRYPOINT)
         holding.marker(self.node_folder(sid)).touch()
         call(container.start)
