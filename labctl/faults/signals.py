@@ -9,7 +9,7 @@ from labctl.errors import LabError
 from labctl.events.lab_events import NodeEnded, NodePaused, NodeResumed
 from labctl.lab.open_lab import OpenLab
 from labctl.runtimes.base import DOWN, PAUSED, UP, wait_until
-from labctl.runtimes.together import for_each_node, frozen
+from labctl.runtimes.together import deferring_ctrl_c, for_each_node, frozen
 
 _EXIT_LIMIT_S = 2.0  # for a node that may have got its signal despite an error
 
@@ -54,7 +54,8 @@ def _send_all(
         _send(lab, signal, sid)
         sent.append(sid)
 
-    with lab.recorder.pending() as began_ms:
+    uninterrupted = deferring_ctrl_c() if len(sids) > 1 else nullcontext()
+    with uninterrupted, lab.recorder.pending() as began_ms:
         try:
             with frozen(lab.runtime, sids) if signal.result == DOWN else nullcontext():
                 for_each_node(lab.runtime, send, sids)

@@ -4,8 +4,9 @@ A request to a container engine can take longer than an election. If the request
 command followed each other, the nodes named last would react to the loss of the first.
 """
 
+import signal
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import contextmanager, suppress
+from contextlib import ExitStack, contextmanager, suppress
 from functools import partial
 
 from labctl.config.topology import traits
@@ -68,3 +69,18 @@ def frozen(runtime: Runtime, sids: Sequence[int]) -> Iterator[None]:
 def _attempt(action: Callable[[int], None], sid: int) -> None:
     with suppress(LabError):
         action(sid)
+
+
+@contextmanager
+def deferring_ctrl_c() -> Iterator[None]:
+    """Let the block finish before Ctrl-C takes effect, so that no node is left out."""
+    received: list[int] = []
+    with ExitStack() as restore:
+        with suppress(ValueError):  # only the main thread gets signals
+            handler = signal.signal(
+                signal.SIGINT, lambda number, _: received.append(number)
+            )
+            restore.callback(signal.signal, signal.SIGINT, handler)
+        yield
+    if received:
+        signal.raise_signal(signal.SIGINT)

@@ -1,12 +1,13 @@
 """Acting on several nodes at once, when the engine refuses some of the requests."""
 
+import signal
 from threading import Barrier
 
 import pytest
 
 from labctl.errors import ENVIRONMENT, LabError
 from labctl.runtimes.base import PAUSED, UP, NodeRun
-from labctl.runtimes.together import for_each_node, frozen
+from labctl.runtimes.together import deferring_ctrl_c, for_each_node, frozen
 
 REFUSAL = LabError.of("docker.failed", ENVIRONMENT, why="refused")
 
@@ -60,3 +61,15 @@ def test_several_nodes_are_frozen_as_far_as_the_engine_can(sids, paused):
     containers = Containers(unpausable=[1])
     with frozen(containers, sids):
         assert containers.paused == paused
+
+
+def test_ctrl_c_takes_effect_after_the_last_node():
+    done = []
+
+    def act(sid):
+        signal.raise_signal(signal.SIGINT)
+        done.append(sid)
+
+    with pytest.raises(KeyboardInterrupt), deferring_ctrl_c():
+        list(map(act, [1, 2]))
+    assert done == [1, 2]
