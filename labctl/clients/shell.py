@@ -19,12 +19,13 @@ from labctl.clients.execute import result_text, zxid_text
 from labctl.clients.grammar import help_texts, parse_command
 from labctl.clients.history import EVENT_NAMES, Event
 from labctl.clients.stored_input import MARKER, is_newer_syntax, refused_lines
-from labctl.errors import ASKED_FALSE, DONE, LabError
+from labctl.errors import ASKED_FALSE, DONE, USAGE, LabError
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
 from labctl.system import clock
 from labctl.system.home import home
 
+_LINE_CHARS_MAX = 100_000_000  # a znode holds 1 MB by default
 _SESSION_TIMEOUT_MS = 30_000
 
 
@@ -47,7 +48,7 @@ def shell(
             lab.console.print(Text("data.sh.hello", params))
         try:
             with _readline_history() if interactive else contextlib.nullcontext():
-                lines = _prompt_lines(f"n{sid}> ") if interactive else sys.stdin
+                lines = _prompt_lines(f"n{sid}> ") if interactive else _piped_lines()
                 if replaying:
                     lines = _replayed_lines(sys.stdin.read())
                 outcomes = []
@@ -105,6 +106,13 @@ def _replayed_lines(stored: str) -> Iterator[str]:
             clock.current().record_input(line)
         else:
             yield line
+
+
+def _piped_lines() -> Iterator[str]:
+    while line := sys.stdin.readline(_LINE_CHARS_MAX + 1):
+        if len(line) > _LINE_CHARS_MAX:
+            raise LabError.of("sh.long-line", USAGE, limit=f"{_LINE_CHARS_MAX:,}")
+        yield line
 
 
 def _prompt_lines(prompt: str) -> Iterator[str]:

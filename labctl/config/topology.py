@@ -308,6 +308,8 @@ def load(folder: Path) -> Topology | None:
         params = {"path": path, "folder": folder, "why": why}
         has_run_files = any(folder.glob("n*/run.json"))
         hint = "lab.unreadable.files" if has_run_files else "lab.unreadable.engine"
+        if (folder / "sim").is_dir():
+            hint = "lab.unreadable.sim"
         if not is_ours(folder):
             hint = "lab.unreadable.foreign"
         raise LabError.of("lab.unreadable", ENVIRONMENT, hint, **params) from error

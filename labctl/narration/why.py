@@ -288,6 +288,8 @@ def _deciding_event(timeline: Timeline, sid: int) -> int:
         if is_halted and isinstance(event, NodeEnded | NodePaused) and event.sid == sid:
             return number
         is_decision = isinstance(event, _DECISION_EVENTS) or _is_handover(event)
+        if not peer.up:  # it may have voted between the command and its exit
+            is_decision = isinstance(event, events.NodeStarted | events.NodeStopped)
         if is_decision and record.node == sid:
             return number
     return 0

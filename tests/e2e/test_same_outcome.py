@@ -68,3 +68,25 @@ def test_paused_server_ends_without_rejoining_first(real_cli, command):
     real_cli.ok("pause", "1")
     real_cli.ok(command, "1")
     assert events.ElectionStarted not in map(type, events_of_command(real_cli, 2))
+
+
+@pytest.mark.full
+@pytest.mark.docker
+def test_no_vote_crosses_a_real_partition_when_servers_start(cli):
+    cli.runtime = "docker"
+    cli.up("--nodes", "5")
+    cli.ok("partition", "1,5 / rest", "--real")
+    cli.ok("kill", "1,2")
+    cli.ok("start", "down")
+    assert cli.status()["leader"] == 4
+    decided = [
+        e for e in events_of_command(cli, 3) if type(e) is events.ElectionDecided
+    ]
+    assert [event.leader for event in decided] == [4, 4, 4]
+
+
+def test_why_names_the_crash_of_a_server_that_was_paused(cli):
+    cli.ok("up", "--runtime", "sim")
+    cli.ok("pause", "1")
+    cli.ok("crash", "1")
+    assert "power cut" in cli.ok("why", "1")

@@ -61,6 +61,12 @@ def test_huge_file_is_refused(sandbox, huge_file, command, code):
     assert (result.code, "is larger than" in result.err) == (code, True)
 
 
+def test_endless_line_for_sh_is_refused(sandbox, huge_file):
+    with huge_file.open() as file:
+        result = sandbox.run("sh", stdin=file)
+    assert (result.code, "a line of the input" in result.err) == (USAGE, True)
+
+
 def test_huge_compare_script_is_refused(huge_file):
     with pytest.raises(LabError, match="is larger than 16 MiB"):
         read_script(huge_file)
