@@ -305,7 +305,7 @@ def load(folder: Path) -> Topology | None:
         return None
     except (ValueError, KeyError, TypeError, AttributeError) as error:
         why = error if isinstance(error, ValueError) else repr(error)  # not a bare key
-        params = {"path": path, "folder": folder, "why": why}
+        params = {"path": path, "folder": folder, "name": folder.name, "why": why}
         has_run_files = any(folder.glob("n*/run.json"))
         hint = "lab.unreadable.files" if has_run_files else "lab.unreadable.engine"
         if (folder / "sim").is_dir():

@@ -145,6 +145,16 @@ def test_down_replays_nothing_and_records_whom_it_killed(folder, replayed):
     assert not folder.exists()
 
 
+def test_hint_for_a_damaged_lab_json_removes_that_lab(folder, capsys):
+    run_commands(f"{UP_COMMAND} --lab other")
+    path = folder.with_name("other") / "lab.json"
+    path.write_text("{bad")
+    run_commands("down --yes --lab other", code=ENVIRONMENT)
+    path.rename(path.with_name("renamed"))
+    run_commands(capsys.readouterr().err.rpartition("labctl")[2] + " --yes")
+    assert [left.name for left in path.parent.iterdir()] == ["renamed"]
+
+
 def test_down_that_cannot_save_the_recording_changes_nothing(folder):
     run_commands(UP_COMMAND, "kill 1")
     before = recording(folder), read_script(folder)
