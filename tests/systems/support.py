@@ -25,6 +25,7 @@ POSIX_ONLY_TESTS = {
         e2e released node/image labctl/runtimes/test_process.py
         labctl/system/test_parallel.py node/shell/test_data_folders.py
         labctl/assignments/test_rules_check.py::test_report_is_the_same_for_any
+        labctl/testing/test_fixture.py::test_a_test_run_that_is_killed
         labctl/classroom/test_solutions.py
         labctl/classroom/test_submission.py::test_malformed_submission
         labctl/faults/test_faults.py::test_lab_token_is_readable_only

@@ -38,10 +38,13 @@ def test_quick_tests_of_the_windows_workflow_pass(part):
 
 @under_wine
 @pytest.mark.full
-def test_system_tests_of_the_windows_workflow_pass():
+@pytest.mark.parametrize("part", ["1/2", "2/2"])
+def test_system_tests_of_the_windows_workflow_pass(part):
     workflow = yaml.safe_load((ROOT / ".github/workflows/systems.yml").read_bytes())
     options = workflow["jobs"]["test"]["steps"][-1]["env"]["ARGS"]
-    assert " passed" in make_windows("--tier system tests", PYTEST_ADDOPTS=options)
+    assert " passed" in make_windows(
+        f"--tier system --shard {part} tests", PYTEST_ADDOPTS=options
+    )
 
 
 @under_wine
