@@ -59,7 +59,8 @@ def test_starter_rules_lose_a_write_and_the_failing_lab_stays_available(
         Path("rules.py").unlink()  # the lab has its own copy
         assert sandbox.run("undo").code == 0
         assert "/a was saved and is now gone" in sandbox.run("start 3").out
-        assert "lab default is gone: removed " in sandbox.run("down --yes").out
+        removed = sandbox.run("down --yes").out
+        assert "lab default is gone: stopped n1, n3; removed " in removed
 
 
 @pytest.mark.slow
