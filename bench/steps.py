@@ -281,7 +281,10 @@ def _zoo_cfg(folder: Path, sid: int) -> Path:
 def count(operation: str, size: int, via: int) -> dict[int, Tally]:
     """Return each server's work for `ROUNDS` batches of this size, sent to `via`."""
     data = bytes(DATA_BYTES)
-    with tempfile.TemporaryDirectory(prefix="quorumlab-steps-") as folder:
+    # The nodes keep their logs open, and Windows cannot delete open files.
+    with tempfile.TemporaryDirectory(
+        prefix="quorumlab-steps-", ignore_cleanup_errors=True
+    ) as folder:
         cluster = Cluster(Path(folder), via)
         for number in range(WARM_UP + ROUNDS):
             if number == WARM_UP:

@@ -30,6 +30,8 @@ class VirtualTimeLoop(asyncio.SelectorEventLoop):
     def __init__(self) -> None:
         self._virtual_selector = _VirtualSelector()
         super().__init__(self._virtual_selector)
+        # Timers fire early by this much, which is 16 ms for Windows' own clock.
+        self._clock_resolution = 1e-9
 
     def time(self) -> float:
         return self._virtual_selector.now_s

@@ -20,7 +20,7 @@ def write_files(folder, old="", new="", sids=SIDS):
     for sid, path in zip(SIDS, paths, strict=True):
         content = BASE.format(sid=sid)
         content = re.sub(old, new, content) if old and sid in sids else content
-        path.write_text(content, encoding="utf-8")
+        path.write_text(content, encoding="utf-8", newline="\n")
     return paths
 
 
@@ -106,7 +106,7 @@ def test_following_the_port_repairs_leaves_no_clash(old, new, sids, tmp_path):
         else:
             key = "admin.serverPort" if "admin" in advice else "clientPort"
             content = re.sub(rf"{key}=.*\n", "", content) + f"{key}={port}\n"
-        path.write_text(content)
+        path.write_text(content, newline="\n")
     assert specific_findings(paths) == []
 
 
