@@ -1,6 +1,7 @@
 """The steps of one write, on three real nodes that `bench.steps` runs in one thread."""
 
 import asyncio
+import os
 
 from bench import steps
 from node.admin.view import View
@@ -13,6 +14,8 @@ def test_write_costs_one_system_call_per_message_plus_four_for_logging(monkeypat
     tallies = steps.count("set", 1, steps.FOLLOWER)
     calls = {sid: tally.counts["system calls"] for sid, tally in tallies.items()}
     log = 4  # wake the thread, write, sync, wake the loop
+    if not hasattr(os, "pwrite"):  # Windows seeks, then writes
+        log += 1
     assert calls == {steps.LEADER: log + 7, steps.FOLLOWER: log + 6, 2: log + 3}
 
 

@@ -198,9 +198,8 @@ class DockerRuntime(ContainerOutput):
         is_frozen = name != "KILL" and freezing.is_frozen(
             container, self.node_folder(sid)
         )
-        if (
-            name != "CONT"
-        ):  # first, or a paused server would do more work before it ends
+        # Signal first, or a paused server would do more work before it ends.
+        if name != "CONT":
             call(container.kill, signal=f"SIG{name}")
         if is_frozen:
             call(container.kill, signal="SIGCONT")
