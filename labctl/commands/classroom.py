@@ -5,19 +5,23 @@ from functools import partial
 from pathlib import Path
 from typing import Annotated
 
+import typer
+
 from labctl.commands import completers
 from labctl.commands.common import TEXT_RE, BasePort, OutputFile, WebPort, format_of
 from labctl.errors import ASKED_FALSE, DONE, USAGE, LabError
 from labctl.execution.context import Context
 from labctl.execution.declaration import Command, command
-from labctl.execution.params import Argument, Option
+from labctl.execution.params import Traits
 from labctl.system.home import has_started_exercise
 
 GRADE_FORMATS = tuple(
     "text json junit csv html markdown gradescope github nbgrader moodle canvas".split()
 )
-Variant = Annotated[str, Option(metavar="NAME")]
-ExerciseId = Annotated[str, Argument(metavar="ID", complete=completers.exercises)]
+Variant = Annotated[str, typer.Option(metavar="NAME")]
+ExerciseId = Annotated[
+    str, typer.Argument(metavar="ID"), Traits(complete=completers.exercises)
+]
 
 
 def record_in_attempt(ctx: Context, run: Callable[[], int]) -> int:
@@ -40,7 +44,7 @@ def lock_attempt(ctx: Context, run: Callable[[], int]) -> int:
 @command("labctl play", topic="learn", learning=1, json=False)
 def play(
     ctx: Context,
-    answer: Annotated[str, Option(metavar="NODE")] = "",
+    answer: Annotated[str, typer.Option(metavar="NODE")] = "",
     base_port: BasePort = None,
 ) -> None:
     """Give a five-minute tour in a temporary lab."""
@@ -65,7 +69,9 @@ def ex_ls(ctx: Context) -> None:
 @command("labctl ex show", name="ex show", page_args=())
 def ex_show(
     ctx: Context,
-    name: Annotated[str, Argument(metavar="[ID]", complete=completers.exercises)] = "",
+    name: Annotated[
+        str, typer.Argument(metavar="[ID]"), Traits(complete=completers.exercises)
+    ] = "",
     variant: Variant = "",
 ) -> None:
     """Show an exercise, or the current step."""
@@ -79,9 +85,11 @@ def ex_start(
     ctx: Context,
     name: ExerciseId,
     variant: Variant = "",
-    student_name: Annotated[str, Option("--student", envvar="LABCTL_STUDENT")] = "",
+    student_name: Annotated[
+        str, typer.Option("--student", envvar="LABCTL_STUDENT")
+    ] = "",
     again: bool = False,
-    seed: Annotated[int | None, Option(min=0, max=2**31)] = None,
+    seed: Annotated[int | None, typer.Option(min=0, max=2**31)] = None,
 ) -> None:
     """Start or resume an exercise."""
     from labctl.classroom import student
@@ -107,8 +115,8 @@ def ex_look(ctx: Context) -> None:
 )
 def ex_predict(
     ctx: Context,
-    answer: Annotated[str, Argument()] = "",
-    question: Annotated[str, Option(metavar="NAME")] = "",
+    answer: Annotated[str, typer.Argument()] = "",
+    question: Annotated[str, typer.Option(metavar="NAME")] = "",
 ) -> int:
     """Record a prediction, which cannot be changed afterwards."""
     from labctl.classroom import student
@@ -117,7 +125,7 @@ def ex_predict(
 
 
 @command("labctl ex claim 1", name="ex claim", locks_attempt=True)
-def ex_claim(ctx: Context, reason: Annotated[str, Argument()] = "") -> int:
+def ex_claim(ctx: Context, reason: Annotated[str, typer.Argument()] = "") -> int:
     """Claim that a level's goal is impossible, and choose the reason."""
     from labctl.classroom.levels.terminal import claim_impossible
 
@@ -185,8 +193,8 @@ def ex_solve(ctx: Context) -> None:
 def ex_submit(
     ctx: Context,
     file: OutputFile = None,
-    student_name: Annotated[str, Option("--student", metavar="NAME")] = "",
-    partner: Annotated[list[str] | None, Option(metavar="NAME")] = None,
+    student_name: Annotated[str, typer.Option("--student", metavar="NAME")] = "",
+    partner: Annotated[list[str] | None, typer.Option(metavar="NAME")] = None,
 ) -> int:
     """Write the attempt to a file that can be graded."""
     from labctl.classroom import student
@@ -203,7 +211,7 @@ def ex_present(
     ctx: Context,
     name: ExerciseId,
     variant: Variant = "",
-    folder: Annotated[Path | None, Option("--from", metavar="FOLDER")] = None,
+    folder: Annotated[Path | None, typer.Option("--from", metavar="FOLDER")] = None,
     again: bool = False,
     web: bool = False,
     host: str = "127.0.0.1",
@@ -228,7 +236,7 @@ def ex_present(
 
 
 @command("labctl ex new my-first", name="ex new")
-def ex_new(ctx: Context, name: Annotated[str, Argument()]) -> None:
+def ex_new(ctx: Context, name: Annotated[str, typer.Argument()]) -> None:
     """Write a small exercise as a template."""
     from labctl.classroom.exercises import template
 
@@ -243,9 +251,11 @@ def ex_new(ctx: Context, name: Annotated[str, Argument()]) -> None:
 def ex_lint(
     ctx: Context,
     names: Annotated[
-        list[str] | None, Argument(metavar="[ID|FILE]…", complete=completers.exercises)
+        list[str] | None,
+        typer.Argument(metavar="[ID|FILE]…"),
+        Traits(complete=completers.exercises),
     ] = None,
-    seeds: Annotated[int, Option(min=1, max=1000)] = 3,
+    seeds: Annotated[int, typer.Option(min=1, max=1000)] = 3,
     real: bool = False,
 ) -> int:
     """Verify that exercises can be solved and are graded as they specify."""
@@ -262,15 +272,17 @@ def ex_lint(
 )
 def grade(
     ctx: Context,
-    paths: Annotated[list[Path], Argument(metavar="FILE|FOLDER…")],
-    file_format: Annotated[str, Option("--format -f", complete=GRADE_FORMATS)] = "text",
+    paths: Annotated[list[Path], typer.Argument(metavar="FILE|FOLDER…")],
+    file_format: Annotated[
+        str, typer.Option("--format", "-f"), Traits(complete=GRADE_FORMATS)
+    ] = "text",
     file: OutputFile = None,
-    only: Annotated[str, Option(metavar="STEP/CHECK")] = "",
+    only: Annotated[str, typer.Option(metavar="STEP/CHECK")] = "",
     rerun: bool = False,
-    seed: Annotated[int | None, Option(min=0)] = None,
+    seed: Annotated[int | None, typer.Option(min=0)] = None,
     run_code: bool = False,
-    roster: Annotated[Path | None, Option(metavar="FILE")] = None,
-    as_json: Annotated[bool, Option("--json")] = False,
+    roster: Annotated[Path | None, typer.Option(metavar="FILE")] = None,
+    as_json: Annotated[bool, typer.Option("--json")] = False,
 ) -> int:
     """Grade submissions by their recordings."""
     import secrets

@@ -4,10 +4,12 @@ from functools import partial
 from pathlib import Path
 from typing import Annotated
 
+import typer
+
 from labctl.errors import DONE
 from labctl.execution.context import Context
 from labctl.execution.declaration import Command, command
-from labctl.execution.params import Argument
+from labctl.execution.params import Traits
 
 _ASSIGNMENTS = ("rules", "counter", "watcher", "lock", "election", "fencing", "reader")
 
@@ -15,7 +17,9 @@ CODE_GROUP = Command(name="code", example="labctl code new rules", topic="learn"
 
 
 @command("labctl code new rules", name="code new", unattended=False)
-def new(ctx: Context, name: Annotated[str, Argument(complete=_ASSIGNMENTS)]) -> None:
+def new(
+    ctx: Context, name: Annotated[str, typer.Argument(), Traits(complete=_ASSIGNMENTS)]
+) -> None:
     """Write the starter file of a coding assignment."""
     from labctl.assignments.assignment import write_starter
 
@@ -30,7 +34,7 @@ def new(ctx: Context, name: Annotated[str, Argument(complete=_ASSIGNMENTS)]) -> 
 )
 def check(
     ctx: Context,
-    file: Annotated[Path, Argument()],
+    file: Annotated[Path, typer.Argument()],
     watch: bool = False,
     real: bool = False,
 ) -> int:

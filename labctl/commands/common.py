@@ -1,13 +1,14 @@
 """Parameters that several commands share."""
 
-from dataclasses import replace
 from pathlib import Path
 from typing import Annotated
+
+import typer
 
 from labctl.commands import completers
 from labctl.errors import USAGE, LabError
 from labctl.execution.context import Context
-from labctl.execution.params import Argument, Option
+from labctl.execution.params import Traits
 from labctl.i18n.text import Text
 
 # Patterns for `page_args`.
@@ -37,20 +38,20 @@ def no_targets() -> LabError:
     return LabError.of("target.none", USAGE, hint="target.hint")
 
 
-_TARGETS = Argument(
-    metavar="NODES", complete=completers.nodes, names_nodes=True, if_missing=no_targets
-)
-Targets = Annotated[list[str], _TARGETS]
-OptionalTargets = Annotated[list[str] | None, replace(_TARGETS, metavar="[NODES]")]
+NODES = Traits(complete=completers.nodes, names_nodes=True, if_missing=no_targets)
+Targets = Annotated[list[str], typer.Argument(metavar="NODES"), NODES]
+OptionalTargets = Annotated[list[str] | None, typer.Argument(metavar="[NODES]"), NODES]
 
 RecordingArgument = Annotated[
-    str, Argument(metavar="[RUN]", complete=completers.recordings)
+    str, typer.Argument(metavar="[RUN]"), Traits(complete=completers.recordings)
 ]
 RecordingOption = Annotated[
-    str, Option("--run", metavar="RUN", complete=completers.recordings)
+    str, typer.Option("--run", metavar="RUN"), Traits(complete=completers.recordings)
 ]
 
-ForOption = Annotated[str, Option("--for", metavar="TIME", is_duration=True)]
-OutputFile = Annotated[Path | None, Option("--output --out -o")]
-BasePort = Annotated[int | None, Option(min=1024, max=65000)]
-WebPort = Annotated[int, Option(min=0, max=65535)]
+ForOption = Annotated[
+    str, typer.Option("--for", metavar="TIME"), Traits(is_duration=True)
+]
+OutputFile = Annotated[Path | None, typer.Option("--output", "--out", "-o")]
+BasePort = Annotated[int | None, typer.Option(min=1024, max=65000)]
+WebPort = Annotated[int, typer.Option(min=0, max=65535)]

@@ -6,19 +6,23 @@ from functools import partial
 from pathlib import Path
 from typing import Annotated
 
+import typer
+
 from labctl.commands import completers
 from labctl.commands.common import TEXT_RE, BasePort
 from labctl.console.results import Result
 from labctl.errors import USAGE, LabError
 from labctl.execution.context import Context
 from labctl.execution.declaration import Access, command
-from labctl.execution.params import Argument, Option
+from labctl.execution.params import Traits
 from labctl.system.durations import parse_duration_ms
 
 client = partial(command, topic="clients", access=Access.CHANGE)
 
 OneNode = Annotated[
-    str | None, Option(metavar="NODE", complete=completers.nodes, names_nodes=True)
+    str | None,
+    typer.Option(metavar="NODE"),
+    Traits(complete=completers.nodes, names_nodes=True),
 ]
 
 
@@ -30,14 +34,16 @@ OneNode = Annotated[
 )
 def do(
     ctx: Context,
-    lines: Annotated[list[str], Argument(metavar="COMMAND…")],
+    lines: Annotated[list[str], typer.Argument(metavar="COMMAND…")],
     node: OneNode = None,
-    session_timeout: Annotated[str, Option(metavar="TIME", is_duration=True)] = "10s",
-    is_async: Annotated[bool, Option("--async")] = False,
+    session_timeout: Annotated[
+        str, typer.Option(metavar="TIME"), Traits(is_duration=True)
+    ] = "10s",
+    is_async: Annotated[bool, typer.Option("--async")] = False,
     later: bool = False,
-    after: Annotated[str, Option(hidden=True)] = "",  # see docs/guides/testing.md
-    hold: Annotated[str, Option(metavar="TIME", is_duration=True)] = "",
-    client: Annotated[str, Option(metavar="NAME")] = "",
+    after: Annotated[str, typer.Option(hidden=True)] = "",  # see docs/guides/testing.md
+    hold: Annotated[str, typer.Option(metavar="TIME"), Traits(is_duration=True)] = "",
+    client: Annotated[str, typer.Option(metavar="NAME")] = "",
 ) -> Result | None:
     """Send one or more requests in one session."""
     from labctl.clients import do
@@ -94,7 +100,7 @@ def send(ctx: Context) -> None:
 
 @client('labctl call "get /a"', takes_requests=True)
 def call(
-    ctx: Context, request: Annotated[list[str], Argument(metavar="COMMAND")]
+    ctx: Context, request: Annotated[list[str], typer.Argument(metavar="COMMAND")]
 ) -> Result:
     """Send the same read to every node."""
     from labctl.clients import do
@@ -105,9 +111,9 @@ def call(
 @client("labctl tree --diff 1 3", access=Access.QUERY)
 def tree(
     ctx: Context,
-    path: Annotated[str, Argument()] = "/",
+    path: Annotated[str, typer.Argument()] = "/",
     node: OneNode = None,
-    diff: Annotated[tuple[str, str] | None, Option(metavar="A B")] = None,
+    diff: Annotated[tuple[str, str] | None, typer.Option(metavar="A B")] = None,
 ) -> Result:
     """Show a node's tree, or how the trees of two nodes differ."""
     from labctl.clients.tree import diff_trees, list_tree
@@ -140,11 +146,11 @@ def watches(ctx: Context) -> Result:
 @client("labctl load --clients 4 --for 10s", reveals_outcome=False, rerun="events")
 def load(
     ctx: Context,
-    clients: Annotated[int, Option(min=1, max=50)] = 4,
-    rate: Annotated[float, Option(min=0.1, max=2000)] = 50.0,
-    mix: Annotated[str, Option(metavar="rNwM")] = "r70w30",
+    clients: Annotated[int, typer.Option(min=1, max=50)] = 4,
+    rate: Annotated[float, typer.Option(min=0.1, max=2000)] = 50.0,
+    mix: Annotated[str, typer.Option(metavar="rNwM")] = "r70w30",
     seed: int = 1,
-    duration: Annotated[str | None, Option("--for", metavar="TIME")] = None,
+    duration: Annotated[str | None, typer.Option("--for", metavar="TIME")] = None,
     background: bool = False,
     stop: bool = False,
 ) -> Result | None:
@@ -179,8 +185,8 @@ def read_percentage(mix: str) -> int:
 @client("labctl check history", access=Access.QUERY)
 def check(
     ctx: Context,
-    what: Annotated[str, Argument(metavar="history", hidden=True)] = "history",
-    file: Annotated[Path | None, Argument()] = None,
+    what: Annotated[str, typer.Argument(metavar="history", hidden=True)] = "history",
+    file: Annotated[Path | None, typer.Argument()] = None,
 ) -> Result:
     """Check a recorded client history for consistency violations."""
     from labctl.clients.check import check_history
@@ -193,7 +199,7 @@ def check(
 @client("labctl compare conf/java/basics.txt", access=Access.NONE, real_only=True)
 def compare(
     ctx: Context,
-    file: Annotated[Path, Argument()],
+    file: Annotated[Path, typer.Argument()],
     impl: str = "java",
     strict: bool = False,
     base_port: BasePort = None,
@@ -208,9 +214,9 @@ def compare(
 @client("labctl recipe lock --bad", rerun="never")
 def recipe(
     ctx: Context,
-    name: Annotated[str, Argument(metavar="lock", hidden=True)],
-    good: Annotated[bool, Option("--good/--bad")] = True,
-    clients: Annotated[int, Option(min=2, max=50)] = 20,
+    name: Annotated[str, typer.Argument(metavar="lock", hidden=True)],
+    good: Annotated[bool, typer.Option("--good/--bad")] = True,
+    clients: Annotated[int, typer.Option(min=2, max=50)] = 20,
 ) -> Result:
     """Run a recipe and measure its cost."""
     from labctl.clients.recipe import lock

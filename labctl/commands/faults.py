@@ -3,13 +3,22 @@
 from functools import partial
 from typing import TYPE_CHECKING, Annotated, Literal
 
+import typer
+
 from labctl.commands import completers
-from labctl.commands.common import LINK_RE, NODE_RE, ForOption, Targets, no_targets
+from labctl.commands.common import (
+    LINK_RE,
+    NODE_RE,
+    NODES,
+    ForOption,
+    Targets,
+    no_targets,
+)
 from labctl.console.results import Result
 from labctl.errors import USAGE, LabError
 from labctl.execution.context import Context
 from labctl.execution.declaration import Access, command
-from labctl.execution.params import Argument, Option, one_of
+from labctl.execution.params import Traits
 from labctl.i18n.text import Text
 from labctl.system.durations import parse_duration_ms
 
@@ -23,17 +32,18 @@ _CLIENT_OPTIONS = ("messages", "op", "path", "count", "skip")
 _TYPES = ("PROPOSAL", "ACK", "COMMIT", "NEWLEADER", "UPTODATE", "INFORM", "PING", "fle")
 LinkOrClient = Annotated[
     str,
-    Argument(
-        metavar="LINK|CLIENT",
-        complete=lambda folder: (*completers.links(folder), "clients"),
-        names_nodes=True,
+    typer.Argument(metavar="LINK|CLIENT"),
+    Traits(
+        complete=lambda folder: (*completers.links(folder), "clients"), names_nodes=True
     ),
 ]
-Client = Annotated[str, Argument(metavar="CLIENT", complete=("clients", "owner:/"))]
-MessagesOption = Annotated[str, one_of("requests|replies|events")]
-Operation = Annotated[str, Option(metavar="OP")]
-PathPattern = Annotated[str, Option(metavar="PATTERN")]
-CountOption = Annotated[int, Option(min=0)]
+Client = Annotated[
+    str, typer.Argument(metavar="CLIENT"), Traits(complete=("clients", "owner:/"))
+]
+MessagesOption = Annotated[str, typer.Option(metavar="requests|replies|events")]
+Operation = Annotated[str, typer.Option(metavar="OP")]
+PathPattern = Annotated[str, typer.Option(metavar="PATTERN")]
+CountOption = Annotated[int, typer.Option(min=0)]
 
 
 @fault_command(
@@ -55,8 +65,8 @@ def partition(
     ctx: Context,
     groups: Annotated[
         list[str],
-        Argument(
-            metavar="GROUPS",
+        typer.Argument(metavar="GROUPS"),
+        Traits(
             complete=lambda folder: (*completers.nodes(folder), "rest", "/"),
             names_nodes=True,
         ),
@@ -76,9 +86,11 @@ def partition(
 def heal(
     ctx: Context,
     what: Annotated[
-        str, Argument(metavar="[ID|LINK]", complete=completers.faults, names_nodes=True)
+        str,
+        typer.Argument(metavar="[ID|LINK]"),
+        Traits(complete=completers.faults, names_nodes=True),
     ] = "",
-    everything: Annotated[bool, Option("--all")] = False,
+    everything: Annotated[bool, typer.Option("--all")] = False,
 ) -> None:
     """Remove one fault, the faults on a link, or all of them."""
     from labctl.faults import link_faults, stepping
@@ -114,7 +126,7 @@ def resume(ctx: Context, targets: Targets) -> None:
 def crash(
     ctx: Context,
     targets: Targets,
-    _lose_unsynced: Annotated[bool, Option("--lose-unsynced")] = True,
+    _lose_unsynced: Annotated[bool, typer.Option("--lose-unsynced")] = True,
     torn_tail: bool = False,
 ) -> None:
     """Simulate a power loss on nodes, discarding data that was not fsynced."""
@@ -128,7 +140,7 @@ def crash(
 def wipe(
     ctx: Context,
     targets: Targets,
-    what: Annotated[str, one_of("log|snapshots|epochs|all")] = "all",
+    what: Annotated[str, typer.Option(metavar="log|snapshots|epochs|all")] = "all",
     out_of_model: bool = False,
 ) -> None:
     """Empty the disks of nodes; running nodes are killed first."""
@@ -145,8 +157,8 @@ def cut(
     ctx: Context,
     link: LinkOrClient,
     duration: ForOption = "",
-    lose: Annotated[str, Option(metavar="TYPE")] = "",
-    count: Annotated[int, Option(min=1, max=256)] = 1,
+    lose: Annotated[str, typer.Option(metavar="TYPE")] = "",
+    count: Annotated[int, typer.Option(min=1, max=256)] = 1,
     out_of_model: bool = False,
     real: bool = False,
     op: Operation = "",
@@ -191,7 +203,9 @@ def cut(
 def hold(
     ctx: Context,
     link: LinkOrClient,
-    first_type: Annotated[str, Option("--from", metavar="TYPE", complete=_TYPES)] = "",
+    first_type: Annotated[
+        str, typer.Option("--from", metavar="TYPE"), Traits(complete=_TYPES)
+    ] = "",
     duration: ForOption = "",
     messages: MessagesOption = "requests",
     op: Operation = "",
@@ -222,7 +236,7 @@ def hold(
 def delay(
     ctx: Context,
     link: LinkOrClient,
-    latency: Annotated[str, Argument(metavar="TIME")],
+    latency: Annotated[str, typer.Argument(metavar="TIME")],
     duration: ForOption = "",
     real: bool = False,
     messages: MessagesOption = "requests",
@@ -282,15 +296,19 @@ def _set_client_fault(ctx: Context, spec: "ClientFaultSpec") -> None:
         set_client_fault(lab, spec)
 
 
-@fault_command("labctl disk 2 --fsync-delay 800ms", takes_nodes=True)
+@fault_command(
+    "labctl disk 2 --fsync-delay 800ms",
+    takes_nodes=True,
+    needs_one_of=("--fsync-delay", "--full", "--torn-tail"),
+)
 def disk(
     ctx: Context,
     targets: Targets,
-    fsync_delay: Annotated[str | None, Option(metavar="800ms")] = None,
+    fsync_delay: Annotated[str | None, typer.Option(metavar="800ms")] = None,
     full: bool = False,
     torn_tail: bool = False,
     duration: ForOption = "",
-    full_after: Annotated[int | None, Option(min=1, max=1000)] = None,
+    full_after: Annotated[int | None, typer.Option(min=1, max=1000)] = None,
 ) -> None:
     """Make the disks of nodes slow or full, or tear the log at the next crash."""
     from labctl.faults.node_faults import NodeFaultSpec
@@ -309,7 +327,11 @@ def disk(
 
 
 @fault_command("labctl clock 2 +30s", takes_nodes=True)
-def clock(ctx: Context, targets: Targets, duration: ForOption = "") -> None:
+def clock(
+    ctx: Context,
+    targets: Annotated[list[str], typer.Argument(metavar="NODES OFFSET"), NODES],
+    duration: ForOption = "",
+) -> None:
     """Skew the wall clocks of nodes; one of the arguments is the offset."""
     from labctl.faults.node_faults import NodeFaultSpec
     from labctl.operations.damage import inject
@@ -326,12 +348,16 @@ def clock(ctx: Context, targets: Targets, duration: ForOption = "") -> None:
         inject(lab, nodes, spec)
 
 
-@fault_command("labctl limit 2 --cpus 0.1 --for 20s", takes_nodes=True)
+@fault_command(
+    "labctl limit 2 --cpus 0.1 --for 20s",
+    takes_nodes=True,
+    needs_one_of=("--memory", "--cpus"),
+)
 def limit(
     ctx: Context,
     targets: Targets,
-    memory: Annotated[str, Option(metavar="64m")] = "",
-    cpus: Annotated[float | None, Option(min=0.01, max=64)] = None,
+    memory: Annotated[str, typer.Option(metavar="64m")] = "",
+    cpus: Annotated[float | None, typer.Option(min=0.01, max=64)] = None,
     duration: ForOption = "",
 ) -> None:
     """Give the containers of nodes less memory or CPU time."""
@@ -351,13 +377,15 @@ def limit(
 @fault_command("labctl chaos --seed 7 --for 30s", rerun="events")
 def chaos(
     ctx: Context,
-    seed: Annotated[int | None, Option(min=0)] = None,
+    seed: Annotated[int | None, typer.Option(min=0)] = None,
     faults: Annotated[
-        str, Option(metavar="KIND,KIND", complete=completers.chaos_faults)
+        str, typer.Option(metavar="KIND,KIND"), Traits(complete=completers.chaos_faults)
     ] = "kill,crash,pause,partition,cut,delay,disk,clock",  # a hold ends like a cut
-    every: Annotated[str, Option(metavar="TIME")] = "8s",
+    every: Annotated[str, typer.Option(metavar="TIME")] = "8s",
     duration: ForOption = "60s",
-    spare: Annotated[str, Option(metavar="NODES", complete=completers.nodes)] = "",
+    spare: Annotated[
+        str, typer.Option(metavar="NODES"), Traits(complete=completers.nodes)
+    ] = "",
     dry_run: bool = False,
 ) -> Result:
     """Inject random faults by a seeded plan, and heal all of them at the end."""
@@ -392,7 +420,7 @@ def net(ctx: Context) -> Result:
 @fault_command("labctl fault ls", access=Access.STATUS)
 def fault(
     ctx: Context,
-    _ls: Annotated[Literal["ls"], Argument(metavar="ls", hidden=True)] = "ls",
+    _ls: Annotated[Literal["ls"], typer.Argument(metavar="ls", hidden=True)] = "ls",
 ) -> Result:
     """List the active faults."""
     from labctl.faults.active import faults

@@ -6,6 +6,8 @@ from functools import partial
 from pathlib import Path
 from typing import Annotated
 
+import typer
+
 from labctl.commands import completers
 from labctl.commands.common import (
     OptionalTargets,
@@ -19,7 +21,7 @@ from labctl.console.results import Result
 from labctl.errors import NO_MATCH, USAGE, LabError
 from labctl.execution.context import Context
 from labctl.execution.declaration import Access, command
-from labctl.execution.params import Argument, Option
+from labctl.execution.params import Traits
 from labctl.i18n.text import Text
 
 read_command = partial(command, topic="inspect", access=Access.RECORDING)
@@ -33,7 +35,7 @@ _QUESTION_CHARS_MAX = 100_000  # characters
 def status(
     ctx: Context,
     targets: OptionalTargets = None,
-    watch: Annotated[bool, Option("--watch -w")] = False,
+    watch: Annotated[bool, typer.Option("--watch", "-w")] = False,
 ) -> Result | None:
     """Show whether there is a quorum, and the state of each node."""
     from labctl.reports.status import status_report
@@ -53,7 +55,7 @@ def status(
 def why(
     ctx: Context,
     targets: OptionalTargets = None,
-    event: Annotated[int, Option(min=0, metavar="N")] = 0,
+    event: Annotated[int, typer.Option(min=0, metavar="N")] = 0,
     run: RecordingOption = "",
 ) -> Result:
     """Explain the state of nodes or of the lab, or an event."""
@@ -105,11 +107,11 @@ def export(
     ctx: Context,
     run: RecordingArgument = "",
     file_format: Annotated[
-        str, Option("--format -f", complete=_EXPORT_FORMATS)
+        str, typer.Option("--format", "-f"), Traits(complete=_EXPORT_FORMATS)
     ] = "text",
     file: OutputFile = None,
-    first: Annotated[str, Option("--from")] = "",
-    last: Annotated[str, Option("--to")] = "",
+    first: Annotated[str, typer.Option("--from")] = "",
+    last: Annotated[str, typer.Option("--to")] = "",
     at: str = "",
     real_time: bool = False,
 ) -> None:
@@ -142,7 +144,9 @@ def export(
 def watch(
     ctx: Context,
     columns: bool = False,
-    topics: Annotated[str, Option(metavar="vote,phase,sync,txn,session,fault")] = "",
+    topics: Annotated[
+        str, typer.Option(metavar="vote,phase,sync,txn,session,fault")
+    ] = "",
     web: bool = False,
     port: WebPort = 0,
     host: str = "127.0.0.1",
@@ -185,7 +189,7 @@ def votes(ctx: Context, run: RecordingOption = "") -> Result:
 def log(
     ctx: Context,
     targets: OptionalTargets = None,
-    lines: Annotated[int, Option("--lines -n", min=1)] = 20,
+    lines: Annotated[int, typer.Option("--lines", "-n", min=1)] = 20,
     run: RecordingOption = "",
 ) -> Result:
     """Show each transaction, which nodes logged it, and whether it committed."""
@@ -210,8 +214,8 @@ def log(
 def logs(
     ctx: Context,
     targets: OptionalTargets = None,
-    follow: Annotated[bool, Option("--follow -f")] = False,
-    lines: Annotated[int, Option("--lines --tail -n", min=0)] = 20,
+    follow: Annotated[bool, typer.Option("--follow", "-f")] = False,
+    lines: Annotated[int, typer.Option("--lines", "--tail", "-n", min=0)] = 20,
 ) -> None:
     """Show the nodes' own logs."""
     from labctl.reports.status import show_logs
@@ -224,10 +228,10 @@ def logs(
 @read_command("labctl read zookeeper.log", access=Access.NONE)
 def read(
     ctx: Context,
-    files: Annotated[list[str], Argument(metavar="FILE…", globs=True)],
+    files: Annotated[list[str], typer.Argument(metavar="FILE…"), Traits(globs=True)],
     unknown: bool = False,
     transitions: bool = False,
-    layout: Annotated[str, Option(metavar="LAYOUT")] = "",
+    layout: Annotated[str, typer.Option(metavar="LAYOUT")] = "",
 ) -> Result:
     """Annotate ZooKeeper logs, and suggest likely causes."""
     from labctl.diagnosis.logs import report
@@ -240,7 +244,9 @@ def read(
 def explain(
     ctx: Context,
     term: Annotated[
-        list[str] | None, Argument(complete=completers.terms, free_text=True)
+        list[str] | None,
+        typer.Argument(),
+        Traits(complete=completers.terms, free_text=True),
     ] = None,
 ) -> Result:
     """Explain a term, an error, a log line, a key or a port."""
@@ -260,9 +266,11 @@ def explain(
 def config(
     ctx: Context,
     node: Annotated[
-        str, Argument(complete=lambda folder: (*completers.node_ids(folder), "explain"))
+        str,
+        typer.Argument(),
+        Traits(complete=lambda folder: (*completers.node_ids(folder), "explain")),
     ],
-    key: Annotated[str, Argument()] = "",
+    key: Annotated[str, typer.Argument()] = "",
     comments: bool = True,
 ) -> None:
     """Show a node's zoo.cfg and myid, or explain one key."""

@@ -4,13 +4,15 @@ from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Literal, get_args
 
+import typer
+
 from labctl.commands import completers
 from labctl.commands.common import NODE_RE, BasePort, Targets
 from labctl.console.results import Result
 from labctl.errors import CONFLICT, DONE, USAGE, LabError
 from labctl.execution.context import Context, lab_name
 from labctl.execution.declaration import Access, command
-from labctl.execution.params import Argument, Option
+from labctl.execution.params import Traits
 from labctl.system.home import default_runtime, has_started_exercise
 from labctl.system.ownership import check_free, has_server_data, remove_files
 
@@ -20,7 +22,7 @@ if TYPE_CHECKING:
 lifecycle_command = partial(command, topic="lifecycle", access=Access.CHANGE)
 
 RuntimeName = Literal["auto", "docker", "kubernetes", "process", "sim", "swarm"]
-TogetherOption = Annotated[bool | None, Option("--together/--no-together")]
+TogetherOption = Annotated[bool | None, typer.Option("--together/--no-together")]
 
 
 @lifecycle_command(
@@ -34,21 +36,25 @@ TogetherOption = Annotated[bool | None, Option("--together/--no-together")]
 )
 def up(
     ctx: Context,
-    nodes: Annotated[int | None, Option(min=1, max=100)] = None,
-    observers: Annotated[int | None, Option(min=0, max=99)] = None,
+    nodes: Annotated[int | None, typer.Option(min=1, max=100)] = None,
+    observers: Annotated[int | None, typer.Option(min=0, max=99)] = None,
     runtime: RuntimeName = "auto",
     base_port: BasePort = None,
     together: TogetherOption = None,
     dynamic: bool | None = None,
     patient: bool = False,
-    config: Annotated[str | None, Option(metavar="GLOB")] = None,
-    file: Annotated[Path | None, Option("--file -f", metavar="LAB.yaml")] = None,
-    impl: Annotated[list[str] | None, Option(metavar="[NODES=]IMPL")] = None,
+    config: Annotated[str | None, typer.Option(metavar="GLOB")] = None,
+    file: Annotated[
+        Path | None, typer.Option("--file", "-f", metavar="LAB.yaml")
+    ] = None,
+    impl: Annotated[list[str] | None, typer.Option(metavar="[NODES=]IMPL")] = None,
     seed: int | None = None,
     bug: Annotated[
-        str | None, Option(metavar="NAME", complete=completers.planted_bugs)
+        str | None,
+        typer.Option(metavar="NAME"),
+        Traits(complete=completers.planted_bugs),
     ] = None,
-    rules: Annotated[Path | None, Option(metavar="FILE")] = None,
+    rules: Annotated[Path | None, typer.Option(metavar="FILE")] = None,
 ) -> int:
     """Create a lab, or start those of its nodes that are down."""
     from labctl.config.topology import PATIENT_SETTINGS, LabSpec, traits
@@ -173,7 +179,7 @@ def stop(ctx: Context, targets: Targets) -> None:
 def restart(
     ctx: Context,
     targets: Targets,
-    rolling: Annotated[bool, Option("--rolling/--no-rolling")] = False,
+    rolling: Annotated[bool, typer.Option("--rolling/--no-rolling")] = False,
 ) -> None:
     """Stop nodes and start them again."""
     from labctl.operations import kill_start as change
@@ -183,7 +189,9 @@ def restart(
 
 
 @lifecycle_command("labctl swap 3 --impl java", real_only=True, takes_nodes=True)
-def swap(ctx: Context, impl: str, targets: Targets) -> None:
+def swap(
+    ctx: Context, impl: Annotated[str, typer.Option(metavar="IMPL")], targets: Targets
+) -> None:
     """Restart nodes as Java or Python servers on the same data."""
     from labctl.operations.swap import swap
 
@@ -194,7 +202,7 @@ def swap(ctx: Context, impl: str, targets: Targets) -> None:
 @lifecycle_command("labctl add 4,5", rerun="events")
 def add(
     ctx: Context,
-    ids: Annotated[list[str] | None, Argument(metavar="[IDS]")] = None,
+    ids: Annotated[list[str] | None, typer.Argument(metavar="[IDS]")] = None,
     observer: bool = False,
 ) -> None:
     """Start new servers and make them members."""
@@ -218,7 +226,8 @@ def reconfig(
     ctx: Context,
     changes: Annotated[
         list[str] | None,
-        Argument(metavar="[N=ROLE]", complete=completers.new_roles, names_nodes=True),
+        typer.Argument(metavar="[N=ROLE]"),
+        Traits(complete=completers.new_roles, names_nodes=True),
     ] = None,
 ) -> None:
     """Show the members, or turn voters into observers and back."""
@@ -238,8 +247,10 @@ def reconfig(
 )
 def wait(
     ctx: Context,
-    condition: Annotated[str, Argument(complete=completers.conditions)] = "quorum",
-    timeout: Annotated[float, Option(min=0, in_seconds=True)] = 60.0,
+    condition: Annotated[
+        str, typer.Argument(), Traits(complete=completers.conditions)
+    ] = "quorum",
+    timeout: Annotated[float, typer.Option(min=0), Traits(in_seconds=True)] = 60.0,
 ) -> None:
     """Wait until a condition is true."""
     from labctl.operations.wait import wait
@@ -248,7 +259,9 @@ def wait(
 
 
 @lifecycle_command("labctl ls -a", access=Access.NONE, suggested_for=("ps",))
-def ls(ctx: Context, everything: Annotated[bool, Option("--all -a")] = False) -> Result:
+def ls(
+    ctx: Context, everything: Annotated[bool, typer.Option("--all", "-a")] = False
+) -> Result:
     """List the labs on this machine."""
     from labctl.reports.labs import list_labs
 

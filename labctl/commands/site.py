@@ -3,11 +3,12 @@
 from pathlib import Path
 from typing import Annotated
 
+import typer
+
 from labctl.commands.common import WebPort
 from labctl.errors import USAGE, LabError
 from labctl.execution.context import Context
 from labctl.execution.declaration import command
-from labctl.execution.params import Argument, Option
 from labctl.i18n.text import Text
 
 
@@ -16,9 +17,9 @@ from labctl.i18n.text import Text
 )
 def site(
     ctx: Context,
-    folder: Annotated[Path | None, Argument()] = None,
-    out: Annotated[Path | None, Option("--out")] = None,
-    serves: Annotated[bool, Option("--serve")] = False,
+    folder: Annotated[Path | None, typer.Argument()] = None,
+    out: Annotated[Path | None, typer.Option("--out")] = None,
+    serves: Annotated[bool, typer.Option("--serve")] = False,
     host: str = "",
     port: WebPort = 0,
     exercises: Path | None = None,

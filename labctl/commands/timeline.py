@@ -5,13 +5,15 @@ import shlex
 from functools import partial
 from typing import Annotated
 
+import typer
+
 from labctl.commands import completers
 from labctl.commands.common import RecordingArgument
 from labctl.console.results import Result
 from labctl.errors import NO_MATCH, USAGE, LabError
 from labctl.execution.context import Context
 from labctl.execution.declaration import Access, command
-from labctl.execution.params import Argument, Option
+from labctl.execution.params import Traits
 from labctl.i18n.text import Text
 from labctl.system.home import has_started_exercise
 
@@ -21,7 +23,9 @@ timeline_command = partial(command, topic="stepping")
 @timeline_command("labctl step", access=Access.CHANGE, page_args=(r"\d{1,3}",))
 def step(
     ctx: Context,
-    count: Annotated[int | None, Argument(metavar="[N]", min=0, max=10_000)] = None,
+    count: Annotated[
+        int | None, typer.Argument(metavar="[N]", min=0, max=10_000)
+    ] = None,
 ) -> Result:
     """Enter step mode, which holds all peer messages; or deliver the oldest ones."""
     from labctl.faults import stepping
@@ -37,7 +41,7 @@ def step(
 )
 def deliver(
     ctx: Context,
-    message: Annotated[str, Argument(metavar="ID", names_nodes=True)],
+    message: Annotated[str, typer.Argument(metavar="ID"), Traits(names_nodes=True)],
     out_of_model: bool = False,
 ) -> Result:
     """Deliver one message that step mode is holding."""
@@ -57,7 +61,7 @@ def go(ctx: Context) -> None:
 
 
 @timeline_command("labctl undo 3", access=Access.REWIND, reveals_outcome=False)
-def undo(ctx: Context, count: Annotated[int, Argument(min=1)] = 1) -> None:
+def undo(ctx: Context, count: Annotated[int, typer.Argument(min=1)] = 1) -> None:
     """Take back the last commands of a simulated lab."""
     from labctl.config.rewrites import reporting_rewrites
     from labctl.execution.simulated import simulation_of
@@ -98,9 +102,13 @@ def runs(ctx: Context) -> Result:
 def replay(
     ctx: Context,
     run: RecordingArgument = "",
-    speed: Annotated[float | None, Option(min=0)] = None,
-    from_s: Annotated[float, Option("--from", min=0, in_seconds=True)] = 0.0,
-    to_s: Annotated[float, Option("--to", min=0, in_seconds=True)] = math.inf,
+    speed: Annotated[float | None, typer.Option(min=0)] = None,
+    from_s: Annotated[
+        float, typer.Option("--from", min=0), Traits(in_seconds=True)
+    ] = 0.0,
+    to_s: Annotated[
+        float, typer.Option("--to", min=0), Traits(in_seconds=True)
+    ] = math.inf,
     step: bool = False,
 ) -> None:
     """Narrate a recording again."""
@@ -121,8 +129,12 @@ def replay(
 @timeline_command("labctl diff RUN RUN")
 def diff(
     ctx: Context,
-    a: Annotated[str, Argument(metavar="RUN", complete=completers.recordings)],
-    b: Annotated[str, Argument(metavar="RUN", complete=completers.recordings)],
+    a: Annotated[
+        str, typer.Argument(metavar="RUN"), Traits(complete=completers.recordings)
+    ],
+    b: Annotated[
+        str, typer.Argument(metavar="RUN"), Traits(complete=completers.recordings)
+    ],
 ) -> Result:
     """Show where two recordings first differ; exit 1 if they do."""
     from labctl.lab.runs import find

@@ -4,6 +4,8 @@ from functools import partial
 from pathlib import Path
 from typing import Annotated
 
+import typer
+
 from labctl.commands import completers
 from labctl.commands.common import OutputFile
 from labctl.console.results import Result
@@ -16,7 +18,7 @@ from labctl.execution.declaration import (
     command,
     subcommands,
 )
-from labctl.execution.params import Argument, Option
+from labctl.execution.params import Traits
 from labctl.i18n.text import Text
 from node import VERSION
 
@@ -30,7 +32,8 @@ _RENDER_FORMATS = ("compose", "kubernetes", "procfile", "swarm", "systemd")
     needs_machine=lambda values: not values["files"],
 )
 def doctor(
-    _ctx: Context, files: Annotated[list[Path] | None, Argument(globs=True)] = None
+    _ctx: Context,
+    files: Annotated[list[Path] | None, typer.Argument(), Traits(globs=True)] = None,
 ) -> Result:
     """Lint a ZooKeeper configuration, or check this machine."""
     from labctl.diagnosis.doctor import report
@@ -43,15 +46,19 @@ def doctor(
 def sim(
     ctx: Context,
     seed: int = 1,
-    nodes: Annotated[int, Option(min=0, max=9)] = 0,
-    faults: Annotated[str | None, Option(complete=completers.simulated_faults)] = None,
-    bug: Annotated[str | None, Option(complete=completers.planted_bugs)] = None,
+    nodes: Annotated[int, typer.Option(min=0, max=9)] = 0,
+    faults: Annotated[
+        str | None, typer.Option(), Traits(complete=completers.simulated_faults)
+    ] = None,
+    bug: Annotated[
+        str | None, typer.Option(), Traits(complete=completers.planted_bugs)
+    ] = None,
     bugs: bool = False,
     drills: bool = True,
-    schedules: Annotated[int, Option(min=1)] = 1,
-    export: Annotated[str, Option(metavar="html")] = "",
+    schedules: Annotated[int, typer.Option(min=1)] = 1,
+    export: Annotated[str, typer.Option(metavar="html")] = "",
     file: OutputFile = None,
-    gallery: Annotated[Path | None, Option(metavar="FOLDER")] = None,
+    gallery: Annotated[Path | None, typer.Option(metavar="FOLDER")] = None,
 ) -> int:
     """Run random schedules in the simulator; exit 8 if a guarantee is broken."""
     from labctl.reports.simulation import SimRequest, list_bugs, simulate
@@ -80,7 +87,9 @@ def sim(
 @admin("labctl render compose")
 def render(
     ctx: Context,
-    tool: Annotated[str, Argument(metavar="FORMAT", complete=_RENDER_FORMATS)],
+    tool: Annotated[
+        str, typer.Argument(metavar="FORMAT"), Traits(complete=_RENDER_FORMATS)
+    ],
     folder: OutputFile = None,
 ) -> None:
     """Write the lab as files for another tool."""
@@ -108,17 +117,15 @@ def help_command(
     ctx: Context,
     subject: Annotated[
         list[str] | None,
-        Argument(
-            metavar="[COMMAND|TOPIC]",
-            complete=lambda _folder: (*subcommands(), *TOPICS),
-        ),
+        typer.Argument(metavar="[COMMAND|TOPIC]"),
+        Traits(complete=lambda _folder: (*subcommands(), *TOPICS, "options")),
     ] = None,
-    everything: Annotated[bool, Option("--all -a")] = False,
+    everything: Annotated[bool, typer.Option("--all", "-a")] = False,
 ) -> None:
     """Show the help of a command or a topic, or list all commands."""
     from shutil import get_terminal_size
 
-    from labctl.execution.help import help_page, show_page, topic_page
+    from labctl.execution.help import help_page, options_page, show_page, topic_page
 
     name = " ".join(subject or ())
     name = TOPIC_ALIASES.get(name, name)
@@ -128,6 +135,8 @@ def help_command(
     if name in TOPICS or (everything and not name):
         topics = [name] if name else TOPICS
         rows = topic_page(topics, lang, get_terminal_size().columns)
+    elif name == "options":
+        rows = options_page(lang, get_terminal_size().columns)
     else:
         rows = help_page(_help_subject(name) if name else None, lang)
     if ctx.console.prints_json:
@@ -142,7 +151,7 @@ def _help_subject(name: str) -> Command:
     from labctl.execution.parser import find_command
 
     try:
-        return find_command(name, other_names=(*TOPICS, *TOPIC_ALIASES))
+        return find_command(name, other_names=(*TOPICS, *TOPIC_ALIASES, "options"))
     except LabError as error:
         from labctl.glossary.explain import is_term
 

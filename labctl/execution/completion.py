@@ -25,7 +25,7 @@ def complete(args: Sequence[str], prefix: str) -> dict[str, str]:
     if option and option.count:
         candidates = _complete_value(option, invocation)
     elif prefix.startswith("-"):
-        candidates = [flag for flag, param in flags.items() if not param.spec.hidden]
+        candidates = [flag for flag, param in flags.items() if not param.hidden]
     elif argument := invocation.next_argument():
         candidates = _complete_value(argument, invocation)
     elif invocation.wants_help:
@@ -35,9 +35,9 @@ def complete(args: Sequence[str], prefix: str) -> dict[str, str]:
 
 
 def _complete_value(param: Param, invocation: Invocation) -> Iterable[str]:
-    completer = param.spec.complete
+    completer = param.traits.complete
     if not callable(completer):
-        return completer or param.choices
+        return completer or param.known_values
     lab = invocation.given.get("lab", [""])[0]
     try:
         return completer(lab_folder(lab_name(lab, Caller())))

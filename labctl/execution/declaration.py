@@ -8,10 +8,13 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 from enum import Enum, auto
 from functools import cached_property
-from typing import Any, Literal
+from typing import Annotated, Any, Literal
+
+import typer
 
 from labctl.console.results import Result
-from labctl.execution.params import Option, Param, one_of, params_of
+from labctl.execution.params import Param
+from labctl.execution.typer_adapter import param_of, params_of
 
 # Takes a Context. One that only narrates returns its exit code, or None for 0.
 Handler = Callable[..., Result | int | None]
@@ -62,6 +65,7 @@ class Command:
     creates_lab: bool = False
     removes_lab: bool = False
     locks_attempt: bool = False  # it reads the student's attempt, and may add to it
+    needs_one_of: tuple[str, ...] = ()  # flags, for the usage line; the handler checks
     suggested_for: tuple[str, ...] = ()  # what other tools call it
     # How `grade --rerun` repeats it: as it was given, from its events, or not at all.
     rerun: Literal["given", "events", "never"] = "given"
@@ -74,11 +78,12 @@ class Command:
         params = params_of(self.handler) if self.handler else []
         own_flags = {flag for param in params for flag in param.flags}
         if self.json and "--format" not in own_flags:
-            flags = "--format" if "-o" in own_flags else "--format --output -o"
-            params.append(Param("format", one_of("text|json", flags), str, "text", 1))
+            aliases = () if "-o" in own_flags else ("--output", "-o")
+            option = typer.Option("--format", *aliases, metavar="text|json")
+            params.append(param_of("format", Annotated[str, option], "text"))
         if "--json" not in own_flags:
-            option = Option("--json", hidden=not self.json)
-            params.append(Param("json", option, bool, default=False, count=0))
+            option = typer.Option("--json", hidden=not self.json)
+            params.append(param_of("json", Annotated[bool, option], default=False))
         return params
 
     @property

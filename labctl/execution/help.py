@@ -15,6 +15,7 @@ from labctl.i18n.text import CATALOG, Text, text
 
 Row = list[Span]  # one line of a page
 _COMMAND_WIDTH = 11
+_SUBCOMMAND_WIDTH = 8
 _PARAM_WIDTH = 25  # a longer name gets a line of its own
 _MAX_WIDTH = 100  # a longer line is hard to read
 _WIDTH_FOR_EXAMPLES = 124
@@ -84,24 +85,33 @@ def command_page(command: Command, lang: str, width: int) -> Iterator[Row]:
     from labctl.console.wrap import fold
 
     yield _text_row("usage.verb", lang, words=synopsis(command))
-    if command.topic:
-        yield _text_row("example", lang, words=command.example)
+    yield _text_row("example", lang, words=command.example)
     yield []
     for line in fold(text(Text(command.help_key), lang), width - 1):
         yield [Span(f" {line}")]
-    members = subcommands(command.name).items()
+    if command.handler is None:
+        yield from ([], _text_row("table.verbs", lang, "bold"))
+        for name, member in subcommands(command.name).items():
+            summary = Span(text(Text(member.help_key), lang))
+            yield [Span("   "), Span(name.ljust(_SUBCOMMAND_WIDTH), "cyan"), summary]
+        return
     arguments = [param for param in command.params if param.positional]
     options = [param for param in command.params if not param.positional]
     tables = {
-        "verbs": [(name, text(Text(item.help_key), lang)) for name, item in members],
         "arguments": param_rows(arguments, command.name, lang),
         "options": param_rows(options, command.name, lang),
-        "shared": param_rows(SHARED_PARAMS, "", lang),
     }
     for title, rows in tables.items():
         if rows:
             yield from ([], _text_row(f"table.{title}", lang, "bold"))
             yield from _table_rows(rows, width)
+    yield from ([], _text_row("shared", lang))
+
+
+def options_page(lang: str, width: int) -> Iterator[Row]:
+    """Yield the lines of `labctl help options`: the options of every command."""
+    yield _text_row("table.shared", lang, "bold")
+    yield from _table_rows(param_rows(SHARED_PARAMS, "", lang), min(width, _MAX_WIDTH))
 
 
 def _table_rows(rows: Iterable[tuple[str, str]], width: int) -> Iterator[Row]:
@@ -118,18 +128,23 @@ def _table_rows(rows: Iterable[tuple[str, str]], width: int) -> Iterator[Row]:
 
 
 def synopsis(command: Command) -> str:
-    """Return a command with its arguments: `labctl delay LINK TIME`."""
-    arguments = [_signature(param) for param in command.params if param.positional]
+    """Return a command with its arguments and required options."""
     if command.handler is None:
-        arguments = ["COMMAND"]
-    return " ".join(["labctl", command.name, *arguments])
+        return f"labctl {command.name} COMMAND"
+    arguments = [param for param in command.params if param.positional]
+    options = [param for param in command.params if not param.positional]
+    required = [param for param in options if param.required]
+    words = [_signature(param) for param in (*arguments, *required)]
+    if choice := [param for param in options if param.label in command.needs_one_of]:
+        words.append(f"({'|'.join(map(_signature, choice))})")
+    return " ".join(["labctl", command.name, *words])
 
 
 def param_rows(
     params: Iterable[Param], command: str, lang: str
 ) -> list[tuple[str, str]]:
     """Return the syntax and the description of each of a command's parameters."""
-    shown = [param for param in params if not param.spec.hidden]
+    shown = [param for param in params if not param.hidden]
     return [(_signature(param), _description(param, command, lang)) for param in shown]
 
 
@@ -144,14 +159,14 @@ def _signature(param: Param) -> str:
     """Return `LINK`, `[NODES]` or `-o, --output text|json`."""
     if param.positional:
         name = param.name.upper()
-        return param.spec.metavar or (name if param.required else f"[{name}]")
+        return param.metavar or (name if param.required else f"[{name}]")
     flags = sorted(param.flags, key=len)
     if param.default is True:
         flags += param.negated_flags
     if param.count == 0:
         return ", ".join(flags)
     type_placeholder = {int: "N", float: "N", Path: "PATH"}.get(param.type, "TEXT")
-    placeholder = param.spec.metavar or "|".join(param.choices) or type_placeholder
+    placeholder = param.metavar or "|".join(param.choices) or type_placeholder
     return f"{', '.join(flags)} {placeholder}"
 
 
@@ -164,4 +179,5 @@ def _description(param: Param, command: str, lang: str) -> str:
     if isinstance(default, float):
         default = f"{default:g}"
     full_stop = description[-1:] if description.endswith((".", "。")) else ""
-    return f"{description.removesuffix(full_stop)} [{default}]{full_stop}"
+    note = text(Text("help.default", {"value": default}), lang)
+    return f"{description.removesuffix(full_stop)} {note}{full_stop}"

@@ -1,16 +1,14 @@
-"""Parses a command line with argparse, which is set up from the declarations.
+"""Finds the command in a command line, has Typer parse the rest, and converts values.
 
 Command lines come from a terminal, a simulated lab's script, a link or a submission.
 """
 
-import math
 import os
 import re
 import sys
-from argparse import SUPPRESS, ArgumentError, ArgumentParser, Namespace
+from collections import deque
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
-from functools import partial
 from itertools import pairwise
 from typing import Any
 
@@ -18,10 +16,11 @@ from labctl.errors import USAGE, LabError
 from labctl.execution.declaration import Command, all_commands, subcommands
 from labctl.execution.params import ANY_COUNT, Param
 from labctl.execution.shared_options import SHARED_PARAMS, SharedOptions
+from labctl.execution.typer_adapter import assign
 from labctl.i18n.text import Text
 
 _OPTION = re.compile(r"-\D")  # `-`, `-1` and `-2h` are arguments
-# argparse gets each value as this mark and its position: it would take a value that
+# Typer gets each value as this mark and its position: it would take a value that
 # begins with a dash for an option, and it does not tell where a value stood.
 _PLACEHOLDER_PREFIX = "\0"
 
@@ -34,7 +33,7 @@ class Invocation:
     command: Command | None = None
     words: list[str] = field(default_factory=list)  # the args without the command
     owners: dict[int, Param] = field(default_factory=dict)  # of values, by position
-    given: dict[str, Any] = field(default_factory=dict)  # unconverted, by param name
+    given: dict[str, Any] = field(default_factory=dict)  # by name: texts, or a bool
     shared: SharedOptions = field(default_factory=SharedOptions)
     values: dict[str, Any] = field(default_factory=dict)  # of the command's own params
 
@@ -144,25 +143,19 @@ def _is_name(before: str, arg: str, invocation: Invocation) -> bool:
 
 
 def _assign_args(args: Sequence[str], invocation: Invocation) -> None:
-    """Assign the arguments to parameters with argparse, translating its errors."""
-    namespace = Namespace()
-    invocation.given = vars(namespace)
+    """Have Typer assign the arguments to parameters, and note their positions."""
+    invocation.given, invocation.owners = {}, {}
     marked = list(_with_placeholders(args, invocation))
-    try:
-        parser = _parser(invocation, marked)
-        _, extra = parser.parse_known_intermixed_args(marked, namespace)
-    except ArgumentError as error:
-        flag = str(error.argument_name)
-        key = "usage.needs-value" if invocation.flags[flag].count else "usage.no-value"
-        raise LabError.of(key, USAGE, option=flag) from None
-    if unknown := [arg for arg in extra if not arg.startswith(_PLACEHOLDER_PREFIX)]:
-        is_long = unknown[0].startswith("--")
-        flag = unknown[0].partition("=")[0] if is_long else unknown[0][:2]
-        long_flags = [flag for flag in invocation.flags if flag.startswith("--")]
-        similar = _similar(flag, long_flags) if is_long else ()
-        key = "usage.no-option.near" if similar else "usage.no-option"
-        raise LabError.of(key, USAGE, option=flag, names=similar)
-    if extra and "help" not in invocation.given:
+    given, extra = assign(invocation.params, marked)
+    for param in invocation.params:
+        value = given.get(param.name)
+        if isinstance(value, bool):
+            invocation.given[param.name] = value
+        elif value is not None:
+            values = [value] if isinstance(value, str) else value
+            texts = [_restore(item, param, invocation) for item in values]
+            invocation.given[param.name] = texts
+    if extra and "help" not in given:
         words = " ".join(invocation.words[int(arg[1:])] for arg in extra)
         example = invocation.command.example if invocation.command else "labctl up"
         raise LabError.of("usage.extra", USAGE, words=words, example=example)
@@ -171,70 +164,53 @@ def _assign_args(args: Sequence[str], invocation: Invocation) -> None:
 def _with_placeholders(args: Sequence[str], invocation: Invocation) -> Iterator[str]:
     """Set `invocation.words`; yield the words with values replaced by placeholders."""
     flags = invocation.flags
-    free_text = any(param.spec.free_text for param in invocation.params)
+    free_text = any(param.traits.free_text for param in invocation.params)
     words = invocation.words = []
-    values_left = 0.0
-    for arg in args:
+    pending = deque(args)
+    options_ended = False
+
+    def placeholder(value: str) -> str:
+        words.append(value)
+        return f"{_PLACEHOLDER_PREFIX}{len(words) - 1}"
+
+    while pending:
+        arg = pending.popleft()
         flag, equals, value = arg.partition("=")
-        if arg == "--" and not values_left:
+        if arg == "--" and not options_ended:
             words.append(arg)
-            values_left = math.inf
-        elif values_left or not _is_option(arg, flags, free_text=free_text):
-            yield f"{_PLACEHOLDER_PREFIX}{len(words)}"
-            words.append(arg)
-            values_left = max(0, values_left - 1)
-        elif equals and flag in flags and flags[flag].count:
-            yield from (flag, f"{_PLACEHOLDER_PREFIX}{len(words) + 1}")
-            words += [flag, value]
-            values_left = abs(flags[flag].count) - 1
+            options_ended = True
+        elif options_ended or not _is_option(arg, flags, free_text=free_text):
+            yield placeholder(arg)
+        elif (option := flags.get(flag)) and option.count:
+            words.append(flag)
+            yield flag
+            if equals:
+                pending.appendleft(value)
+            for _ in range(min(abs(option.count), len(pending))):
+                invocation.owners[len(words)] = option  # also if a later one wins
+                yield placeholder(pending.popleft())
         else:
-            yield arg
             words.append(arg)
-            values_left = abs(flags[arg].count) if arg in flags else 0
+            yield arg
+
+
+def _restore(value: str, param: Param, invocation: Invocation) -> str:
+    """Return the word that a placeholder stands for, and note its owner."""
+    if not value.startswith(_PLACEHOLDER_PREFIX):  # the 5 of `-n5`
+        return value
+    invocation.owners[int(value[1:])] = param
+    return invocation.words[int(value[1:])]
 
 
 def _is_option(arg: str, flags: dict[str, Param], *, free_text: bool) -> bool:
     """Return whether a word is an option; in free text, `-oops` is just a word."""
-    if not free_text:
-        return bool(_OPTION.match(arg))
-    short = flags.get(arg[:2])
-    if short and arg[2:] in short.spec.metavar.split("|"):  # -ojson
+    if arg.partition("=")[0] in flags:
         return True
-    return arg.partition("=")[0] in flags
-
-
-def _parser(invocation: Invocation, args: Sequence[str]) -> ArgumentParser:
-    """Return an argparse parser without defaults, built-in help or error output.
-
-    Adding options is most of the cost, so long ones are left out unless they are used.
-    """
-    used_flags = {arg.partition("=")[0] for arg in args}
-
-    def original_arg(param: Param, arg: str) -> str:
-        if not arg.startswith(_PLACEHOLDER_PREFIX):  # the 5 of `-n5`
-            return arg
-        invocation.owners[int(arg[1:])] = param
-        return invocation.words[int(arg[1:])]
-
-    parser = ArgumentParser(
-        "labctl", "", add_help=False, allow_abbrev=False, exit_on_error=False
-    )
-    add = partial(parser.add_argument, default=SUPPRESS)
-    for param in invocation.params:
-        is_repeatable = param.count == ANY_COUNT
-        text = partial(original_arg, param)
-        if param.positional:
-            add(param.name, type=text, nargs="*" if is_repeatable else "?")
-        for flag in param.all_flags:
-            if flag.startswith("--") and flag not in used_flags:
-                continue
-            add_flag = partial(add, flag, dest=param.name)
-            if param.count == 0:
-                add_flag(action="store_const", const=flag in param.flags)
-            else:
-                action = "extend" if is_repeatable else "store"
-                add_flag(action=action, type=text, nargs=abs(param.count))
-    return parser
+    short = flags.get(arg[:2])
+    if free_text:
+        return short is not None and arg[2:] in short.known_values  # -ojson
+    is_sentence = " " in arg and short is None  # "--force is not enough"
+    return bool(_OPTION.match(arg)) and not is_sentence
 
 
 def _convert_values(invocation: Invocation, params: Iterable[Param]) -> dict[str, Any]:
@@ -243,13 +219,13 @@ def _convert_values(invocation: Invocation, params: Iterable[Param]) -> dict[str
     }
 
 
-def _value(param: Param, given: bool | str | list[str] | None) -> Any:  # noqa: FBT001
+def _value(param: Param, given: bool | list[str] | None) -> Any:  # noqa: FBT001
     if given is None:
         return _default_value(param)
     if isinstance(given, bool):
         return given
-    texts = [given] if isinstance(given, str) else given
-    if param.spec.globs and sys.platform == "win32":
+    texts = given
+    if param.traits.globs and sys.platform == "win32":
         texts = [path for text in texts for path in _expand_glob(text)]
     values = [param.convert(text) for text in texts]
     if param.count == ANY_COUNT:
@@ -258,12 +234,12 @@ def _value(param: Param, given: bool | str | list[str] | None) -> Any:  # noqa: 
 
 
 def _default_value(param: Param) -> Any:
-    if param.spec.envvar and (text := os.environ.get(param.spec.envvar)):
+    if param.envvar and (text := os.environ.get(param.envvar)):
         return param.convert(text)
     if not param.required:
         return param.default
-    if param.spec.if_missing:
-        raise param.spec.if_missing()
+    if param.traits.if_missing:
+        raise param.traits.if_missing()
     raise LabError.of("usage.missing", USAGE, what=param.label)
 
 

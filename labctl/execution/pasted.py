@@ -77,7 +77,7 @@ def _is_free_value(before: list[str]) -> bool:
     param = invocation and invocation.owners.get(len(invocation.words) - 1)
     if not param or param.positional:
         return False
-    return param.type is str and not (param.choices or "|" in param.spec.metavar)
+    return param.type is str and not param.known_values
 
 
 def _has_free_value(arg: str, before: list[str]) -> bool:

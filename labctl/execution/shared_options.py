@@ -3,14 +3,15 @@
 from dataclasses import dataclass
 from typing import Annotated
 
-from labctl.execution.params import Option, one_of, params_of
+import typer
+
+from labctl.execution.params import Traits
+from labctl.execution.typer_adapter import params_of
 from labctl.system.home import lab_names
 
-_LAB_OPTION = Option(metavar="NAME", complete=lambda _folder: lab_names())
-_WORDING_OPTION = Option(
-    "--as",
-    metavar="zookeeper[-3.N]",
-    complete=("zookeeper", *(f"zookeeper-3.{minor}" for minor in (4, 5, 8, 9))),
+_LAB_NAMES = Traits(complete=lambda _folder: lab_names())
+_WORDINGS = Traits(
+    complete=("zookeeper", *(f"zookeeper-3.{minor}" for minor in (4, 5, 8, 9)))
 )
 
 
@@ -18,18 +19,20 @@ _WORDING_OPTION = Option(
 class SharedOptions:
     """The values of the shared options; the last one wins, except for `--break`."""
 
-    lab: Annotated[str, _LAB_OPTION] = ""
-    lang: Annotated[str, one_of("en|zh")] = ""
-    detail: Annotated[str, one_of("brief|story|protocol|wire")] = ""
-    level: Annotated[str, Option(hidden=True)] = ""  # an alias of --detail
+    lab: Annotated[str, typer.Option(metavar="NAME"), _LAB_NAMES] = ""
+    lang: Annotated[str, typer.Option(metavar="en|zh")] = ""
+    detail: Annotated[str, typer.Option(metavar="brief|story|protocol|wire")] = ""
+    level: Annotated[str, typer.Option(hidden=True)] = ""  # an alias of --detail
     brief: bool = False
-    verbose: Annotated[bool, Option("--verbose -v")] = False
-    yes: Annotated[bool, Option("--yes -y")] = False
+    verbose: Annotated[bool, typer.Option("--verbose", "-v")] = False
+    yes: Annotated[bool, typer.Option("--yes", "-y")] = False
     plain: bool = False
     ascii: bool = False
-    wording: Annotated[str, _WORDING_OPTION] = ""
-    breaks: Annotated[list[str] | None, Option("--break", metavar="WHERE")] = None
-    help: Annotated[bool, Option("--help -h")] = False
+    wording: Annotated[
+        str, typer.Option("--as", metavar="zookeeper[-3.N]"), _WORDINGS
+    ] = ""
+    breaks: Annotated[list[str] | None, typer.Option("--break", metavar="WHERE")] = None
+    help: Annotated[bool, typer.Option("--help", "-h")] = False
 
 
 SHARED_PARAMS = params_of(SharedOptions)

@@ -29,11 +29,14 @@ from labctl.site.tour import STORIES, preview_scenes, recorded
 from labctl.system.atomic import write_output
 
 _LIBRARIES = {  # module: distribution
+    "cloudpickleannotated_doc": "annotated-doc",  # for typer
     "cloudpickle": "cloudpickle",
     "fastjsonschema": "fastjsonschema",
     "h11": "h11",
     "rich": "rich",
     "segno": "segno",
+    "shellingham": "shellingham",  # for typer
+    "typer": "typer",
     "yaml": "PyYAML",
 }
 _IGNORE_UNUSED = shutil.ignore_patterns(".*", "__pycache__", "*.so", "*.pyd", "bundled")

@@ -113,7 +113,7 @@ def _other_targets(invocation: Invocation, cluster: ClusterState) -> Iterator[st
     leader = cluster.leader()
     for position, word in enumerate(invocation.words):
         param = invocation.owners.get(position)
-        if param and param.spec.names_nodes and (target := _SID.search(word)):
+        if param and param.traits.names_nodes and (target := _SID.search(word)):
             named = {*_SID.findall(" ".join(invocation.words))}
             if "leader" in named and leader:
                 named.add(str(leader.sid))

@@ -240,7 +240,7 @@ def _scale_durations(words: Sequence[str], scale: float) -> list[str]:
     """Return the arguments with `labctl do` durations multiplied by `scale`."""
 
     def scale_duration(param: Param, value: str) -> str:
-        if param.spec.is_duration:
+        if param.traits.is_duration:
             return f"{parse_duration_ms(value) * scale:.0f}ms"
         return value
 
@@ -268,6 +268,8 @@ def _retarget_command(entry: ReplayEntry, lab: ScriptedLab) -> list[str]:
         return f"{node[1]}{swapped_sids.get(int(node[2]), node[2])}"
 
     def retarget(param: Param, value: str) -> str:
-        return _NODE_PATTERN.sub(swap_node, value) if param.spec.names_nodes else value
+        if param.traits.names_nodes:
+            return _NODE_PATTERN.sub(swap_node, value)
+        return value
 
     return invocation.rewrite_args(retarget)

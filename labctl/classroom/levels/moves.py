@@ -71,7 +71,7 @@ def _is_move(invocation: Invocation, move: _Move) -> bool:
             continue
         given = invocation.given[param.name]
         if param.positional:
-            arguments += [given] if isinstance(given, str) else given
+            arguments += given
             continue
         pattern = move.options.get(param.name)
         if pattern is None or not re.fullmatch(pattern, "".join(given)):

@@ -101,7 +101,7 @@ def spelled(options: Options) -> Iterator[str]:
 
 
 def _parsed(param: Param, value: Any) -> object:
-    parse = parse_duration_ms if param.spec.is_duration else _PARSERS.get(param.name)
+    parse = parse_duration_ms if param.traits.is_duration else _PARSERS.get(param.name)
     if parse and isinstance(value, str):
         with suppress(LabError):  # a submission is untrusted
             return parse(value)

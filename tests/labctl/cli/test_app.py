@@ -2,15 +2,19 @@
 
 import os
 import re
+import shlex
 import subprocess
 import sys
+from itertools import takewhile
 from pathlib import Path
 
 import pytest
 from rich.cells import cell_len
 
-from labctl.execution.declaration import TOPICS, all_commands, subcommands
-from labctl.execution.help import command_page, help_key
+from labctl.errors import USAGE
+from labctl.execution.declaration import TOPICS, Access, all_commands, subcommands
+from labctl.execution.help import command_page, help_key, synopsis
+from labctl.execution.parser import parse
 from labctl.execution.sandbox import Sandbox
 from labctl.execution.shared_options import SHARED_PARAMS
 from labctl.i18n.catalog import parse_catalog
@@ -57,9 +61,48 @@ def test_help_fits_80x24_and_lists_common_commands_first(
     ]
 
 
-def test_command_help_shows_an_example(tmp_path: Path) -> None:
-    output = labctl(tmp_path, "kill", "--help", COLUMNS="80").stdout
-    assert " example  labctl kill leader" in output
+def help_lines(command, lang="en"):
+    return [
+        "".join(span.text for span in row) for row in command_page(command, lang, 80)
+    ]
+
+
+@pytest.mark.parametrize("lang", ["en", "zh"])
+def test_help_of_the_commands_on_the_first_page_fits_24_rows(lang):
+    listed = [item for item in subcommands().values() if item.common or item.learning]
+    assert [item.name for item in listed if len(help_lines(item, lang)) > 23] == ["up"]
+
+
+def test_help_of_every_command_and_subcommand_shows_its_example():
+    for command in all_commands().values():
+        assert f" example  {command.example}" in help_lines(command)
+
+
+def test_shared_options_have_one_line_that_leads_to_their_page(tmp_path):
+    lines = help_lines(all_commands()["kill"])
+    assert [line for line in lines if "--lang" in line] == lines[-1:]
+    page = labctl(tmp_path, *lines[-1].split("labctl ")[1].split()).stdout
+    shown = [param.label for param in SHARED_PARAMS if not param.hidden]
+    assert [flag for flag in shown if f" {flag} " not in page] == []
+
+
+def test_usage_names_each_part_of_the_example_that_cannot_be_left_out(tmp_path):
+    """The commands decide what is required: they check it before they open a lab."""
+    for command in all_commands().values():
+        if command.access is Access.NONE or command.creates_lab:
+            continue
+        example = parse(shlex.split(command.example)[1:])
+        usage = synopsis(command).removeprefix(f"labctl {command.name}").split()
+        for param in set(example.owners.values()):
+            if param.flags and param.count == 1 and param.label not in str(usage):
+                args = example.rewrite_args(without=[param.name])
+                assert labctl(tmp_path, *args).returncode != USAGE, args
+        count = len(list(takewhile(lambda word: word[0].isalpha(), usage)))
+        if "GROUPS" not in usage and len(example.arguments) > count:
+            args = example.rewrite_args()
+            for word in example.arguments[count:]:
+                args.remove(word)
+            assert labctl(tmp_path, *args).returncode != USAGE, args
 
 
 def test_every_option_is_explained_in_chinese(tmp_path: Path) -> None:
@@ -68,7 +111,7 @@ def test_every_option_is_explained_in_chinese(tmp_path: Path) -> None:
         help_key(param, name)
         for name, own_params in (params | {"": SHARED_PARAMS}).items()
         for param in own_params
-        if not param.spec.hidden
+        if not param.hidden
     }
     source = (ROOT / "labctl/i18n/options.txt").read_text(encoding="utf-8")
     texts = parse_catalog(source, "options.txt")
@@ -80,7 +123,7 @@ def test_every_option_is_explained_in_chinese(tmp_path: Path) -> None:
         text for text in untranslated_texts if re.search(r"[.\])]$", text)
     ] == []  # examples
     output = labctl(tmp_path, "up", "--help", "--lang", "zh", COLUMNS="80").stdout
-    assert "投票服务器数 [3]。" in output
+    assert "投票服务器数 [默认：3]。" in output
     assert "…" not in output
 
 
@@ -130,9 +173,8 @@ def test_options_without_a_command_show_the_help_page(tmp_path: Path) -> None:
 @pytest.mark.parametrize("lang", ["en", "zh"])
 def test_help_of_every_command_fits_80_columns(lang: str) -> None:
     for name, command in all_commands().items():
-        rows = command_page(command, lang, 80)
-        output = "\n".join("".join(span.text for span in row) for row in rows)
-        assert [line for line in output.splitlines() if cell_len(line) > 80] == [], name
+        lines = help_lines(command, lang)
+        assert [line for line in lines if cell_len(line) > 80] == [], name
 
 
 def test_unknown_command_or_flag_is_a_usage_error(tmp_path: Path) -> None:
@@ -238,11 +280,11 @@ SLOW_IMPORTS = {
 @pytest.mark.parametrize(
     ("words", "limit", "forbidden"),
     [
-        (("--help",), 110, ("labctl.lab.open_lab", "h11", "socket", "rich.console")),
-        (("--version",), 110, ("labctl.lab.open_lab", "h11", "socket")),
+        (("--help",), 160, ("labctl.lab.open_lab", "h11", "socket", "rich.console")),
+        (("--version",), 160, ("labctl.lab.open_lab", "h11", "socket")),
         (
             ("ls",),
-            245,
+            290,
             ("node.events", "labctl.events.cluster_state", "http.client", "email"),
         ),
     ],
@@ -270,6 +312,22 @@ def test_command_imports_only_the_modules_it_needs(
     modules = process.stderr.split()
     assert set(modules) & {*forbidden, *SLOW_IMPORTS} == set()
     assert len(modules) <= limit
+
+
+def test_no_command_needs_pydantic():
+    """Typer would import it to convert a value; the browser does not have it."""
+    program = (
+        "import shlex, sys\n"
+        "from labctl.commands import load\n"
+        "from labctl.execution.declaration import all_commands\n"
+        "from labctl.execution.parser import parse\n"
+        "load()\n"
+        "for command in all_commands().values():\n"
+        "    parse(shlex.split(command.example)[1:])\n"
+        "print('typer' in sys.modules, 'pydantic' in sys.modules)\n"
+    )
+    output = subprocess.check_output([sys.executable, "-c", program], cwd=ROOT)
+    assert output.split() == [b"True", b"False"]
 
 
 def test_ctrl_c_during_imports_exits_silently() -> None:

@@ -45,14 +45,14 @@ def test_every_default_is_within_the_bounds_of_its_option() -> None:
         for param in command.params:
             if param.required or param.default is None:
                 continue
-            if param.spec.min is not None:
-                assert param.default >= param.spec.min, (name, param.name)
-            if param.spec.max is not None:
-                assert param.default <= param.spec.max, (name, param.name)
+            if param.min is not None:
+                assert param.default >= param.min, (name, param.name)
+            if param.max is not None:
+                assert param.default <= param.max, (name, param.name)
 
 
 def test_every_parameter_has_a_supported_type() -> None:
     for command in all_commands().values():
         for param in command.params:
             assert param.choices or param.type in (str, bool, int, float, Path), param
-            assert param.spec.max is None or param.spec.min is not None
+            assert param.max is None or param.min is not None

@@ -1,4 +1,4 @@
-"""Spellings of a command line that argparse would not accept by default."""
+"""Spellings of a command line that Typer would not accept by default."""
 
 import shlex
 

@@ -1,0 +1,45 @@
+"""Command lines mean what they meant to the last release that did not use Typer."""
+
+import json
+import subprocess
+import sys
+
+import pytest
+
+from tests.docs import examples
+from tests.released import command_lines
+from tests.released.trees import OldCli
+
+pytestmark = pytest.mark.slow
+
+LINES_PER_COMMAND = 100
+
+
+def documented_lines():
+    lines = sorted({line for script in examples.PAGE_BY_SCRIPT for line in script})
+    return [examples.words(line)[1:] for line in lines if line.startswith("labctl ")]
+
+
+def test_command_lines_get_the_same_values_or_the_same_exit_code(tmp_path):
+    old = OldCli("1ccadfda", tmp_path)
+    documented = documented_lines()
+    process = subprocess.run(
+        [sys.executable, "-P", command_lines.__file__, str(LINES_PER_COMMAND)],
+        input=json.dumps(documented),
+        env=old.environment,
+        stdout=subprocess.PIPE,
+        text=True,
+        check=True,
+    )
+    cases = json.loads(process.stdout)
+    differences = []
+    for args, before in cases:
+        now = command_lines.outcome(args)
+        if now.get("help") == "True" and set(args) & set(command_lines.SENTENCES):
+            continue  # --help now forgives these surplus arguments like any other
+        if not before.items() <= now.items():  # a command may gain options
+            differences.append((args, before, now))
+    assert differences == []
+    is_valid = ["command" in before for _, before in cases]
+    assert sum(is_valid[: len(documented)]) > 300
+    assert 0.3 < sum(is_valid) / len(cases) < 0.9
