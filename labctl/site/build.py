@@ -29,7 +29,7 @@ from labctl.site.tour import STORIES, preview_scenes, recorded
 from labctl.system.atomic import write_output
 
 _LIBRARIES = {  # module: distribution
-    "cloudpickleannotated_doc": "annotated-doc",  # for typer
+    "annotated_doc": "annotated-doc",  # for typer
     "cloudpickle": "cloudpickle",
     "fastjsonschema": "fastjsonschema",
     "h11": "h11",
