@@ -77,4 +77,4 @@ def _send(lab: OpenLab, signal: _Signal, sid: int) -> None:
             raise
     if signal.result == PAUSED:  # a process stops only once it is scheduled
         wait_until(lambda: lab.condition(sid) != UP, _EXIT_LIMIT_S, 0.005)
-    lab.observer.expect(sid, signal.result, run)
+    lab.detector.expect(sid, signal.result, run)

@@ -25,7 +25,7 @@ from labctl.events.order import ReorderBuffer, causal_order
 from labctl.events.recording import decode_line
 from labctl.events.states import LEADING, LOOKING
 from labctl.i18n.text import Text
-from labctl.lab.observer import Observer
+from labctl.lab.change_detector import ChangeDetector
 from labctl.lab.status import NodeView, groups_of
 from labctl.lab.wire_tap import Wiretap
 from labctl.narration.narrator.java import JavaLog
@@ -80,7 +80,7 @@ class Hooks(NamedTuple):
     show: ShowLine = lambda _line, _record: None
     on_record: Callable[[Record], None] = lambda _record: None
     on_exit: Callable[[int], None] = lambda _sid: None  # a simulated node ended
-    observer: Observer | None = None  # of real nodes
+    detector: ChangeDetector | None = None  # of real nodes
     is_gone: Callable[[], bool] = lambda: False  # the lab was taken down
     # For nodes that only answer `srvr`.
     poll_eventless: Callable[[], Mapping[int, NodeState]] = dict
@@ -232,11 +232,11 @@ class EventMonitor:
         return [*self.start.tails.values(), *filter(None, [self.start.lab_tail])]
 
     def _unexplained_since_ms(self) -> float:
-        """Return the time of the first event whose cause the observer has yet to find.
+        """Return the time of the first event whose cause the detector has yet to find.
 
         Only a watcher waits for that; a command knows what it has done.
         """
-        if self.hooks.observer is None or self.start.views:
+        if self.hooks.detector is None or self.start.views:
             return inf
         cluster = self.cluster
         oldest_ms = clock.now_ms() - _CAUSE_WAIT_MS
@@ -245,7 +245,7 @@ class EventMonitor:
             if is_change and record.id not in self.checked:
                 self.checked.add(record.id)
                 with suppress(LabError, OSError):
-                    self.hooks.observer.record()
+                    self.hooks.detector.record()
                 return record.at_ms  # until its findings are read
             if record.at_ms > oldest_ms and _contradicts(cluster, record):
                 return record.at_ms
@@ -308,8 +308,8 @@ class EventMonitor:
         self.cluster = self.cluster._replace(
             peers={**self.cluster.peers, **self.hooks.poll_eventless()}
         )
-        if self.hooks.observer is not None:
-            self._add(self.hooks.observer.check())  # a full disk does not store them
+        if self.hooks.detector is not None:
+            self._add(self.hooks.detector.check())  # a full disk does not store them
             return
         down_sids = [
             s for s in self.expected if self.runtime.process_state(s).condition == DOWN

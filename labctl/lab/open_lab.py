@@ -18,8 +18,8 @@ from labctl.events.lab_events import LabOpened, QuorumRuleChanged, network_fault
 from labctl.i18n.quoting import lab_option
 from labctl.i18n.text import Text
 from labctl.lab.admin import AdminClient, admin_client
+from labctl.lab.change_detector import ChangeDetector
 from labctl.lab.fault_sync import reconcile_faults
-from labctl.lab.observer import Observer
 from labctl.lab.spent_faults import full_disk, remaining_faults, remove_used_up
 from labctl.lab.status import (
     NodeView,
@@ -56,7 +56,7 @@ class OpenLab:
         self.runtime = runtime
         self.folder = folder
         self.console = console
-        self.observer = Observer(runtime)
+        self.detector = ChangeDetector(runtime)
         self.down_marker = folder / "ending"  # `down` has begun
         self.unlock: Callable[[], None] = lambda: None  # lets other commands change it
         self.command_id = ""  # of the latest command
@@ -85,7 +85,7 @@ class OpenLab:
         """Start a node that is down, with the faults that it should have."""
         self.update_code()
         self.runtime.start(sid)
-        self.observer.expect(sid, UP)
+        self.detector.expect(sid, UP)
         if self.topology.runtime == COMPOSE:  # others get them in their environment
             reconcile_faults(Ledger(self.folder), self.admin, sid)
 
@@ -167,7 +167,7 @@ class OpenLab:
             self.console.print(Text("java.unlogged", {"nodes": self.topology.java}))
         hooks = hooks._replace(
             is_gone=self._is_gone,
-            observer=self.observer if self.observer.is_active else None,
+            detector=self.detector if self.detector.is_active else None,
             java=java_log(self.console.release, brief=brief),
             tap=Wiretap(self.admin, self.runtime) if taps_wire else None,
         )
@@ -191,7 +191,7 @@ class OpenLab:
         )
 
         tails = self.tails()  # before the look: nothing may fall between the two
-        lab_tail = FileTail(self.folder / FILE) if self.observer.is_active else None
+        lab_tail = FileTail(self.folder / FILE) if self.detector.is_active else None
         views = self.look()
         self.console.origin_ms = clock.now_ms()
         polled_sids = {v.node.sid for v in views if v.answer and not v.answer.lab}
@@ -335,7 +335,7 @@ def open_lab(name: str, console: Console) -> OpenLab:
     if topology is None:
         raise LabError(Text("lab.none", {"lab": name}), Text("lab.none.hint"), NO_MATCH)
     lab = OpenLab.at(topology, folder, console)
-    lab.observer.check()
+    lab.detector.check()
     return lab
 
 

@@ -261,14 +261,14 @@ def summaries(console: Console) -> tuple[list[RecordingSummary], dict[str, Text]
 
 def current_recording(lab: OpenLab, parser: Parser | None = None) -> Recording:
     """Return the recording so far of a lab that still exists."""
-    lab.observer.check()
+    lab.detector.check()
     lines = all_events(lab.runtime)
     if earlier_path := _earlier_archive(lab):
         known_ids = {record.id for record in parse("", lines).records}
         saved_records = load(earlier_path).records
         lines += [encode(r) for r in saved_records if r.id not in known_ids]
     recording = (parser.parse if parser else parse)(lab.topology.lab, lines)
-    if observed := lab.observer.complete(recording.records):
+    if observed := lab.detector.complete(recording.records):
         recording = parse(recording.name, [*lines, *map(encode, observed)])
     topology = lab.topology
     if not topology.dynamic:  # else it began with other members

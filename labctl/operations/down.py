@@ -119,7 +119,7 @@ def _take_down(
     if not keeps_data and not confirmed(console, "down", question, sure=sure):
         console.print(Text("down.kept", {"lab": name}))
         return False
-    lab.observer.check()
+    lab.detector.check()
     for guest in lab.runtime.guests():
         console.print(Text("prune.guest", {"name": guest}))
     with suppress(OSError):  # on a full disk, running commands notice it later

@@ -52,7 +52,7 @@ def up(
         if existing is not None:
             lab = OpenLab.at(existing, folder, console)
             lab.down_marker.unlink(missing_ok=True)  # of a `down` that was killed
-            lab.observer.check()
+            lab.detector.check()
             if not _retire_compose_lab(lab):
                 return lab, _start_existing(lab, spec, together=together)
         _check_node_count(spec, console, sure=sure)

@@ -93,7 +93,7 @@ def status_report(lab: OpenLab, targets: Sequence[str] = ()) -> StatusReport:
 def _remarks(lab: OpenLab, views: Sequence[NodeView]) -> list[Text]:
     """Explain the nodes that do not answer, unless labctl stopped them."""
     sids = [v.node.sid for v in views if v.run.condition != UP or v.is_silent]
-    if not sids or not lab.observer.is_active:
+    if not sids or not lab.detector.is_active:
         return []
     from labctl.events.recorder import read_events  # these load all events
     from labctl.narration.outside import outside_outages

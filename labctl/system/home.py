@@ -9,7 +9,7 @@ labs/NAME/n1/data/          its disk: myid, epochs, log, snapshots
 labs/NAME/n1/node.log       its log, in ZooKeeper's wording
 labs/NAME/n1/events.jsonl   its event stream
 labs/NAME/n1/run.json       the running process: pid and boot nonce
-labs/NAME/n1/seen.json      its last known state, see `labctl.lab.observer`
+labs/NAME/n1/seen.json      its last known state, see `labctl.lab.change_detector`
 labs/NAME/sim/              a simulated lab's seed and commands, see `sim_script`
 clusters                    contexts of kubeconfig where labs have pods
 failed/NAME-TIME/           the logs of a bring-up that was rolled back

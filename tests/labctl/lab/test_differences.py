@@ -1,4 +1,4 @@
-"""Which events the observer adds, and where, when the evidence is incomplete."""
+"""Which events the change detector adds, and where, when the evidence is incomplete."""
 
 import pytest
 

@@ -35,7 +35,7 @@ if TYPE_CHECKING:  # `status` usually needs no events, which take long to import
 _SEEN_FILE = "seen.json"
 
 
-class Observer:
+class ChangeDetector:
     """Keeps one lab's recording in step with its servers."""
 
     def __init__(self, runtime: Runtime) -> None:
