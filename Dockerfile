@@ -6,7 +6,8 @@ ARG VERSION=0.3.0
 LABEL org.opencontainers.image.title="quorumlab" \
       org.opencontainers.image.description="A ZooKeeper server in readable Python" \
       org.opencontainers.image.version="${VERSION}" \
-      org.opencontainers.image.licenses="Apache-2.0"
+      org.opencontainers.image.licenses="Apache-2.0" \
+      quorumlab.reads="QUORUMLAB_LAB"
 
 # wheels/ may be missing, and BuildKit accepts that only of a folder named by a pattern.
 COPY node/image/setup.sh node/image/pinned.txt wheel[s]/*.whl /opt/quorumlab/wheels/

@@ -13,8 +13,6 @@ x-node: &node
   image: quorumlab:local
   pull_policy: never
   restart: "no"
-  labels:
-    quorumlab.compose: ${LABCTL_LAB:-default}
 
 x-environment: &environment
   ZOO_SERVERS: >-
@@ -26,12 +24,10 @@ x-environment: &environment
   ZOO_INIT_LIMIT: "10"
   ZOO_SYNC_LIMIT: "5"
   ZOO_4LW_COMMANDS_WHITELIST: "*"
+  ZOO_CFG_EXTRA: quorumListenOnAllIPs=true
   # For labctl.  Whoever has the token and reaches port 8080 can inject faults.
+  QUORUMLAB_LAB: ${LABCTL_LAB:-default}
   QUORUMLAB_TOKEN: ${QUORUMLAB_TOKEN:-compose}
-  ZOO_CFG_EXTRA: >-
-    quorumlab.lab=${LABCTL_LAB:-default}
-    quorumlab.events=/data/events.jsonl
-    quorumListenOnAllIPs=true
 
 services:
   zoo1:

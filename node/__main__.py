@@ -19,6 +19,7 @@ from typing import NoReturn
 from node.config import Config, ConfigError, load_config
 from node.shell.data_folders import FolderError, locked_data_folders
 from node.shell.eventlog import EventLog
+from node.shell.lab_variable import with_lab_settings
 from node.shell.own_certificate import host_warnings
 from node.shell.secure import credentials_of
 from node.shell.server import Node
@@ -50,7 +51,7 @@ def main() -> None:
 
         exit_at_breakpoints()
     try:
-        config = load_config(sys.argv[1])
+        config = with_lab_settings(load_config(sys.argv[1]), os.environ)
         _check_own_host(config)
         config = config._replace(warnings=config.warnings + _check_key_stores(config))
         client_sockets = []

@@ -162,11 +162,11 @@ class HostedLab:
         from testcontainers.core.container import Reaper
         from testcontainers.core.labels import create_labels
 
-        from labctl.runtimes.remote import RemoteFiles
+        from labctl.runtimes.owner import extra_labels
 
         if not testcontainers_config.ryuk_disabled:
             Reaper.get_instance()
-        RemoteFiles.extra_labels = create_labels("", {})
+        extra_labels.update(create_labels("", {}))
 
     def trace_clients(self) -> None:
         """Record every client's writes and watches from now on."""

@@ -31,8 +31,10 @@ def nodes_by_port(lab: OpenLab) -> dict[int, int]:
 
 def addresses(lab: OpenLab, sids: Iterable[int]) -> list[tuple[str, int]]:
     """Return the client addresses of these nodes."""
-    nodes = (lab.topology.node(sid) for sid in sids)
-    return [(node.host, node.client) for node in nodes]
+    nodes = [lab.topology.node(sid) for sid in sids]
+    lab.runtime.check_command("connect", [node.sid for node in nodes])
+    reachable = [node for node in nodes if node.client]
+    return [(node.host, node.client) for node in reachable or nodes]
 
 
 def select_nodes(lab: OpenLab, target: str | None) -> tuple[int, ...]:
@@ -43,6 +45,8 @@ def select_nodes(lab: OpenLab, target: str | None) -> tuple[int, ...]:
     serving = tuple(view.node.sid for view in views if view.serving)
     if not serving:
         now = verdict_text(views, lab.changed_rule())
+        if refusal := lab.runtime.refusal("start", lab.nodes(DOWN)):
+            raise LabError(Text("data.nobody", {"now": now}), refusal.hint, NO_MATCH)
         hint = "data.nobody.hint" if lab.nodes(DOWN) else "data.nobody.why"
         raise LabError.of("data.nobody", NO_MATCH, hint, now=now, lab=lab.suffix)
     return serving
@@ -54,6 +58,7 @@ def nodes_to_try(lab: OpenLab, target: str | None) -> tuple[int, ...]:
     Serving nodes come first; the others are a fallback in case those go down.
     """
     if not lab.topology.connection:
+        lab.runtime.check_command("connect", lab.topology.sids)
         raise LabError.of("data.tls-only", USAGE)
     sids = select_nodes(lab, target)
     others = () if target else tuple(s for s in lab.topology.sids if s not in sids)

@@ -19,7 +19,7 @@ FORMAT_VERSION = 2
 PYTHON, JAVA = "python", "java"
 VOTER, OBSERVER = "participant", "observer"
 SIM = "sim"  # the runtime in virtual time
-COMPOSE = "compose"  # containers that `docker compose up` has made of our file
+COMPOSE = "compose"  # containers that `docker compose up` has made
 MAX_NODES = 100  # voters and observers together
 MAX_NODES_UNCONFIRMED = 9  # more nodes than this need confirmation
 TICK_MS = 2000  # these three as in ZooKeeper's own sample
@@ -38,11 +38,12 @@ class Traits(NamedTuple):
     leaves_resources: bool = True  # processes or containers may outlive the folder
     forwarded: bool = False  # a port forwarder binds its ports, even for stopped nodes
     virtual_time: bool = False  # a lab is a seed and a script, run inside labctl
+    adopted: bool = False  # each command reads the topology from the containers
 
 
 _TRAITS = {
     "docker": Traits(),
-    COMPOSE: Traits(),
+    COMPOSE: Traits(adopted=True),
     "swarm": Traits(),
     "kubernetes": Traits(forwarded=True),
     "process": Traits(local=True),

@@ -1,10 +1,8 @@
 """A client for a node's AdminServer: faults, step mode and the wire tap."""
 
 import json
-import socket
 from collections.abc import Callable
 from dataclasses import dataclass
-from errno import ECONNRESET
 from http import HTTPStatus
 from typing import Any
 
@@ -13,6 +11,7 @@ import h11
 from labctl.config.fault_ledger import token
 from labctl.config.topology import Node, Topology
 from labctl.errors import CONFLICT, ENVIRONMENT, LabError
+from labctl.runtimes.admin_http import Exchange, NoAdminServerError, over_tcp
 from labctl.runtimes.base import UP, Runtime
 from labctl.system import clock
 
@@ -21,14 +20,9 @@ QUERY_TIMEOUT_S = 1.0  # read-only commands give up quickly
 STARTUP_S = 30.0  # how long a new process may take to open its AdminServer
 _POLL_S = 0.05
 LAB = "quorumlab"  # our own command, which ZooKeeper does not have
-_BODY_BYTES_MAX = 1 << 20
 # The first release's names for these kinds; its servers may still be running.
 _LEGACY_KINDS = {"active": "standing", "link-faults": "gates", "node-faults": "ills"}
 _UNKNOWN_COMMAND_REPLIES = (b"Unknown command", b"only GET is understood here")
-
-
-# Node, time limit in seconds, method and path, body, token -> status and body
-Exchange = Callable[[Node, float, tuple[str, str], bytes, str], tuple[int, bytes]]
 
 
 def transport_of(runtime: Runtime) -> Exchange:
@@ -36,50 +30,10 @@ def transport_of(runtime: Runtime) -> Exchange:
     return getattr(runtime, "exchange", over_tcp)
 
 
-def over_tcp(
-    node: Node, limit_s: float, request_line: tuple[str, str], body: bytes, token: str
-) -> tuple[int, bytes]:
-    """Send an HTTP request to a node's AdminServer; return the status and body.
-
-    Raises OSError on a timeout, h11.ProtocolError if the response is not HTTP.
-    """
-    method, path = request_line
-    headers = [("Host", f"{node.host}:{node.admin}"), ("Connection", "close")]
-    headers += [("Content-Length", str(len(body)))] if method != "GET" else []
-    headers += [("X-Quorumlab-Token", token)] if token else []
-    http = h11.Connection(h11.CLIENT)
-    request = http.send(h11.Request(method=method, target=path, headers=headers))
-    request += http.send(h11.Data(body)) if body else b""
-    request += http.send(h11.EndOfMessage())
-    deadline = clock.monotonic() + limit_s
-    status = 0
-    reply = b""
-    with socket.create_connection((node.host, node.admin), limit_s) as connection:
-        connection.sendall(request)
-        while True:
-            event = http.next_event()
-            if event is h11.NEED_DATA:
-                connection.settimeout(max(0.001, deadline - clock.monotonic()))
-                data = connection.recv(1 << 16)
-                if not (data or status):  # only Docker's proxy was listening
-                    raise ConnectionResetError(ECONNRESET, "closed without an answer")
-                http.receive_data(data)
-            elif isinstance(event, h11.Response):
-                status = event.status_code
-            elif isinstance(event, h11.Data):
-                reply += event.data
-                if len(reply) > _BODY_BYTES_MAX:
-                    raise h11.RemoteProtocolError("more than 1 MiB")
-            elif isinstance(event, h11.EndOfMessage | h11.ConnectionClosed):
-                return status, reply
-
-
 def fetch_json(
     node: Node, command: str, exchange: Exchange = over_tcp
 ) -> dict[str, Any] | None:
     """Return the JSON response to `/commands/COMMAND`; None if it is invalid."""
-    if not node.admin:
-        return None
     try:
         status, body = exchange(
             node, QUERY_TIMEOUT_S, ("GET", f"/commands/{command}"), b"", ""
@@ -134,10 +88,7 @@ class AdminClient:
         }
 
     def _request(self, sid: int, method: str, kind: str, body: object = None) -> Any:
-        node = self.topology.node(sid)
         self.topology.require_python([sid], kind)
-        if not node.admin:
-            raise LabError.of("admin.no-admin", ENVIRONMENT, sid=sid)
         text = b"" if body is None else json.dumps(body).encode()
         path = f"/commands/{LAB}"
         try:
@@ -149,6 +100,8 @@ class AdminClient:
                 status, reply = self._exchange(sid, request_line, text)
             if status == HTTPStatus.OK:
                 return json.loads(reply)
+        except NoAdminServerError:
+            raise LabError.of("admin.no-admin", ENVIRONMENT, sid=sid) from None
         except (OSError, h11.ProtocolError, ValueError) as error:
             raise LabError.of(
                 "admin.unheard", ENVIRONMENT, sid=sid, why=error

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 from labctl.config.fault_ledger import Ledger
 from labctl.config.selectors import select
-from labctl.config.topology import COMPOSE, Topology, load, save, traits
+from labctl.config.topology import Topology, load, save, traits
 from labctl.console.console import Console
 from labctl.console.line import STORY, WIRE
 from labctl.console.progress import print_progress
@@ -86,7 +86,7 @@ class OpenLab:
         self.update_code()
         self.runtime.start(sid)
         self.detector.expect(sid, UP)
-        if self.topology.runtime == COMPOSE:  # others get them in their environment
+        if not self.runtime.owns_servers:  # ours get them in their environment
             reconcile_faults(Ledger(self.folder), self.admin, sid)
 
     def set_topology(self, topology: Topology) -> None:
@@ -124,8 +124,7 @@ class OpenLab:
         """Record a command, which becomes the cause of the lab's next events."""
         from labctl.events.lab_events import VerbGiven
 
-        if self.topology.runtime == COMPOSE and command in ("up", "start", "restart"):
-            self.runtime.prepare_starts(nodes)  # a refused command causes nothing
+        self.runtime.check_command(command, nodes)  # a refused one causes nothing
         event = VerbGiven(command, tuple(args), tuple(nodes))
         self.command_id = self.recorder.record(event)
 
@@ -299,6 +298,8 @@ class OpenLab:
         active = remaining_faults(Ledger(self.folder), self.admin)
         if full := [fault for sid in down_sids if (fault := full_disk(active, sid))]:
             return Text("next.heal", {**params, "fault": full[0]})
+        if refusal := self.runtime.refusal("start", down_sids):
+            return Text("next.refused", {"remedy": refusal.hint})
         if len(down_sids) == len(views):
             return Text("next.start-all", params)
         if down_sids:
@@ -311,13 +312,15 @@ class OpenLab:
             return Text("next.heal", {**params, "fault": active[-1].id})
         if self.changed_rule() and not status.quorum:
             return Text("next.why", params)
+        if status.quorum and not self.runtime.owns_servers:
+            return Text("next.break.compose", params)
         return Text("next.break" if status.quorum else "next.no-leader", params)
 
 
 def find_topology(name: str, folder: Path) -> Topology | None:
     """Load a lab's topology from its folder, or else from its containers."""
     topology = load(folder)
-    if topology and topology.runtime == COMPOSE:
+    if topology and traits(topology.runtime).adopted:
         from labctl.lab.recovery import compose_lab
 
         return compose_lab(name, folder, topology)
@@ -333,7 +336,12 @@ def open_lab(name: str, console: Console) -> OpenLab:
     folder = lab_folder(name)
     topology = find_topology(name, folder)
     if topology is None:
-        raise LabError(Text("lab.none", {"lab": name}), Text("lab.none.hint"), NO_MATCH)
+        hint = Text("lab.none.hint")
+        if traits(default_runtime()).leaves_resources:
+            from labctl.lab.recovery import not_joined_hint
+
+            hint = not_joined_hint(name, hint)
+        raise LabError(Text("lab.none", {"lab": name}), hint, NO_MATCH)
     lab = OpenLab.at(topology, folder, console)
     lab.detector.check()
     return lab

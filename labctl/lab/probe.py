@@ -10,7 +10,8 @@ import socket
 from typing import Any, NamedTuple
 
 from labctl.config.topology import Node
-from labctl.lab.admin import LAB, QUERY_TIMEOUT_S, Exchange, fetch_json, over_tcp
+from labctl.lab.admin import LAB, QUERY_TIMEOUT_S, fetch_json
+from labctl.runtimes.admin_http import Exchange, over_tcp
 from node.zxid import counter_of, epoch_of
 
 _BODY_BYTES_MAX = 1 << 20

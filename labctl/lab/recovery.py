@@ -4,16 +4,16 @@ The topology comes from a label, the token from the nodes' environment.  Data st
 only in the folder is lost: the lab's own events, and faults of nodes that are down.
 """
 
-from contextlib import closing
+from contextlib import closing, suppress
 from functools import partial
 from pathlib import Path
 
 from labctl.config.fault_ledger import TOKEN_FILE
 from labctl.config.topology import Topology, from_json, save
 from labctl.errors import LabError
+from labctl.i18n.text import Text
 from labctl.runtimes.owner import LabelTest, names_folder
 from labctl.runtimes.registry import make_runtime
-from labctl.runtimes.remote import RemoteFiles
 from labctl.system.atomic import write_secret
 from labctl.system.home import home
 
@@ -28,23 +28,40 @@ def recovered(name: str, folder: Path) -> Topology | None:
         if token:
             write_secret(folder / TOKEN_FILE, token)
         runtime = make_runtime(topology, folder)
-        assert isinstance(runtime, RemoteFiles)
         for sid in topology.sids:
             if not runtime.has_config(sid):
-                runtime.write_config(sid)
+                runtime.restore_config(sid)
         save(topology, folder)  # last: this file is what makes it a lab
         return topology
     return compose_lab(name, folder, None)
 
 
 def compose_lab(name: str, folder: Path, known: Topology | None) -> Topology | None:
-    """Return the lab that `docker compose up` has made, with its current members."""
-    from labctl.runtimes.docker.compose import adopt
+    """Return the lab that `docker compose up` has made, with its current members.
+
+    A LabError says what its containers lack.
+    """
+    from labctl.runtimes.docker import engine
+    from labctl.runtimes.docker.compose_lab import adopt, find_servers
 
     try:
-        return adopt(name, folder, known)
-    except (LabError, ValueError, KeyError, TypeError):
-        return known  # no engine, or a file that is no longer like ours
+        url = known.engine if known else engine.endpoint()
+        client = engine.connect(url)
+    except LabError:
+        return known  # no engine
+    with closing(client):
+        servers = find_servers(client, name, folder, known.source if known else "")
+        return adopt(client, url, folder, servers, known) if servers else known
+
+
+def not_joined_hint(name: str, usual: Text) -> Text:
+    """Extend the hint for a missing lab, if Compose runs servers that could be it."""
+    from labctl.runtimes.docker import compose_lab, engine
+
+    with suppress(LabError), closing(engine.connect()) as client:
+        if hint := compose_lab.not_joined_hint(client, name):
+            return Text("compose.or", {"compose": hint, "usual": usual})
+    return usual
 
 
 def _read_from_engine(name: str, is_ours: LabelTest) -> tuple[Topology, str]:

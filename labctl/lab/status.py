@@ -182,6 +182,8 @@ def connect_text(topology: Topology) -> Text:
     """Return the text that shows how to connect a client to the lab."""
     if not traits(topology.runtime).has_ports:
         return Text("sim.connect")
+    if not topology.connection and traits(topology.runtime).adopted:
+        return Text("connect.unpublished")
     if not topology.connection:
         return Text("connect.tls-only")
     return Text("connect", {"string": topology.connection})

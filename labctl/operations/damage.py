@@ -3,8 +3,6 @@
 from collections.abc import Sequence
 
 from labctl.config.fault_ledger import Ledger
-from labctl.config.topology import COMPOSE
-from labctl.errors import CONFLICT, LabError
 from labctl.faults import node_faults
 from labctl.faults.active import blocked_links
 from labctl.faults.outcome import print_outcome, settle, skips_settling
@@ -23,8 +21,6 @@ def wipe(
     """Empty the disks of nodes; running nodes are killed first."""
     views = lab.look()
     sids = lab.select(targets, views)
-    if lab.topology.runtime == COMPOSE:  # before any node is killed for it
-        raise LabError.of("compose.wipe", CONFLICT)
     lab.record_command("wipe", targets, sids)
     warning = node_faults.check_wipe_is_safe(views, sids, out_of_model=out_of_model)
     if running := lab.nodes(UP, PAUSED, among=sids):

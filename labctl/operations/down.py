@@ -4,7 +4,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from labctl.clients.background import stop_all as end_helpers
-from labctl.config.topology import COMPOSE, Topology, load, traits
+from labctl.config.topology import Topology, load, traits
 from labctl.console.console import Console
 from labctl.errors import CONFLICT, ENVIRONMENT, NO_SPACE_ERRNOS, LabError
 from labctl.events.lab_events import NodeEnded
@@ -42,7 +42,8 @@ def down(name: str, console: Console, *, sure: bool) -> None:
         if topology is None and traits(default_runtime()).leaves_resources:
             from labctl.lab.recovery import compose_lab
 
-            topology = compose_lab(name, folder, None)
+            with suppress(LabError):  # containers that form no lab are not ours to end
+                topology = compose_lab(name, folder, None)
         is_gone = topology is None or _take_down(topology, folder, console, sure=sure)
     if topology is None:
         _remove_orphans(name, console, sure=sure)
@@ -113,10 +114,9 @@ def _take_down(
 ) -> bool:
     name = folder.name  # a copy of a lab's folder has the original's topology
     lab = OpenLab.at(topology, folder, console)
-    lab.runtime.check_removable()
+    lab.runtime.check_command("down")
     question = Text("down.sure", {"lab": name})
-    keeps_data = topology.runtime == COMPOSE
-    if not keeps_data and not confirmed(console, "down", question, sure=sure):
+    if lab.runtime.owns_servers and not confirmed(console, "down", question, sure=sure):
         console.print(Text("down.kept", {"lab": name}))
         return False
     lab.detector.check()
@@ -144,6 +144,8 @@ def _take_down(
         what = Text("down.own-files", {"folder": folder})
     params = {"lab": name, "nodes": tuple(running), "what": what}
     console.print(Text("down.done" if running else "down.done.stopped", params))
+    if note := lab.runtime.ending_note():
+        console.print(note)
     if record is not None:
         console.print(Text("down.run", {"id": run_id(record), "path": record}))
     print_kept([folder / name for name in contents(folder).foreign], console)

@@ -148,6 +148,7 @@ def _reconfigure(lab: OpenLab, monitor: EventMonitor, target: Topology) -> None:
 
 
 def _check_reconfig_enabled(lab: OpenLab) -> None:
+    lab.runtime.check_command("reconfig")
     if not lab.topology.dynamic:
         raise LabError.of("static", CONFLICT, lab=lab.suffix)
 

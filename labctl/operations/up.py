@@ -53,7 +53,7 @@ def up(
             lab = OpenLab.at(existing, folder, console)
             lab.down_marker.unlink(missing_ok=True)  # of a `down` that was killed
             lab.detector.check()
-            if not _retire_compose_lab(lab):
+            if not _retire_ended_lab(lab):
                 return lab, _start_existing(lab, spec, together=together)
         _check_node_count(spec, console, sure=sure)
         lab = _plan_lab(name, spec, console, together=together)
@@ -68,15 +68,16 @@ def up(
         return lab, _bring_up(lab, fresh=True, together=together)
 
 
-def _retire_compose_lab(lab: OpenLab) -> bool:
-    """Archive a lab that `docker compose down` has ended; return whether it was one."""
+def _retire_ended_lab(lab: OpenLab) -> bool:
+    """Archive a lab whose servers Compose has removed; return whether it was one."""
     runs = map(lab.runtime.process_state, lab.topology.sids)
-    if lab.topology.runtime != plans.COMPOSE or not all(r.is_removed for r in runs):
+    if lab.runtime.owns_servers or not all(r.is_removed for r in runs):
         return False
     from labctl.lab.runs import archive_lab, run_id
 
     if path := archive_lab(lab):
         lab.console.print(Text("compose.ended", {"id": run_id(path)}))
+    lab.console.print(Text("compose.replaced", {"note": lab.runtime.ending_note()}))
     lab.remove()
     return True
 

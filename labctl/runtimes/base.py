@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Any, Literal, NamedTuple, Protocol
 
 from labctl.config.topology import Topology
+from labctl.errors import LabError
 from labctl.i18n.text import Text
 from labctl.system import clock
 
@@ -66,6 +67,8 @@ class Runtime(Protocol):
 
     topology: Topology
     folder: Path  # the lab's
+    # False: another program creates and removes the servers, their settings and data.
+    owns_servers: bool = True
 
     def __init__(self, topology: Topology, folder: Path) -> None:
         self.topology = topology
@@ -85,15 +88,30 @@ class Runtime(Protocol):
         """Return the folder of a node's files on this machine."""
         return self.folder / f"n{sid}"
 
+    def refusal(self, command: str, sids: Sequence[int] = ()) -> LabError | None:
+        """Return why a command, or a client's `connect`, cannot work on these nodes."""
+        return None
+
+    def check_command(self, command: str, sids: Sequence[int] = ()) -> None:
+        """Raise the refusal of a command, if there is one."""
+        if error := self.refusal(command, sids):
+            raise error
+
     def create(self) -> Iterator[Text]:
         """Create the resources that nodes need to start; yield progress messages."""
+        yield from ()
 
     def configure(self, sid: int) -> None:
         """Rewrite one node's files with the current members."""
+        return
 
     def has_config(self, sid: int) -> bool:
         """Return whether a node has a zoo.cfg, which the user may have edited."""
         return (self.node_folder(sid) / "zoo.cfg").exists()
+
+    def restore_config(self, sid: int) -> None:
+        """Write a node's zoo.cfg again, after the lab's folder was lost."""
+        self.configure(sid)
 
     def update_code(self) -> Iterator[Text]:
         """Make the nodes that start next run the current source; yield progress."""
@@ -153,6 +171,7 @@ class Runtime(Protocol):
 
     def wipe(self, sid: int, patterns: Sequence[str]) -> int:
         """Delete files of a node that is down, by patterns; return how many."""
+        return 0
 
     def process_state(self, sid: int) -> NodeRun:
         """Return the state of the node's process, ignoring a reused pid or name."""
@@ -194,12 +213,13 @@ class Runtime(Protocol):
         """Return the user's containers that `remove` will disconnect from the lab."""
         return []
 
-    def check_removable(self) -> None:
-        """Raise LabError if the servers belong to somebody else."""
-        return
+    def ending_note(self) -> Text | None:
+        """Say what outlasts a lab whose servers another program has removed."""
+        return None
 
     def remove(self) -> list[str]:
         """Delete everything of this lab; return what was removed."""
+        return []
 
 
 def wait_until(done: Callable[[], bool], limit_s: float, poll_s: float = 0.1) -> bool:

@@ -6,10 +6,12 @@ the machine had when the lab was made.  The lab's folder stores it, because a la
 name changes with its network.
 """
 
+import os
 import platform
 from collections.abc import Callable, Mapping
 from pathlib import Path
 
+from labctl.config.fault_ledger import token
 from labctl.runtimes.base import Resource
 from labctl.system.atomic import write_atomically
 from labctl.system.ownership import is_same_folder
@@ -22,11 +24,51 @@ FOLDER = "quorumlab.folder"
 OWNER_FILE = "owner"
 
 LabelTest = Callable[[Mapping[str, str]], bool]
+extra_labels: dict[str, str] = {}  # for every lab of this process
 
 
 def lab_labels(lab: str, folder: Path) -> dict[str, str]:
     """Return the ownership labels that all of this lab's resources carry."""
     return {LAB: lab, FOLDER: f"{stored_owner(folder) or _short_hostname()}:{folder}"}
+
+
+def ownership_labels(
+    lab: str,
+    folder: Path,
+    existing_labels: Callable[[], Mapping[str, str]],
+    existing_token: Callable[[Mapping[str, str]], str],
+) -> dict[str, str]:
+    """Return the labels that the lab's resources have, or else those for new ones.
+
+    The two differ if the host was renamed or the home was moved, and in labs of
+    earlier releases. The callables query the resources that have the lab's name.
+    """
+    labels = lab_labels(lab, folder)
+    if (folder / "lab.json").exists():
+        found = existing_labels()
+        existing = {name: found[name] for name in labels if name in found}
+        if LAB in existing and _has_made(folder, existing, existing_token):
+            labels = existing
+            if FOLDER in existing and not stored_owner(folder):
+                store_owner(folder, existing)
+    return {**extra_labels, **labels}
+
+
+def _has_made(
+    folder: Path,
+    labels: Mapping[str, str],
+    existing_token: Callable[[Mapping[str, str]], str],
+) -> bool:
+    """Return whether the lab in this folder made the resources with these labels."""
+    if names_folder(labels, folder):
+        return True
+    _, named = parse_owner(labels)
+    is_here = is_same_folder(named, folder)
+    if named and not is_here and os.path.exists(Path(named, "lab.json")):  # noqa: PTH110  (never raises)
+        return False  # our folder may be a copy of that one, token and all
+    if secret := existing_token(labels):
+        return secret == token(folder)
+    return is_here and not stored_owner(folder)
 
 
 def resource_from_labels(kind: str, name: str, labels: Mapping[str, str]) -> Resource:

@@ -14,6 +14,7 @@ from labctl.config.fault_ledger import environment
 from labctl.config.topology import Node
 from labctl.errors import USAGE, LabError
 from labctl.i18n.text import Text
+from labctl.runtimes.admin_http import NoAdminServerError
 from labctl.runtimes.base import (
     DOWN,
     PAUSED,
@@ -128,6 +129,8 @@ class SimRuntime(LocalFiles):
         _token: str,
     ) -> tuple[int, bytes]:
         """Ask a node's AdminServer; OSError if it does not answer."""
+        if not node.admin:
+            raise NoAdminServerError
         method, target = request_line
         if not current_virtual():
             answers = read_cached_status(self.folder).answers.get(str(node.sid), {})

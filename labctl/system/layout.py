@@ -42,7 +42,7 @@ SERVER_DATA = _any_of(
 
 LAB = Layout(
     files=_any_of(
-        r"lab\.jsonl?|faults\.json|clock\.jsonl|load\.log|forwarding\.pid",
+        r"lab\.jsonl?|(faults|compose)\.json|clock\.jsonl|load\.log|forwarding\.pid",
         r"token|web-token|owner|ending|archived|pending|stepping|tracing|wire|image-name",
         _CLIENT,
         _HISTORY,

@@ -21,7 +21,7 @@ from node.image.health import ALIVE, SERVING, health, in_swarm
 from node.image.kept import with_saved_members
 from node.image.members import ImageError
 from node.image.restarts import renew_lab_variables
-from node.image.variables import GeneratedConfig, dialect_of, read
+from node.image.variables import GeneratedConfig, config_paths, dialect_of, read
 from node.properties import decode_settings, parse_properties
 from node.shell.files import Files
 
@@ -100,13 +100,8 @@ def folders(environment: Mapping[str, str]) -> list[Path]:
 
 def config_path(environment: Mapping[str, str]) -> Path:
     """Return the path of the zoo.cfg in use, or its default location."""
-    default_path = Path(environment.get("ZOO_CONF_DIR") or "/conf") / "zoo.cfg"
-    candidates = [default_path, folders(environment)[0] / "zoo.cfg"]
-    if dialect_of(environment) is BITNAMI:
-        candidates.append(Path(BITNAMI.conf_dir) / "zoo.cfg")
-    return next(
-        (candidate for candidate in candidates if candidate.exists()), default_path
-    )
+    candidates = [Path(path) for path in config_paths(environment)]
+    return next(filter(Path.exists, candidates), candidates[0])
 
 
 def resolve_file_variables(environment: Mapping[str, str]) -> dict[str, str]:

@@ -213,7 +213,7 @@ BITNAMI = Dialect(
         ("ZOO_HEAP_SIZE", "ZOO_LOG_LEVEL", "ZOO_HC_TIMEOUT", "ZOO_FIPS_MODE"),
     ),
 )
-CONFLUENT = Dialect(  # for the doctor alone, and only the settings that it checks
+CONFLUENT = Dialect(  # only what the doctor checks; our image does not apply it
     name="confluent",
     my_id="ZOOKEEPER_SERVER_ID",
     servers="ZOOKEEPER_SERVERS",

@@ -5,6 +5,7 @@ the two images.  Each variable is applied, rejected, or reported as having no ef
 """
 
 import difflib
+import re
 import shlex
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
@@ -14,6 +15,7 @@ from node.image import logins
 from node.image.dialects import (
     BITNAMI,
     CLIENT_TLS_VARIABLE,
+    CONFLUENT,
     EXTRA,
     METRICS_VARIABLE,
     OFFICIAL,
@@ -30,7 +32,7 @@ _PROMETHEUS_PROVIDER = (
 _OLDER_NAMES = {"ZOO_TLS_QUORUM_AUTH": "ZOO_TLS_QUORUM_CLIENT_AUTH"}
 ANONYMOUS_VARIABLES = (logins.ALLOW_ANONYMOUS, "ALLOW_EMPTY_PASSWORD")
 _JVM_VARIABLES = ("JVMFLAGS", "SERVER_JVMFLAGS")
-_UNSUPPORTED_VARIABLES = ("ZOO_PORT", "ZOO_CONF_FILE", "ZOO_DATADIR_AUTOCREATE_DISABLE")
+_UNSUPPORTED_VARIABLES = ("ZOO_CONF_FILE", "ZOO_DATADIR_AUTOCREATE_DISABLE")
 NO_EFFECT_VARIABLES = frozenset(
     "ZOO_HEAP_SIZE ZOO_LOG4J_PROP ZOO_LOG_LEVEL ZOO_HC_TIMEOUT ZOO_FIPS_MODE"
     " ZK_SERVER_HEAP ZK_CLIENT_HEAP CLIENT_JVMFLAGS".split()
@@ -76,6 +78,8 @@ def read(
     _check_auth_variables(environment, dialect)
     login_config = logins.login_config(environment)
     server_list = environment.get("ZOO_SERVERS", "")
+    if not server_list and "server." not in environment.get(EXTRA, ""):
+        _refuse_confluent_variables(environment)
     my_id = environment.get(dialect.my_id, "")
     standalone = environment.get("ZOO_STANDALONE_ENABLED", "").lower() != "false"
     if dialect is OFFICIAL and not standalone and len(server_list.split()) <= 1:
@@ -92,18 +96,63 @@ def read(
     lines = [*flags, *login_config.lines]
     lines += _bitnami_derived_lines(environment) if dialect is BITNAMI else ()
     lines += [f"{key}={value}" for _, key, value in dialect.lines(environment)]
-    ports = [line for line in [*lines, *extra] if line.startswith("clientPort=")]
-    if dialect is OFFICIAL and not ports and not own.has_client_port:
-        lines.append(f"clientPort={CLIENT_PORT}")
     warnings = [
         *own.warnings,
         *jvm_warnings,
         *_ignored_variable_warnings(environment, dialect),
     ]
+    ports = [line for line in [*lines, *extra] if line.startswith("clientPort=")]
+    if dialect is OFFICIAL and not ports and not own.has_client_port:
+        lines.append(f"clientPort={_official_port(environment) or CLIENT_PORT}")
+    elif dialect is OFFICIAL and (port := _official_port(environment)):
+        ports.append(servers.get(int(own.sid or 1), ""))
+        if not any(re.search(rf"[=;:]{port}(;|$)", line) for line in ports):
+            warnings.append("ZOO_PORT has no effect: another setting has the port")
     lines += [*extra, *server_lines(servers)]
     return GeneratedConfig(
         tuple(lines), own.sid, data_dir, tuple(warnings), login_config.jaas
     )
+
+
+def _official_port(environment: Mapping[str, str]) -> int:
+    """Return the client port that ZOO_PORT sets; 0 if it sets none."""
+    value = environment.get(OFFICIAL.client_port, "").strip()
+    if not value or "://" in value:  # Kubernetes sets it for a service named zoo
+        return 0
+    if not (value.isdecimal() and 0 < int(value) <= 65535):
+        raise ImageError(f"ZOO_PORT must be a number from 1 to 65535, not {value!r}")
+    return int(value)
+
+
+def _refuse_confluent_variables(environment: Mapping[str, str]) -> None:
+    """Raise ImageError if the server would lose Confluent's members or client port."""
+    entries = environment.get(CONFLUENT.servers, "").replace(";", " ").split()
+    port = environment.get(CONFLUENT.client_port, "")
+    replacements = {}
+    if len(entries) > 1:
+        lines = (f"server.{sid}={entry}" for sid, entry in enumerate(entries, 1))
+        replacements[OFFICIAL.servers] = " ".join(lines)
+        replacements[OFFICIAL.my_id] = environment.get(CONFLUENT.my_id) or "ID"
+    has_port = OFFICIAL.client_port in environment or BITNAMI.client_port in environment
+    has_port = has_port or "clientPort=" in environment.get(EXTRA, "")
+    if port.isdecimal() and int(port) != CLIENT_PORT and not has_port:
+        replacements[OFFICIAL.client_port] = port
+    if replacements:
+        name = CONFLUENT.servers if len(entries) > 1 else CONFLUENT.client_port
+        advice = ", ".join(f'{key}: "{value}"' for key, value in replacements.items())
+        raise ImageError(f"{name} is Confluent's, and is not read here: set {advice}")
+
+
+def config_paths(environment: Mapping[str, str]) -> list[str]:
+    """Return the places where a container's zoo.cfg may be; the first one counts."""
+    dialect = dialect_of(environment)
+    folders = [
+        environment.get("ZOO_CONF_DIR") or OFFICIAL.conf_dir,
+        environment.get("ZOO_DATA_DIR") or dialect.data_dir,
+    ]
+    if dialect is BITNAMI:
+        folders.append(BITNAMI.conf_dir)
+    return [f"{folder}/zoo.cfg" for folder in folders]
 
 
 def _check_auth_variables(environment: Mapping[str, str], dialect: Dialect) -> None:
@@ -166,6 +215,8 @@ def _ignored_variable_warnings(
     """Yield a warning for each ignored variable, with a spelling suggestion."""
     image = "Bitnami's image" if dialect is BITNAMI else "the official image"
     for name in environment:
+        if name.startswith("ZOOKEEPER_") and CONFLUENT.reads(name):
+            yield f"{name} is not a variable of {image}"
         if name == EXTRA or not name.startswith(("ZOO_", "ZK_")):
             continue
         if name in ("ZOO_LOG_DIR", "ZOO_LOG_FILE"):

@@ -108,6 +108,13 @@ class AdminPort:
             return
         self.owner.publish(note(ListenerOpened("admin", self.host, self.port)))
 
+    async def open_local(self, address: str) -> None:
+        """Listen on a Unix socket instead of the configured port."""
+        loop = asyncio.get_running_loop()
+        self.server = await loop.create_unix_server(
+            lambda: HttpConnection(self), address
+        )
+
     def close(self) -> None:
         """Stop listening."""
         if self.server is not None:

@@ -287,7 +287,9 @@ def is_address(name: str) -> bool:
 
 
 def _is_local(transport: Any) -> bool:
-    """Return whether the client connected from a loopback address."""
+    """Return whether the client connected from a loopback address or a Unix socket."""
+    if isinstance(transport.get_extra_info("sockname"), bytes | str):
+        return True
     host = (transport.get_extra_info("peername") or ("",))[0].partition("%")[0]
     return is_address(host) and ip_address(host).is_loopback
 

@@ -35,6 +35,7 @@ from node.shell.descriptors import AdmissionControl
 from node.shell.election_port import ElectionPort
 from node.shell.eventlog import EventLog
 from node.shell.glance import TreeQuery
+from node.shell.lab_variable import READ_ONLY_COMMANDS, lab_of, socket_address
 from node.shell.oracle import OracleFile
 from node.shell.quorum_port import QuorumPort
 from node.shell.secure import Sockets, credentials_of
@@ -133,6 +134,7 @@ class Node:
         self.commands = Commands(view)
         self.render_metrics = view.render_metrics
         self.admin_port: HttpPort | None = None
+        self.lab_port: HttpPort | None = None
         self.metrics_port: HttpPort | None = None
 
     def _fault_commands(self) -> dict[str, CommandHandler]:
@@ -146,7 +148,7 @@ class Node:
         )
         client_faults = ClientFaults(self, shared_count, self.system.rng)
         self.client_port.on_connect = client_faults.connected
-        return {
+        handlers: dict[str, CommandHandler] = {
             "client-faults": client_faults,
             "client-trace": ClientTracing(client_faults),
             "link-faults": self.link_faults,
@@ -156,6 +158,9 @@ class Node:
             "step": self.stepping,
             "tap": self.stepping.tap,
         }
+        if lab_of(self.system.variables) and not self.token:
+            return {kind: handlers[kind] for kind in READ_ONLY_COMMANDS}
+        return handlers
 
     async def _post_to_peer(self, sid: int, admin_port: int, body: object) -> object:
         from node.shell.peer_admin import post_client_faults  # needs h11
@@ -244,6 +249,10 @@ class Node:
             return
         self.admin_port = AdminPort(self.config, self.commands, self)
         await self.admin_port.open()
+        if lab := lab_of(self.system.variables):
+            defaults = self.config._replace(extra={})
+            self.lab_port = local = AdminPort(defaults, self.commands, self)
+            await local.open_local(socket_address(lab, self.config.my_id))
 
     async def _open_metrics(self) -> None:
         """Open the Prometheus port; it is configured, so a failure is fatal."""
@@ -267,7 +276,7 @@ class Node:
         self.client_port.close()
         self.election_port.close()
         self.quorum_port.close()
-        for port in (self.admin_port, self.metrics_port):
+        for port in (self.admin_port, self.lab_port, self.metrics_port):
             if port is not None:
                 port.close()
         if exit_code == 0:

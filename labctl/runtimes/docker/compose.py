@@ -1,179 +1,154 @@
-"""The servers of our docker-compose.yml as a lab.
+"""The servers of a Compose project as a lab.
 
-Compose owns the containers, the network and the volumes: labctl signals and starts
-the containers, but never creates or removes any of these. The file labels each
-container with the lab's name, and the topology's `source` is the compose project.
+Compose owns the containers, the networks and the volumes. labctl signals and starts
+the containers, but never creates or removes any of these, and mounts no volume.
 """
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
-from contextlib import closing
+from collections import Counter
+from collections.abc import Sequence
+from contextlib import suppress
+from functools import partial
+from ipaddress import IPv4Address
 from pathlib import Path
+from typing import Any
 
-from docker import DockerClient
 from docker.models.containers import Container
 
-from labctl.config.fault_ledger import TOKEN_FILE, token
-from labctl.config.topology import COMPOSE, OBSERVER, VOTER, Node, Topology, save
+from labctl.config.fault_ledger import Ledger
+from labctl.config.topology import Node, Topology
 from labctl.errors import CONFLICT, LabError
-from labctl.events.lab_events import LabOpened
-from labctl.events.recorder import Recorder, read_events
+from labctl.events.recorder import read_events
 from labctl.events.recording import decode_line
 from labctl.i18n.text import Text
-from labctl.runtimes.docker import engine
-from labctl.runtimes.docker.containers import DockerRuntime
-from labctl.runtimes.docker.engine import call
-from labctl.runtimes.docker.engine_events import time_ms
-from labctl.runtimes.docker.event_copy import read_file
-from labctl.system.atomic import write_atomically, write_secret
-from labctl.system.ownership import check_free
+from labctl.runtimes.admin_http import over_tcp
+from labctl.runtimes.base import DOWN, Impairments, NodeRun, Sighting, Signal
+from labctl.runtimes.docker import control, engine_events, impairment
+from labctl.runtimes.docker.compose_services import (
+    ONE_OFF,
+    PROJECT,
+    SERVICE,
+    Service,
+    compose_containers,
+    lab_of,
+    load_services,
+)
+from labctl.runtimes.docker.copied_events import CopiedEvents
+from labctl.runtimes.docker.engine import call, clock_ms, connect, find, run_once
+from labctl.runtimes.docker.output import ContainerOutput, last_output
+from labctl.runtimes.docker.tunnel import Tunnels
+from labctl.runtimes.engine_clock import EngineClock
+from labctl.runtimes.output import EventSource
+from labctl.runtimes.remote import RemoteRuntime
+from labctl.system import clock
 
-_LAB = "quorumlab.compose"
-_PROJECT = "com.docker.compose.project"
-_SERVICE = "com.docker.compose.service"
-_NOT_ONE_OFF = {"com.docker.compose.oneoff": "False"}  # not of `docker compose run`
-_SERVER_LINE = re.compile(r"server\.(\d+)=(\S+)")
+_UNNAMED_VOLUME = re.compile("[0-9a-f]{64}")
+_STARTING = ("up", "start", "restart")
+# What Compose or any client could do as well. All other commands are faults.
+_WITHOUT_TOKEN = (*_STARTING, *"down stop kill pause resume do send heal".split())
 
 
-def adopt(name: str, folder: Path, known: Topology | None) -> Topology | None:
-    """Write or update the lab of a compose project; None if there is neither."""
-    url = known.engine if known else engine.endpoint()
-    with closing(engine.connect(url)) as client:
-        found = _containers(client, {_LAB: name})
-        if not found:
-            return known
-        check_free(folder)
-        first = min(found, key=lambda c: (c.status != "running", c.attrs["Created"]))
-        project = first.labels[_PROJECT]
-        containers = {
-            int(_variables(container)["ZOO_MY_ID"]): container
-            for container in found
-            if container.labels[_PROJECT] == project
-        }
-        variables = _variables(first)
-        secret = variables["QUORUMLAB_TOKEN"]
-        tick_ms = int(variables.get("ZOO_TICK_TIME", "2000"))
-        topology = Topology(
-            name,
-            COMPOSE,
-            tuple(_nodes(variables["ZOO_SERVERS"], containers, known)),
-            base_port=0,
-            source=project,
-            sync_limit_s=tick_ms * int(variables["ZOO_SYNC_LIMIT"]) / 1000,
-            engine=url,
+class ComposeRuntime(RemoteRuntime):
+    """One lab's nodes as the containers of a Compose project."""
+
+    owns_servers = False
+
+    def __init__(self, topology: Topology, folder: Path) -> None:
+        super().__init__(topology, folder)
+        self.client = connect(topology.engine)
+        self.clock = EngineClock(folder, partial(clock_ms, self.client))
+        self.output = ContainerOutput(self._container)
+        self.services = load_services(folder, topology.source, topology.sids)
+        self._tunnels = Tunnels(self.client, topology.lab, self._container)
+        self._container_ids: dict[int, str] = {}
+        self._events = CopiedEvents(
+            self,
+            self.client,
+            self._container,
+            self.exchange,
+            lambda sid: self.services[sid].events,
         )
-        if known is None:  # first, since it proves that the folder is a lab's
-            folder.mkdir(parents=True, exist_ok=True)
-            _record_opening(topology, folder, list(containers.values()))
-        _write_files(topology, folder, containers)
-    if token(folder) != secret:
-        write_secret(folder / TOKEN_FILE, secret)
-    if topology != known:
-        save(topology, folder)
-    return topology
 
-
-def _containers(client: DockerClient, labels: Mapping[str, str]) -> list[Container]:
-    pairs = [f"{key}={value}" for key, value in {**labels, **_NOT_ONE_OFF}.items()]
-    return call(
-        client.containers.list, all=True, ignore_removed=True, filters={"label": pairs}
-    )
-
-
-def _variables(container: Container) -> dict[str, str]:
-    entries = (entry.partition("=") for entry in container.attrs["Config"]["Env"])
-    return {key: value for key, _, value in entries}
-
-
-def _nodes(
-    servers: str, containers: Mapping[int, Container], known: Topology | None
-) -> Iterator[Node]:
-    """Yield all voters, and the observers that compose has ever created."""
-    for number, address in _SERVER_LINE.findall(servers):
-        sid = int(number)
-        role = OBSERVER if ":observer" in address else VOTER
-        if known and sid in known.sids and sid not in containers:
-            yield known.node(sid)
-        elif sid in containers or role == VOTER:
-            # A missing voter's ports follow those of the others, as in our file.
-            model = sid if sid in containers else min(containers)
-            bindings = containers[model].attrs["HostConfig"]["PortBindings"]
-            client, admin = (
-                int(bindings[port][0]["HostPort"]) + sid - model
-                for port in ("2181/tcp", "8080/tcp")
+    def refusal(self, command: str, sids: Sequence[int] = ()) -> LabError | None:
+        """Refuse what is Compose's to do, and faults that its file does not allow."""
+        project = self.topology.source
+        if command == "wipe":
+            return LabError.of("compose.wipe", CONFLICT)
+        if command == "reconfig":
+            return LabError.of("compose.members", CONFLICT, project=project)
+        if command == "down" and any(map(self._container, self.topology.sids)):
+            return LabError.of(
+                "compose.down", CONFLICT, project=project, profile=self._profile()
             )
-            yield Node(sid, role, client, 2888, 3888, admin, "/data")
-
-
-def _write_files(
-    topology: Topology, folder: Path, containers: Mapping[int, Container]
-) -> None:
-    """Copy each server's zoo.cfg, for the commands that show it."""
-    for sid in topology.sids:
-        path = folder / f"n{sid}" / "zoo.cfg"
-        path.parent.mkdir(parents=True, exist_ok=True)
-        if container := containers.get(sid):
-            copied_ms = path.stat().st_mtime * 1000 if path.exists() else 0
-            is_stale = copied_ms < time_ms(container.attrs["Created"])
-            if is_stale and (text := read_file(container, "/conf/zoo.cfg")):
-                write_atomically(path, text)
-
-
-def _record_opening(
-    topology: Topology, folder: Path, containers: Sequence[Container]
-) -> None:
-    created_ms = min(time_ms(container.attrs["Created"]) for container in containers)
-    at_ms = ComposeRuntime(topology, folder).clock.to_local_ms(created_ms)
-    recorder = Recorder(topology.lab, folder)
-    event = LabOpened(topology.voters, topology.observers, COMPOSE)
-    recorder.store(recorder.dated(event, at_ms))
-
-
-class ComposeRuntime(DockerRuntime):
-    """One lab's nodes as the containers of a compose project."""
-
-    log_folder = "/datalog/version-2"
-
-    @property
-    def network(self) -> str:
-        """The name of the project's network."""
-        return f"{self.topology.source}_default"
-
-    def host_name(self, sid: int) -> str:
-        """Return the node's service name."""
-        return f"zoo{sid}"
-
-    def create(self) -> Iterator[Text]:
-        """Do nothing: only compose creates anything."""
-        yield from ()
-
-    def update_code(self) -> Iterator[Text]:
-        """Do nothing: the compose file chooses the image."""
-        yield from ()
-
-    def prepare_starts(self, sids: Sequence[int]) -> None:
-        """Raise LabError if one of these nodes has no container."""
-        if missing := tuple(sid for sid in sids if not self._container(sid)):
-            services = " ".join(map(self.host_name, missing))
-            project = self.topology.source
-            raise LabError.of(
-                "compose.missing",
-                CONFLICT,
-                nodes=missing,
-                services=services,
-                project=project,
+        if command in _STARTING:
+            return self._missing_containers_error(sids)
+        if command == "connect":
+            return self._unpublished_error(sids)
+        if command == "limit" and not self._has_limit_fault():
+            containers = filter(None, map(self._container, sids))
+            if any(impairment.has_limits(self.client, c) for c in containers):
+                return LabError.of("compose.limits", CONFLICT)
+        lacking = [s.name for s in self.services.values() if not s.takes_faults]
+        if lacking and command not in _WITHOUT_TOKEN:
+            services = ", ".join(lacking)
+            return LabError.of(
+                "compose.no-faults", CONFLICT, services=services, project=project
             )
+        return None
 
-    def start(self, sid: int) -> None:
-        """Start the node's container again."""
-        self.prepare_starts([sid])
-        self.reconnect(sid)
-        if container := self._container(sid):
-            call(container.start)
+    def _profile(self) -> str:
+        """Return the option without which `down` would leave our file's observers."""
+        names = {self.services[sid].name for sid in self.topology.observers}
+        return " --profile observers" if names & {"zoo4", "zoo5"} else ""
 
-    def wipe(self, sid: int, patterns: Sequence[str]) -> int:
-        """Raise LabError: the volumes are not the lab's."""
-        raise LabError.of("compose.wipe", CONFLICT)
+    def _missing_containers_error(self, sids: Sequence[int]) -> LabError | None:
+        missing = tuple(sid for sid in sids if not self._container(sid))
+        if not missing:
+            return None
+        names = [self.services[sid].name for sid in missing]
+        services = "".join(f" {name}" for name in names) if all(names) else ""
+        project = self.topology.source
+        return LabError.of(
+            "compose.missing",
+            CONFLICT,
+            nodes=missing,
+            services=services,
+            project=project,
+        )
+
+    def _unpublished_error(self, sids: Sequence[int]) -> LabError | None:
+        if not sids or any(self.topology.node(sid).client for sid in sids):
+            return None
+        service = self.services[sids[0]]
+        if not service.client_port:
+            return None  # it takes only TLS, or has never had a container
+        return LabError.of(
+            "compose.unpublished",
+            CONFLICT,
+            service=service.name,
+            port=service.client_port,
+        )
+
+    def ending_note(self) -> Text:
+        """Say where the data stays, and how to get the servers back."""
+        places = [
+            service.volume or service.host_folder
+            for service in self.services.values()
+            if service.host_folder or self._has_volume(service)
+        ]
+        params = {"project": self.topology.source, "places": ", ".join(places)}
+        if any(map(_UNNAMED_VOLUME.fullmatch, places)):
+            return Text("compose.data.unnamed", params)
+        return Text("compose.data" if places else "compose.no-data", params)
+
+    def _has_volume(self, service: Service) -> bool:
+        if not service.volume:
+            return False
+        return find(self.client.volumes.get, service.volume) is not None
+
+    def event_source(self, sid: int) -> EventSource:
+        """Return the file in the node's data directory."""
+        return self._events
 
     def history(self, sid: int) -> list[str]:
         """Return the node's events, without those of earlier labs on its volume."""
@@ -184,37 +159,152 @@ class ComposeRuntime(DockerRuntime):
                 return lines[index:]
         return []
 
-    def check_removable(self) -> None:
-        """Raise LabError while the project has containers."""
-        if sids := {sid for sid in self.topology.sids if self._container(sid)}:
-            profile = " --profile observers" if sids - {*self.topology.voters} else ""
-            params = {"project": self.topology.source, "profile": profile}
-            raise LabError.of("compose.down", CONFLICT, **params)
+    def exchange(
+        self,
+        node: Node,
+        limit_s: float,
+        request_line: tuple[str, str],
+        body: bytes,
+        token: str,
+    ) -> tuple[int, bytes]:
+        """Send a request to a published AdminServer, or else through the engine."""
+        if node.admin:
+            return over_tcp(node, limit_s, request_line, body, token)
+        return self._tunnels.exchange(node, limit_s, request_line, body)
 
-    def remove(self) -> list[str]:
-        """Remove nothing."""
-        return []
+    def start(self, sid: int) -> None:
+        """Start the node's container again."""
+        self.check_command("start", [sid])
+        self.reconnect(sid)
+        if container := self._container(sid):
+            call(container.start)
 
-    def _ensure_network(self) -> None:
-        """Do nothing: the network is compose's."""
+    def send_signal(self, sid: int, name: Signal) -> None:
+        """Signal the node's container."""
+        control.send_signal(self._container(sid), self.node_folder(sid), name)
 
-    def _node_labels(self, sid: int) -> dict[str, str]:
-        project, service = self.topology.source, self.host_name(sid)
-        return {
-            _LAB: self.topology.lab,
-            _PROJECT: project,
-            _SERVICE: service,
-            **_NOT_ONE_OFF,
+    def process_state(self, sid: int) -> NodeRun:
+        """Return the state of the node's container."""
+        container = self._container(sid)
+        if container is None:
+            return NodeRun(DOWN, is_removed=True)
+        is_connected = self._is_connected(sid, container)
+        return control.state_of(
+            container, self.node_folder(sid), is_connected=is_connected
+        )
+
+    def sightings(self) -> dict[int, list[Sighting]]:
+        """Return what the engine remembers of each node, with local times."""
+        events = engine_events.recent_events(self.client, clock_ms(self.client))
+        found = {}
+        for sid in self.topology.sids:
+            container, service = self._container(sid), self.services[sid]
+            labels = {
+                PROJECT: self.topology.source,
+                SERVICE: service.name,
+                ONE_OFF: "False",
+            }
+            sightings = engine_events.sightings(
+                events, container, labels, self._network(sid)
+            )
+            found[sid] = [
+                seen._replace(at_ms=self.clock.to_local_ms(seen.at_ms))
+                for seen in sightings
+            ]
+            if container is None and service.volume and not self._has_volume(service):
+                found[sid].append(Sighting(clock.now_ms(), "no-volume"))
+        return found
+
+    def impair(self, sid: int, impairments: Impairments) -> None:
+        """Set the container's network rules and limits."""
+        container = self._container(sid)
+        if container is None or not control.is_alive(container):
+            return
+        if self._has_limit_fault():  # any other limits are the Compose file's
+            impairment.set_limits(self.client, container, impairments)
+        networks = control.networks_of(container)
+        if len(networks) == 1 and "host" not in networks:
+            helper = partial(self._run_once, container.attrs["Image"])
+            rules = impairment.script(impairments, self._address)
+            impairment.set_rules(helper, container, rules)
+        elif any(item["action"] != impairment.LIMIT for item in impairments):
+            raise LabError.of(
+                "compose.no-real", CONFLICT, service=self.services[sid].name
+            )
+
+    def reconnect(self, sid: int) -> None:
+        """Put a node's container back on the network of the other servers."""
+        container, service = self._container(sid), self.services[sid]
+        if container is None or self._is_connected(sid, container):
+            return
+        options: dict[str, Any] = {
+            "aliases": [service.name, service.host or service.name]
         }
+        with suppress(ValueError):  # the others may know it by a fixed address
+            options["ipv4_address"] = str(IPv4Address(service.host))
+        network = call(self.client.networks.get, self._network(sid))
+        call(network.connect, container, **options)
+
+    def txn_logs(self, sid: int) -> list[bytes]:
+        """Fetch the log files from the container, running or not."""
+        return control.txn_logs(self._container(sid), self.services[sid].log_folder)
+
+    def last_output(self, sid: int) -> str:
+        """Return the container's last output line."""
+        return last_output(self._container(sid))
+
+    def _has_limit_fault(self) -> bool:
+        return any(entry.kind == impairment.LIMIT for entry in Ledger(self.folder))
+
+    def _run_once(self, image: str, entrypoint: list[str], **options: Any) -> bytes:
+        return call(run_once, self.client, image, entrypoint=entrypoint, **options)
+
+    def _address(self, sid: int) -> str:
+        """Return the node's address on the servers' network, or "" if it has none."""
+        container = self._container(sid)
+        networks = control.networks_of(container) if container else {}
+        return str(networks.get(self._network(sid), {}).get("IPAddress") or "")
+
+    def _is_connected(self, sid: int, container: Container) -> bool:
+        """Return whether a container shares a network with another server."""
+        networks = control.networks_of(container)
+        mode = container.attrs["HostConfig"]["NetworkMode"]
+        if [*networks] == [mode] or mode.startswith("container:"):
+            return True
+        others = self._networks_of_others(sid) or {mode: 1}
+        return not others.keys().isdisjoint(networks)
+
+    def _network(self, sid: int) -> str:
+        """Return the network on which a node reaches most of the other servers."""
+        counts = self._networks_of_others(sid)
+        if not counts and (container := self._container(sid)):
+            return str(container.attrs["HostConfig"]["NetworkMode"])
+        return max(sorted(counts), key=counts.__getitem__, default="")
+
+    def _networks_of_others(self, sid: int) -> Counter[str]:
+        """Count the other servers on each network, with those that have left it."""
+        names = {service.name for peer, service in self.services.items() if peer != sid}
+        filters = {"label": f"{PROJECT}={self.topology.source}"}
+        counts: Counter[str] = Counter()
+        for entry in call(self.client.api.containers, all=True, filters=filters):
+            if entry["Labels"].get(SERVICE) in names:
+                networks = entry["NetworkSettings"]["Networks"] or {}
+                counts.update({*networks, entry["HostConfig"]["NetworkMode"]})
+        return counts
 
     def _container(self, sid: int) -> Container | None:
-        for container in _containers(self.client, self._node_labels(sid)):
-            self.image = container.attrs["Image"]  # for helper containers
+        """Return the node's container, freshly inspected, if it has opted in."""
+        known_id = self._container_ids.get(sid)
+        if known_id and (container := find(self.client.containers.get, known_id)):
             return container
+        if sid not in self.services or not self.services[sid].name:
+            return None
+        labels = (
+            f"{PROJECT}={self.topology.source}",
+            f"{SERVICE}={self.services[sid].name}",
+        )
+        for container in compose_containers(self.client, *labels):
+            if lab_of(container) == self.topology.lab:
+                self._container_ids[sid] = str(container.id)
+                return container
         return None
-
-    def _logs_events(self, container: Container) -> bool:
-        return False
-
-    def _volume(self, sid: int) -> str:
-        return f"{self.topology.source}_{self.host_name(sid)}"

@@ -10,7 +10,6 @@ because its boot nonce is part of the container's environment.
 import os
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from datetime import datetime
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -26,17 +25,16 @@ from labctl.errors import CONFLICT, LabError
 from labctl.i18n.text import Text
 from labctl.runtimes.base import (
     DOWN,
-    PAUSED,
-    UP,
     Impairments,
     NodeRun,
     Sighting,
     Signal,
 )
-from labctl.runtimes.docker import engine_events, freezing, holding, impairment
+from labctl.runtimes.docker import control, engine_events, holding, impairment
 from labctl.runtimes.docker.build_context import pack
-from labctl.runtimes.docker.engine import call, find, run_once
-from labctl.runtimes.docker.image import SOURCE_LABEL, ready
+from labctl.runtimes.docker.copied_events import CopiedEvents
+from labctl.runtimes.docker.engine import call, clock_ms, connect, find, run_once
+from labctl.runtimes.docker.image import chosen_image, ready
 from labctl.runtimes.docker.labels import (
     description,
     guests,
@@ -45,13 +43,11 @@ from labctl.runtimes.docker.labels import (
     renamed_container,
     resources,
 )
-from labctl.runtimes.docker.output import (
-    CHOSEN_IMAGE_FILE,
-    EVENTS_LABEL,
-    ContainerOutput,
-)
+from labctl.runtimes.docker.output import ContainerOutput, last_output
+from labctl.runtimes.engine_clock import EngineClock
 from labctl.runtimes.java import container as java
 from labctl.runtimes.java.distribution import is_image
+from labctl.runtimes.output import EventSource, LoggedEvents
 from labctl.runtimes.owner import (
     BOOT,
     FOLDER,
@@ -59,27 +55,39 @@ from labctl.runtimes.owner import (
     NODE,
     TOPOLOGY,
     has_labels,
+    names_folder,
+    ownership_labels,
     store_owner,
 )
-from labctl.runtimes.remote import logs_in, wipe_command
+from labctl.runtimes.remote import RemoteRuntime, wipe_command
 from labctl.system import clock
 from labctl.system.atomic import write_atomically
 from labctl.system.ports import LOOPBACK
 
+EVENTS_LABEL = "quorumlab.events"  # the container's server writes them to its volume
+CHOSEN_IMAGE_FILE = "image-name"  # in the lab's folder
 _UID = 1000  # the image's user
 _ADMIN_PORT = 8080
 _SAVED_CONF = "conf.tar"  # in the node's folder
 _CREATING_MAX = 8  # containers at once; the SDK keeps ten connections
 
 
-class DockerRuntime(ContainerOutput):
+class DockerRuntime(RemoteRuntime):
     """One lab's nodes as containers on a Docker engine."""
 
     driver = "bridge"  # of its network
-    log_folder = "/data/version-2"
 
     def __init__(self, topology: Topology, folder: Path) -> None:
         super().__init__(topology, folder)
+        self.client = connect(topology.engine)
+        self.clock = EngineClock(folder, partial(clock_ms, self.client))
+        self.output = ContainerOutput(self._container)
+        self.labels = ownership_labels(
+            topology.lab, folder, self._existing_labels, self._existing_token
+        )
+        self.image = ""  # the id of the image for new servers, once it is ready
+        self._copied = CopiedEvents(self, self.client, self._container)
+        self._holds = self._copied.holds
         self._is_image_current = False  # an earlier release's cannot hold a server
         self._prepared: dict[int, Callable[[], object]] = {}  # starts each server
 
@@ -88,9 +96,9 @@ class DockerRuntime(ContainerOutput):
         """The name of the network between the nodes."""
         return self.prefix
 
-    def host_name(self, sid: int) -> str:
-        """Return the name by which the other nodes reach this one."""
-        return f"n{sid}"
+    def owns(self, labels: Mapping[str, str]) -> bool:
+        """Return whether the resource with these labels belongs to this lab."""
+        return has_labels(self.labels, labels) or names_folder(labels, self.folder)
 
     def create(self) -> Iterator[Text]:
         """Build the image on first use, create the network, and write the configs."""
@@ -123,7 +131,16 @@ class DockerRuntime(ContainerOutput):
         if self.topology.dynamic:
             self._remove_old_container(sid)
             (self.node_folder(sid) / _SAVED_CONF).unlink(missing_ok=True)
-        super().configure(sid)
+        self.restore_config(sid)
+
+    def restore_config(self, sid: int) -> None:
+        """Write a node's zoo.cfg; one of an earlier release goes on logging events."""
+        config_files.write_container_config(self.folder, self.topology, sid)
+        container = self._container(sid)
+        if container and _logs_events(container):
+            path = self.node_folder(sid) / "zoo.cfg"
+            text = path.read_text("utf-8").replace(config_files.VOLUME_EVENTS, "stderr")
+            write_atomically(path, text.encode())
 
     def prepare_starts(self, sids: Sequence[int]) -> None:
         """Make the containers of the nodes that have none yet, side by side."""
@@ -150,13 +167,13 @@ class DockerRuntime(ContainerOutput):
 
     def _start_held(self, sid: int) -> Callable[[], object]:
         container = self._replace_container(sid, holding.ENTRYPOINT)
-        holding.marker(self.node_folder(sid)).touch()
+        self._holds.mark_held(sid)
         call(container.start)
         return partial(holding.release, container)
 
     def cancel_prepared_starts(self) -> None:
         """Remove the containers whose servers are still held."""
-        for sid in filter(self._is_held, self.topology.sids):
+        for sid in filter(self._holds.is_held, self.topology.sids):
             self._remove_old_container(sid)
 
     def start(self, sid: int) -> None:
@@ -165,7 +182,7 @@ class DockerRuntime(ContainerOutput):
             call(self._prepared.pop(sid))
         else:
             call(self._replace_container(sid).start)
-        self._mark_released(sid)
+        self._holds.mark_released(sid)
         (self.node_folder(sid) / _SAVED_CONF).unlink(missing_ok=True)
 
     def _replace_container(self, sid: int, entrypoint: Sequence[str] = ()) -> Container:
@@ -186,40 +203,16 @@ class DockerRuntime(ContainerOutput):
         return container
 
     def send_signal(self, sid: int, name: Signal) -> None:
-        """Signal the node's container; STOP and CONT use Docker's pause and unpause."""
-        container = self._container(sid)
-        if container is None or container.status not in ("running", "paused"):
-            return
-        is_paused = container.status == "paused"
-        if name == "STOP":
-            if not is_paused:
-                call(container.pause)
-            return
-        is_frozen = name != "KILL" and freezing.is_frozen(
-            container, self.node_folder(sid)
-        )
-        # Signal first, or a paused server would do more work before it ends.
-        if name != "CONT":
-            call(container.kill, signal=f"SIG{name}")
-        if is_frozen:
-            call(container.kill, signal="SIGCONT")
-        if is_paused:
-            self._unpause(sid, container)
-
-    def _unpause(self, sid: int, container: Container) -> None:
-        try:
-            call(container.unpause)
-        except LabError:  # Docker itself unpauses a container that gets a fatal signal
-            if self.process_state(sid).condition == PAUSED:
-                raise
+        """Signal the node's container."""
+        control.send_signal(self._container(sid), self.node_folder(sid), name)
 
     def impair(self, sid: int, impairments: Impairments) -> None:
         """Set the container's network rules and limits."""
         node = self._container(sid)
-        if node is None or node.status not in ("running", "paused"):
+        if node is None or not control.is_alive(node):
             return
         unplug = any(item["action"] == impairment.UNPLUG for item in impairments)
-        if not unplug and self._logs_events(node):
+        if not unplug and _logs_events(node):
             self.reconnect(sid)  # an earlier release unplugged by disconnecting
         impairment.set_limits(self.client, node, impairments)
         rules = impairment.script(impairments, self._address)
@@ -228,15 +221,10 @@ class DockerRuntime(ContainerOutput):
     def reconnect(self, sid: int) -> None:
         """Put a node's container back on the lab's network."""
         container = self._container(sid)
-        if container and self._is_disconnected(container):
+        if container and self.network not in control.networks_of(container):
             self._ensure_network()
             network = call(self.client.networks.get, self.network)
-            call(network.connect, container, aliases=[self.host_name(sid)])
-
-    def _is_disconnected(self, container: Container) -> bool:
-        return self.network not in (
-            container.attrs["NetworkSettings"].get("Networks") or {}
-        )
+            call(network.connect, container, aliases=[f"n{sid}"])
 
     def wipe(self, sid: int, patterns: Sequence[str]) -> int:
         """Delete files from the node's volume, using a temporary container."""
@@ -248,26 +236,16 @@ class DockerRuntime(ContainerOutput):
     def process_state(self, sid: int) -> NodeRun:
         """Return the state of the node's container."""
         container = self._container(sid)
-        if container is None or self._is_held(sid):
+        if container is None or self._holds.is_held(sid):
             return NodeRun(DOWN, is_removed=container is None)
-        state: dict[str, Any] = container.attrs["State"]
-        boot = str(container.labels.get(BOOT, ""))
-        run = NodeRun(DOWN, boot, started=state.get("StartedAt", ""))
-        if container.status == "created":
-            return run
-        run = run._replace(is_disconnected=self._is_disconnected(container))
-        if container.status not in ("running", "paused"):
-            return run._replace(exit_code=int(state.get("ExitCode", 0)))
-        is_frozen = freezing.is_frozen(container, self.node_folder(sid))
-        return run._replace(
-            condition=PAUSED if is_frozen or container.status == "paused" else UP,
-            pid=int(state["Pid"]),
-            code=container.labels.get(SOURCE_LABEL) or container.attrs["Image"],
+        is_connected = self.network in control.networks_of(container)
+        return control.state_of(
+            container, self.node_folder(sid), is_connected=is_connected
         )
 
     def sightings(self) -> dict[int, list[Sighting]]:
         """Return what the engine remembers of each node, with local times."""
-        events = engine_events.recent_events(self.client, self._clock_ms())
+        events = engine_events.recent_events(self.client, clock_ms(self.client))
         found = {}
         for sid in self.topology.sids:
             container, labels = self._container(sid), self._node_labels(sid)
@@ -286,11 +264,34 @@ class DockerRuntime(ContainerOutput):
 
     def txn_logs(self, sid: int) -> list[bytes]:
         """Fetch the log files from the container, running or not."""
-        container = self._container(sid)
-        if container is None:
-            return []
-        archive = find(lambda: b"".join(container.get_archive(self.log_folder)[0]))
-        return [] if archive is None else logs_in(archive)
+        return control.txn_logs(self._container(sid), "/data/version-2")
+
+    def last_output(self, sid: int) -> str:
+        """Return the container's last output line that is not a JSON event."""
+        return last_output(self._container(sid))
+
+    def event_source(self, sid: int) -> EventSource:
+        """Return the file on the node's volume; earlier releases log their events."""
+        if container := self._container(sid):
+            is_logged = _logs_events(container)
+        else:
+            is_logged = not self._writes_file(sid)
+        return LoggedEvents(self.output, self.folder) if is_logged else self._copied
+
+    def collect_events(self, sid: int) -> None:
+        """Copy the node's events, even if only its volume is left."""
+        if self.event_source(sid) is not self._copied:
+            return
+        if self._container(sid) or not self._has_volume(sid):
+            self._copied.collect(sid)
+            return
+        volumes = [f"{self._volume(sid)}:/data:ro"]
+        options: Any = {"labels": self.labels, "volumes": volumes}
+        if reader := find(self.client.containers.create, self._image_name(), **options):
+            try:
+                self._copied.copy_from(reader, sid)
+            finally:
+                find(reader.remove, v=True)
 
     def guests(self) -> list[str]:
         """Return the names of the user's containers on the lab's network."""
@@ -316,9 +317,20 @@ class DockerRuntime(ContainerOutput):
             for resource in lab_resources
         ]
 
-    def _clock_ms(self) -> float:
-        now = datetime.fromisoformat(call(self.client.info)["SystemTime"])
-        return now.timestamp() * 1000
+    def _chosen_image(self) -> str:
+        """Return the image that the user chose, now or at an earlier start."""
+        path = self.folder / CHOSEN_IMAGE_FILE
+        return chosen_image(path.read_text("utf-8") if path.exists() else "")
+
+    def _image_name(self) -> str:
+        return self.image or self._chosen_image() or config_files.IMAGE
+
+    def _writes_file(self, sid: int) -> bool:
+        """Return whether the node's next container writes events to its volume."""
+        path = self.node_folder(sid) / "zoo.cfg"
+        if not path.exists():
+            return True
+        return config_files.VOLUME_EVENTS in path.read_text("utf-8")
 
     def _existing_labels(self) -> Mapping[str, str]:
         network = find(self.client.networks.get, self.prefix)
@@ -421,7 +433,7 @@ class DockerRuntime(ContainerOutput):
     def _address(self, sid: int) -> str:
         """Return the node's address on the lab's network, or "" if it has none now."""
         node = self._container(sid)
-        networks = node.attrs["NetworkSettings"]["Networks"] if node else {}
+        networks = control.networks_of(node) if node else {}
         return str(networks.get(self.network, {}).get("IPAddress") or "")
 
     def _remove_old_container(self, sid: int) -> None:
@@ -454,6 +466,11 @@ class DockerRuntime(ContainerOutput):
 
     def _is_ours(self, container: Container, sid: int) -> bool:
         return self.owns(container.labels) and container.labels.get(NODE) == str(sid)
+
+
+def _logs_events(container: Container) -> bool:
+    """Return whether a container logs its events, as in earlier releases."""
+    return EVENTS_LABEL not in container.labels
 
 
 def _name_taken_error(kind: str, holder: Container | Network | Volume) -> LabError:

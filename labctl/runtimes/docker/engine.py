@@ -8,6 +8,7 @@ import re
 import warnings
 from collections.abc import Callable, Mapping
 from contextlib import closing, suppress
+from datetime import datetime
 from pathlib import Path
 from traceback import walk_tb
 from typing import Any, ParamSpec, TypeVar
@@ -98,6 +99,11 @@ def _host_of_own_container() -> str:
             if network["Gateway"]:  # the host's own network has none
                 return str(network["Gateway"])
     return ""
+
+
+def clock_ms(client: DockerClient) -> float:
+    """Read the engine's clock."""
+    return datetime.fromisoformat(call(client.info)["SystemTime"]).timestamp() * 1000
 
 
 def published_ports() -> set[int]:

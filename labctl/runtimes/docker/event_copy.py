@@ -13,16 +13,16 @@ import time
 from collections.abc import Callable
 from contextlib import suppress
 from http import HTTPStatus
-from http.client import HTTPConnection, HTTPException
 from pathlib import Path
 
+import h11
 from docker import DockerClient
 from docker.models.containers import Container
 from docker.utils import decode_json_header
 
-from labctl.config.config_files import VOLUME_EVENTS
 from labctl.config.topology import Node
 from labctl.errors import LabError
+from labctl.runtimes.admin_http import Exchange
 from labctl.runtimes.docker import freezing
 from labctl.runtimes.docker.engine import call, find
 from labctl.runtimes.files import FileTail, last_lines
@@ -66,14 +66,26 @@ class EventCopy:
                 file.seek(position)
                 file.write(whole_lines)
 
-    def from_node(self, node: Node, token: str, *, wait: bool = False) -> bool:
+    def from_node(
+        self, node: Node, token: str, exchange: Exchange, *, wait: bool = False
+    ) -> bool:
         """Update the copy from the running node; False if it does not answer."""
 
+        def request(start: int, size: int) -> bytes:
+            line = ("GET", f"/quorumlab/events?from={start}&size={size}")
+            try:
+                status, body = exchange(node, _TIMEOUT_S, line, b"", token)
+            except (OSError, h11.ProtocolError) as error:
+                raise ConnectionError from error
+            if status != HTTPStatus.OK:
+                raise ConnectionError  # a Java server, or an earlier release
+            return body
+
         def fetch(start: int, size: int) -> bytes:
-            parts = [_request(node, token, start, size if wait else 0)]
+            parts = [request(start, size if wait else 0)]
             while len(parts[-1]) > _LONG_RESPONSE_BYTES:
                 start += len(parts[-1])
-                parts.append(_request(node, token, start, 0))
+                parts.append(request(start, 0))
             return b"".join(parts)
 
         try:
@@ -84,31 +96,18 @@ class EventCopy:
             return False
         return True
 
-    def from_engine(self, client: DockerClient, container: Container) -> None:
+    def from_engine(
+        self, client: DockerClient, container: Container, path: str
+    ) -> None:
         """Update the copy from a container that mounts the volume, running or not."""
         url = f"{client.api.base_url}/containers/{container.id}/archive"
-        query = {"path": VOLUME_EVENTS}
+        query = {"path": path}
         response = call(client.api.head, url, params=query, timeout=client.api.timeout)
         header = response.headers.get("X-Docker-Container-Path-Stat")
         _, end = last_lines(self.path, 0)
         if header and decode_json_header(header)["size"] != end - self.shift:
-            content = read_file(container, VOLUME_EVENTS)
+            content = read_file(container, path)
             self.update(lambda start, _size: content[start:], lambda: content)
-
-
-def _request(node: Node, token: str, start: int, size: int) -> bytes:
-    connection = HTTPConnection(node.host, node.admin, timeout=_TIMEOUT_S)
-    target = f"/quorumlab/events?from={start}&size={size}"
-    try:
-        connection.request("GET", target, headers={"X-Quorumlab-Token": token})
-        with connection.getresponse() as response:
-            if response.status == HTTPStatus.OK:
-                return response.read()
-    except (OSError, HTTPException) as error:
-        raise ConnectionError from error
-    finally:
-        connection.close()
-    raise ConnectionError  # a Java server, or an earlier release
 
 
 def read_file(container: Container, path: str) -> bytes:

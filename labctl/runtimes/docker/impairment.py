@@ -136,6 +136,14 @@ def set_limits(client: DockerClient, node: Container, impairments: Impairments) 
         raise LabError.of("real.no-limits", ENVIRONMENT)
 
 
+def has_limits(client: DockerClient, node: Container) -> bool:
+    """Return whether a container has less memory or CPU time than its host."""
+    config = node.attrs["HostConfig"]
+    if any((config.get(key) or 0) > 0 for key in ("CpuQuota", "NanoCpus")):
+        return True
+    return 0 < (config.get("Memory") or 0) < int(call(client.info)["MemTotal"])
+
+
 def _was_limited(node: Container) -> bool:
     config = node.attrs["HostConfig"]
     return any((config.get(key) or 0) > 0 for key in ("Memory", "CpuQuota"))

@@ -9,7 +9,7 @@ work as in `containers.py`, for nodes on the engine that we are connected to.
 import hashlib
 import json
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import closing
 from functools import partial
 from itertools import cycle
@@ -34,14 +34,14 @@ from labctl.config.fault_ledger import environment as lab_environment
 from labctl.config.topology import Topology
 from labctl.errors import ENVIRONMENT, LabError
 from labctl.i18n.text import Text
-from labctl.runtimes.base import DOWN, PAUSED, UP, LineTail, NodeRun, wait_until
+from labctl.runtimes.base import DOWN, PAUSED, UP, NodeRun, wait_until
 from labctl.runtimes.docker.containers import DockerRuntime
-from labctl.runtimes.docker.engine import address, call, connect, find
+from labctl.runtimes.docker.engine import address, call, clock_ms, connect, find
 from labctl.runtimes.docker.labels import labels_of
 from labctl.runtimes.docker.output import follow
 from labctl.runtimes.docker.streams import error_in, messages_of
+from labctl.runtimes.output import EventSource, LoggedEvents, Output, lines_of
 from labctl.runtimes.owner import NODE
-from labctl.runtimes.remote import Output, RemoteFiles, lines_of
 
 _RESTART_DELAY_NS = 5 * 10**9  # before the swarm restarts a node that exited
 _STARTING_STATES = "new pending assigned accepted preparing ready starting".split()
@@ -81,6 +81,10 @@ class SwarmRuntime(DockerRuntime):
     """One lab's nodes as services of the swarm that the engine manages."""
 
     driver = "overlay"
+
+    def __init__(self, topology: Topology, folder: Path) -> None:
+        super().__init__(topology, folder)
+        self.output = ServiceOutput(self.client, self._service)
 
     def create(self) -> Iterator[Text]:
         """Build the image on first use, create the network, and write the configs."""
@@ -159,7 +163,9 @@ class SwarmRuntime(DockerRuntime):
     def last_output(self, sid: int) -> str:
         """Return the swarm task's error, or else the node's last log line."""
         errors = [str(task["Status"].get("Err") or "") for task in self._tasks(sid)]
-        return next(filter(None, errors + self._lines(sid, events=False)[-1:]), "")
+        return next(
+            filter(None, errors + self.output.lines(sid, events=False)[-1:]), ""
+        )
 
     def remove(self) -> list[str]:
         """Remove the lab's services and their resources from every swarm host."""
@@ -245,16 +251,9 @@ class SwarmRuntime(DockerRuntime):
         config_id = str(config.id)
         return ConfigReference(config_id, name, "/conf/zoo.cfg", uid="1000", gid="1000")
 
-    def events(self, sid: int) -> LineTail:
-        """Follow the events in the service's log: its volume may be on another host."""
-        return RemoteFiles.events(self, sid)
-
-    def history(self, sid: int) -> list[str]:
-        """Return the events in the service's log."""
-        return RemoteFiles.history(self, sid)
-
-    def collect_events(self, sid: int) -> None:
-        """Do nothing: the swarm keeps the service's log."""
+    def event_source(self, sid: int) -> EventSource:
+        """Return the services' logs: a node's volume may be on another host."""
+        return LoggedEvents(self.output, self.folder)
 
     def _service(self, sid: int) -> Service | None:
         service = find(self.client.services.get, f"{self.prefix}-{sid}")
@@ -280,16 +279,26 @@ class SwarmRuntime(DockerRuntime):
         name = _container_status(task).get("ContainerID")
         return find(self.client.containers.get, name) if name else None
 
-    def _lines(self, sid: int, *, events: bool, last: int = 0) -> list[str]:
+
+class ServiceOutput:
+    """The output of a lab's services."""
+
+    def __init__(
+        self, client: DockerClient, service_of: Callable[[int], Service | None]
+    ) -> None:
+        self.client = client
+        self.service_of = service_of
+
+    def lines(self, sid: int, *, events: bool, last: int = 0) -> list[str]:
         """Return the service's events or log; swarm keeps only recent tasks' output."""
-        service = self._service(sid)
+        service = self.service_of(sid)
         if service is None:
             return []
         return service_lines(self.client, service, stderr=events)
 
-    def _open_stream(self, sid: int, *, events: bool) -> Output | None:
+    def open_stream(self, sid: int, *, events: bool) -> Output | None:
         """Return the service's output stream, which spans all of its tasks."""
-        service = self._service(sid)
+        service = self.service_of(sid)
         if service is None:
             return None
         logs = partial(service.logs, stdout=not events, stderr=events)
@@ -297,7 +306,7 @@ class SwarmRuntime(DockerRuntime):
             str(service.id),
             lambda position: follow(logs, int(position or 0)),
             # Asking for a service's last line would wait for a host that is cut off.
-            lambda: self._clock_ms() / 1000,
+            lambda: clock_ms(self.client) / 1000,
         )
 
 

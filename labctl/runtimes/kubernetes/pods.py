@@ -9,7 +9,7 @@ its output, until the node starts again.
 import os
 import secrets
 import time
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from functools import partial
 from pathlib import Path
@@ -29,11 +29,21 @@ from labctl.runtimes.base import (
     Signal,
     wait_until,
 )
+from labctl.runtimes.engine_clock import EngineClock
 from labctl.runtimes.kubernetes import cluster, forwarding, manifests, objects
 from labctl.runtimes.kubernetes.manifests import Object
 from labctl.runtimes.kubernetes.objects import annotations_of
-from labctl.runtimes.owner import BOOT, FOLDER, TOPOLOGY, has_labels, store_owner
-from labctl.runtimes.remote import Output, RemoteFiles, lines_of, logs_in, wipe_command
+from labctl.runtimes.output import EventSource, LoggedEvents, Output, lines_of
+from labctl.runtimes.owner import (
+    BOOT,
+    FOLDER,
+    TOPOLOGY,
+    has_labels,
+    names_folder,
+    ownership_labels,
+    store_owner,
+)
+from labctl.runtimes.remote import RemoteRuntime, logs_in, wipe_command
 
 _PAUSED_KEY = "quorumlab.paused"
 _START_TIMEOUT_S = 180.0  # a host may have to fetch the image first
@@ -54,17 +64,69 @@ _SIGNAL_SCRIPT = (
 _SHARED_OBJECTS = (manifests.peers, manifests.clients, manifests.network_policy)
 
 
-class KubernetesRuntime(RemoteFiles):
-    """One lab's nodes as pods in the namespace of a kubeconfig context."""
+class PodOutput:
+    """The output of a lab's pods."""
 
-    clock_resolution_ms = 1000.0
+    def __init__(
+        self, api: cluster.Cluster, prefix: str, pod_of: Callable[[int], Object | None]
+    ) -> None:
+        self.cluster = api
+        self.prefix = prefix
+        self.pod_of = pod_of
+
+    def lines(self, sid: int, *, events: bool, last: int = 0) -> list[str]:
+        """Return a pod's event lines (JSON) or log lines, from its single stream."""
+        lines = lines_of(b"".join(self.cluster.log(f"{self.prefix}-{sid}")))
+        return [line for line in lines if line.startswith("{") == events]
+
+    def open_stream(self, sid: int, *, events: bool) -> Output | None:
+        """Return a pod's events or log as a stream; None before it starts."""
+        pod = self.pod_of(sid)
+        if pod is None or not _state(pod) or "waiting" in _state(pod):
+            return None
+
+        def is_running() -> bool:
+            current = self.pod_of(sid)
+            if current is None or _uid(current) != _uid(pod) or _exit_info(current):
+                return False
+            time.sleep(_POLL_S)
+            return True
+
+        def chunks(since: float | None) -> Iterator[bytes]:
+            with suppress(LabError):
+                lines = self.cluster.follow(f"{self.prefix}-{sid}", since, is_running)
+                yield from (line for line in lines if line.startswith(b"{") == events)
+
+        # The cluster is asked for the last so many seconds, which our clock counts.
+        return Output(_uid(pod), chunks, time.time)
+
+
+class KubernetesRuntime(RemoteRuntime):
+    """One lab's nodes as pods in the namespace of a kubeconfig context."""
 
     def __init__(self, topology: Topology, folder: Path) -> None:
         """Manage this lab's pods; its local ports are forwarded to them."""
         self.cluster = cluster.connect(topology.engine)
         super().__init__(topology, folder)
+        self.clock = EngineClock(folder, self._clock_ms, resolution_ms=1000.0)
+        self.output = PodOutput(self.cluster, self.prefix, self._pod)
+        self.labels = ownership_labels(
+            topology.lab, folder, self._existing_labels, self._existing_token
+        )
         if (folder / "lab.json").exists():
             forwarding.ensure_forwarded(folder)
+
+    def owns(self, labels: Mapping[str, str]) -> bool:
+        """Return whether the resource with these labels belongs to this lab."""
+        return has_labels(self.labels, labels) or names_folder(labels, self.folder)
+
+    def event_source(self, sid: int) -> EventSource:
+        """Return the pods' logs."""
+        return LoggedEvents(self.output, self.folder)
+
+    def configure(self, sid: int) -> None:
+        """Write the zoo.cfg that the node's pod gets."""
+        config_files.write_container_config(self.folder, self.topology, sid)
 
     def create(self) -> Iterator[Text]:
         """Create the ConfigMap, Services, network policy and volumes for the pods."""
@@ -155,7 +217,7 @@ class KubernetesRuntime(RemoteFiles):
     def log(self, sid: int, *, last: int) -> tuple[list[str], LineTail]:
         """Start following the log; return its last lines and the tail object."""
         _, tail = super().log(sid, last=0)
-        return self._lines(sid, events=False)[-last:] if last else [], tail
+        return self.output.lines(sid, events=False)[-last:] if last else [], tail
 
     def txn_logs(self, sid: int) -> list[bytes]:
         """Fetch the node's transaction logs, skipping their sparse regions."""
@@ -165,7 +227,7 @@ class KubernetesRuntime(RemoteFiles):
 
     def last_output(self, sid: int) -> str:
         """Return the pod's last log line, or else why Kubernetes stopped it."""
-        lines = [line.strip() for line in self._lines(sid, events=False) if line]
+        lines = [line.strip() for line in self.output.lines(sid, events=False) if line]
         termination = _exit_info(self._pod(sid) or {}) or {}
         reason = termination.get("message") or termination.get("reason") or ""
         return lines[-1] if lines else str(reason)
@@ -267,31 +329,6 @@ class KubernetesRuntime(RemoteFiles):
             yield name
         finally:
             self._remove_pod(name)
-
-    def _lines(self, sid: int, *, events: bool, last: int = 0) -> list[str]:
-        """Return a pod's event lines (JSON) or log lines, from its single stream."""
-        lines = lines_of(b"".join(self.cluster.log(f"{self.prefix}-{sid}")))
-        return [line for line in lines if line.startswith("{") == events]
-
-    def _open_stream(self, sid: int, *, events: bool) -> Output | None:
-        pod = self._pod(sid)
-        if pod is None or not _state(pod) or "waiting" in _state(pod):
-            return None
-
-        def is_running() -> bool:
-            current = self._pod(sid)
-            if current is None or _uid(current) != _uid(pod) or _exit_info(current):
-                return False
-            time.sleep(_POLL_S)
-            return True
-
-        def chunks(since: float | None) -> Iterator[bytes]:
-            with suppress(LabError):
-                lines = self.cluster.follow(f"{self.prefix}-{sid}", since, is_running)
-                yield from (line for line in lines if line.startswith(b"{") == events)
-
-        # The cluster is asked for the last so many seconds, which our clock counts.
-        return Output(_uid(pod), chunks, time.time)
 
     def _clock_ms(self) -> float:
         return self.cluster.server_time_s() * 1000

@@ -48,7 +48,9 @@ def runtime(request, tmp_path, monkeypatch):
         follow=lambda *_: LOG + EVENT_LINES,
         server_time_s=time.time,
     )
-    monkeypatch.setattr("labctl.runtimes.docker.output.connect", lambda _url: engine)
+    monkeypatch.setattr(
+        "labctl.runtimes.docker.containers.connect", lambda _url: engine
+    )
     monkeypatch.setattr(cluster, "connect", lambda _place: namespace)
     runtime = make_runtime(plan(LabSpec(), "x", request.param, tmp_path), tmp_path)
     container.labels = {**runtime.labels, "quorumlab.node": "1"}
@@ -95,5 +97,5 @@ def test_pod_log_stream_opens_before_the_log_is_fetched(runtime):
 
 @pytest.mark.parametrize("runtime", ["docker"], indirect=True)
 def test_container_log_stream_starts_just_after_the_last_line(runtime):
-    position = runtime._open_stream(1, events=True).end()
+    position = runtime.output.open_stream(1, events=True).end()
     assert 1_000_000_000.5000009 < position < 1_000_000_000.50001

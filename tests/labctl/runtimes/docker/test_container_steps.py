@@ -101,14 +101,14 @@ class OneContainer:
     "step", ["get_archive", "remove", "create", "put_archive", "start"]
 )
 def test_reconfigured_members_survive_a_failed_start(step, tmp_path, monkeypatch):
-    monkeypatch.setattr("labctl.runtimes.docker.output.connect", lambda _url: None)
+    monkeypatch.setattr("labctl.runtimes.docker.containers.connect", lambda _url: None)
     topology = plan(LabSpec(nodes=3), "x", "docker", tmp_path)._replace(dynamic=True)
     runtime = runtimes.DockerRuntime(topology, tmp_path)
     labels = {**runtime.labels, runtimes.NODE: "1"}
     engine = OneContainer(labels, {})
     runtime._container_by_name = lambda _sid: engine if engine.status else None
     runtime._new_container = engine.create
-    runtime._lines = lambda _sid, **_options: []
+    runtime.output.lines = lambda _sid, **_options: []
     runtime.configure(1)
     engine.status, engine.files = "exited", {"conf/zoo.cfg": b"after a reconfig"}
 

@@ -1,0 +1,277 @@
+"""Makes a lab of the Compose containers that have opted in, or says what they lack.
+
+A container opts in with QUORUMLAB_LAB. The topology's `source` is the Compose project.
+"""
+
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+from typing import Any
+
+from docker import DockerClient
+from docker.models.containers import Container
+
+from labctl.config.fault_ledger import TOKEN_FILE, token
+from labctl.config.topology import COMPOSE, VOTER, Node, Topology, save
+from labctl.errors import USAGE, LabError
+from labctl.events.lab_events import LabOpened
+from labctl.events.recorder import Recorder
+from labctl.i18n.text import Text
+from labctl.runtimes.docker import engine
+from labctl.runtimes.docker.compose_services import (
+    LAB_VARIABLE,
+    PROJECT,
+    SERVICE,
+    TOKEN_VARIABLE,
+    Server,
+    Service,
+    compose_containers,
+    lab_of,
+    load_services,
+    read_server,
+    runs_server,
+    save_services,
+    variables_of,
+    write_if_changed,
+)
+from labctl.runtimes.docker.control import is_alive, networks_of
+from labctl.runtimes.docker.engine_events import time_ms
+from labctl.runtimes.engine_clock import EngineClock
+from labctl.system.atomic import write_secret
+from labctl.system.ownership import check_free
+
+_READS_LABEL = "quorumlab.reads"  # images of earlier releases ignore the variable
+_WILDCARDS = ("", "0.0.0.0", "::")
+
+
+def find_servers(
+    client: DockerClient, name: str, folder: Path, project: str
+) -> list[Server]:
+    """Return the servers of a lab, by id; LabError if they cannot form one.
+
+    Of several projects with this lab's name, a running one counts, `project` first.
+    """
+    candidates = list(filter(runs_server, compose_containers(client)))
+    joined = [container for container in candidates if lab_of(container) == name]
+    if not joined:
+        if others := [c for c in candidates if c.labels[PROJECT] == project]:
+            raise _not_joined_error(others, name)
+        return []
+    first = min(
+        joined,
+        key=lambda c: (
+            not is_alive(c),
+            c.labels[PROJECT] != project,
+            c.attrs["Created"],
+        ),
+    )
+    servers: dict[int, Server] = {}
+    for container in sorted(joined, key=lambda c: not is_alive(c)):
+        if container.labels[PROJECT] != first.labels[PROJECT]:
+            continue
+        server = read_server(container, folder)
+        _check_reachable(server, name)
+        other = servers.setdefault(server.sid, server)
+        if other is not server and is_alive(container):  # else a renamed service's
+            names = sorted(str(s.container.name) for s in (other, server))
+            raise LabError.of(
+                "compose.same-id", USAGE, sid=server.sid, names=tuple(names)
+            )
+    found = [servers[sid] for sid in sorted(servers)]
+    _check_no_member_is_outside(client, found, name)
+    return found
+
+
+def not_joined_hint(client: DockerClient, name: str) -> Text | None:
+    """Say what the running servers of some Compose project lack to be this lab."""
+    running = [c for c in compose_containers(client) if is_alive(c) and runs_server(c)]
+    if not running:
+        return None
+    newest = max(running, key=lambda c: (not lab_of(c), c.attrs["Created"]))
+    project = newest.labels[PROJECT]
+    if other_lab := lab_of(newest):
+        return Text("compose.other-lab", {"project": project, "name": other_lab})
+    error = _not_joined_error(
+        [c for c in running if c.labels[PROJECT] == project], name
+    )
+    return Text("compose.lacks", {"what": error.message, "remedy": error.hint})
+
+
+def _not_joined_error(containers: Sequence[Container], name: str) -> LabError:
+    services = ", ".join(
+        sorted({container.labels[SERVICE] for container in containers})
+    )
+    project = containers[0].labels[PROJECT]
+    return LabError.of(
+        "compose.not-joined", USAGE, services=services, project=project, name=name
+    )
+
+
+def _check_reachable(server: Server, name: str) -> None:
+    """Raise LabError if a server cannot answer the lab."""
+    container = server.container
+    if variables_of(container).get(LAB_VARIABLE):
+        if _READS_LABEL not in container.labels:
+            image = container.attrs["Config"]["Image"]
+            raise LabError.of("compose.old-image", USAGE, image=image)
+    elif server.settings.get("quorumlab.lab") != name or not _admin_address(server)[1]:
+        raise _not_joined_error([container], name)  # only the label is left
+
+
+def _check_no_member_is_outside(
+    client: DockerClient, servers: Sequence[Server], name: str
+) -> None:
+    """Raise LabError if a member runs outside the lab, where it would seem down."""
+    sids = {server.sid for server in servers}
+    missing = {host for sid, host in _hosts(servers).items() if sid not in sids}
+    if not missing:
+        return
+    project = servers[0].container.labels[PROJECT]
+    networks = {
+        network for server in servers for network in networks_of(server.container)
+    }
+    ours = [
+        c for c in compose_containers(client, f"{PROJECT}={project}") if is_alive(c)
+    ]
+    unjoined = [c for c in ours if runs_server(c) and not lab_of(c)]
+    if unjoined:
+        raise _not_joined_error(unjoined, name)
+    filters: Any = {"network": sorted(networks)}
+    for container in engine.call(
+        client.containers.list, filters=filters, ignore_removed=True
+    ):
+        if hosts := missing & _names_of(container):
+            params: dict[str, Any] = {
+                "host": min(hosts),
+                "container": container.name,
+                "project": project,
+            }
+            raise LabError.of("compose.outside", USAGE, name=name, **params)
+
+
+def _names_of(container: Container) -> set[str]:
+    names = {container.name, container.attrs["Config"]["Hostname"]}
+    for settings in networks_of(container).values():
+        names |= {settings.get("IPAddress"), *(settings.get("Aliases") or ())}
+    return set(filter(None, names))
+
+
+def _hosts(servers: Sequence[Server]) -> dict[int, str]:
+    """Return each member's host name; a server may call itself 0.0.0.0."""
+    return {
+        sid: member.host
+        for server in servers
+        for sid, member in server.members.items()
+        if member.host not in _WILDCARDS
+    }
+
+
+def adopt(
+    client: DockerClient,
+    url: str,
+    folder: Path,
+    servers: Sequence[Server],
+    known: Topology | None,
+) -> Topology:
+    """Write or update the lab of these servers."""
+    check_free(folder)
+    first = servers[0]
+    project = first.container.labels[PROJECT]
+    earlier = known.nodes if known and known.source == project else ()
+    topology = Topology(
+        lab_of(first.container),
+        COMPOSE,
+        _nodes(servers, earlier),
+        base_port=0,
+        source=project,
+        sync_limit_s=first.number("tickTime", 3000)
+        * first.number("syncLimit", 0)
+        / 1000,
+        engine=url,
+    )
+    if known is None:  # first, since it proves that the folder is a lab's
+        folder.mkdir(parents=True, exist_ok=True)
+        _record_opening(client, topology, folder, servers)
+    hosts = _hosts(servers)
+    services = load_services(folder, project, topology.sids) if earlier else {}
+    for server in servers:
+        services[server.sid] = server.service(hosts.get(server.sid, ""))
+        write_if_changed(folder / f"n{server.sid}" / "zoo.cfg", server.text)
+    for sid in topology.sids:
+        (folder / f"n{sid}").mkdir(exist_ok=True)
+        services.setdefault(sid, Service(""))  # Compose has not created it yet
+    save_services(folder, services)
+    secret = variables_of(first.container).get(TOKEN_VARIABLE)
+    if secret and token(folder) != secret:
+        write_secret(folder / TOKEN_FILE, secret)
+    if topology != known:
+        save(topology, folder)
+    return topology
+
+
+def _nodes(servers: Sequence[Server], known: Sequence[Node]) -> tuple[Node, ...]:
+    """Return all voters, and the observers that Compose has ever created."""
+    earlier = {node.sid: node for node in known}
+    nodes = {}
+    for server in servers:
+        for sid, member in server.members.items():
+            role = server.role_of(sid)
+            if role == VOTER or sid in earlier:
+                ports = member.quorum_port, member.election_port
+                absent = Node(sid, role, 0, *ports, 0, "/data")
+                nodes[sid] = earlier.get(sid, absent)._replace(role=role)
+    secrets = {variables_of(server.container).get(TOKEN_VARIABLE) for server in servers}
+    for server in servers:
+        node = _node(server)
+        nodes[server.sid] = node if len(secrets) == 1 else node._replace(admin=0)
+    return tuple(nodes[sid] for sid in sorted(nodes))
+
+
+def _node(server: Server) -> Node:
+    container, member = server.container, server.members[server.sid]
+    if container.attrs["HostConfig"]["NetworkMode"] == "host":
+        host, client = "", server.client_port
+    else:
+        current = container.attrs["NetworkSettings"].get("Ports")
+        configured = container.attrs["HostConfig"]["PortBindings"]
+        host, client = _published(current or configured, server.client_port)
+    admin_host, admin = _admin_address(server)
+    if not client or host in _WILDCARDS:
+        host = admin_host  # a node has one address for both
+    elif admin_host not in (*_WILDCARDS, host):
+        admin = 0
+    return Node(
+        server.sid,
+        server.role_of(server.sid),
+        client,
+        member.quorum_port,
+        member.election_port,
+        admin,
+        server.settings.get("dataDir", ""),
+        host=engine.address() if host in _WILDCARDS else host,
+    )
+
+
+def _admin_address(server: Server) -> tuple[str, int]:
+    """Return where the AdminServer is published, if that is a fixed port."""
+    bindings = server.container.attrs["HostConfig"]["PortBindings"]
+    return _published(bindings, server.admin_port)
+
+
+def _published(
+    bindings: Mapping[str, Sequence[Mapping[str, str]] | None] | None, port: int
+) -> tuple[str, int]:
+    """Return the host's address and port for a container's port; 0 if it has none."""
+    for binding in (bindings or {}).get(f"{port}/tcp") or ():
+        if binding["HostPort"].isdecimal():
+            return binding["HostIp"], int(binding["HostPort"])
+    return "", 0
+
+
+def _record_opening(
+    client: DockerClient, topology: Topology, folder: Path, servers: Sequence[Server]
+) -> None:
+    created_ms = min(time_ms(server.container.attrs["Created"]) for server in servers)
+    at_ms = EngineClock(folder, lambda: engine.clock_ms(client)).to_local_ms(created_ms)
+    recorder = Recorder(topology.lab, folder)
+    event = LabOpened(topology.voters, topology.observers, COMPOSE)
+    recorder.store(recorder.dated(event, at_ms))

@@ -1,0 +1,242 @@
+"""Reads a Compose service's server from its container: id, members, ports and paths.
+
+The source is the zoo.cfg in the container, or the variables until that is written.
+"""
+
+import json
+import posixpath
+from collections.abc import Iterable, Mapping
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from docker import DockerClient
+from docker.models.containers import Container
+
+from labctl.config.topology import OBSERVER, VOTER
+from labctl.errors import USAGE, LabError
+from labctl.runtimes.docker.engine import call
+from labctl.runtimes.docker.event_copy import read_file
+from labctl.system.atomic import write_atomically
+from node.image import variables as image_variables
+from node.image.members import ImageError
+from node.members import ServerSpec, parse_server
+from node.properties import decode_settings, parse_properties
+
+PROJECT = "com.docker.compose.project"
+SERVICE = "com.docker.compose.service"
+LAB_VARIABLE = "QUORUMLAB_LAB"
+TOKEN_VARIABLE = "QUORUMLAB_TOKEN"  # noqa: S105  (a variable's name)
+_LAB_LABEL = "quorumlab.compose"  # an earlier release's file has it, not the variable
+_OUR_IMAGE = "org.opencontainers.image.title=quorumlab"
+ONE_OFF = "com.docker.compose.oneoff"  # of `docker compose run`
+_SERVICES_FILE = "compose.json"  # in the lab's folder
+
+
+class Service(NamedTuple):
+    """What a lab remembers of one server, also after its container is gone."""
+
+    name: str
+    host: str = ""  # by which the other servers reach it
+    client_port: int = 0  # inside the container
+    events: str = "/data/events.jsonl"
+    log_folder: str = "/datalog/version-2"
+    volume: str = ""  # that has its data
+    host_folder: str = ""  # or else the mounted folder that has it
+    takes_faults: bool = True
+    run: str = ""  # of its container, for which the lab's copy of zoo.cfg holds
+
+
+class Server(NamedTuple):
+    """A server's configuration, as its container has it."""
+
+    container: Container
+    sid: int
+    text: str  # of zoo.cfg
+    settings: Mapping[str, str]
+    members: Mapping[int, ServerSpec]
+    is_final: bool  # the server has this configuration until it starts again
+
+    @property
+    def client_port(self) -> int:
+        """The port for clients inside the container; 0 if there is none."""
+        return self.number("clientPort", self.members[self.sid].client_port)
+
+    @property
+    def admin_port(self) -> int:
+        """The AdminServer's port; 0 unless labctl could use it from outside."""
+        expected = {
+            "admin.enableServer": "true",
+            "admin.serverAddress": "0.0.0.0",
+            "admin.commandURL": "/commands",
+            "admin.forceHttps": "false",
+        }
+        if any(
+            self.settings.get(key, usual) != usual for key, usual in expected.items()
+        ):
+            return 0
+        has_token = variables_of(self.container).get(TOKEN_VARIABLE)
+        return self.number("admin.serverPort", 8080) if has_token else 0
+
+    def number(self, key: str, default: int) -> int:
+        """Return a numeric setting; the server itself refuses an invalid one."""
+        value = self.settings.get(key, "")
+        return int(value) if value.isdecimal() else default
+
+    def role_of(self, sid: int) -> str:
+        """Return a member's role."""
+        return OBSERVER if self.members[sid].role == OBSERVER else VOTER
+
+    def service(self, host: str) -> Service:
+        """Return what the lab remembers of this server."""
+        data = _absolute(self.container, self.settings.get("dataDir", ""))
+        logs = _absolute(self.container, self.settings.get("dataLogDir") or data)
+        mounts = [
+            mount
+            for mount in self.container.attrs["Mounts"]
+            if f"{data}/".startswith(mount["Destination"].rstrip("/") + "/")
+        ]
+        mount: Any = max(
+            mounts, key=lambda mount: len(mount["Destination"]), default={}
+        )
+        return Service(
+            self.container.labels[SERVICE],
+            host,
+            self.client_port,
+            events=f"{data}/events.jsonl",
+            log_folder=f"{logs}/version-2",
+            volume=mount.get("Name", ""),
+            host_folder=mount["Source"] if mount.get("Type") == "bind" else "",
+            takes_faults=bool(variables_of(self.container).get(TOKEN_VARIABLE)),
+            run=_run_of(self.container) if self.is_final else "",
+        )
+
+
+def compose_containers(client: DockerClient, *labels: str) -> list[Container]:
+    """Return the containers of our image that Compose made and that have the labels."""
+    filters: Any = {"label": [_OUR_IMAGE, *(labels or [PROJECT])]}
+    found = call(client.containers.list, all=True, ignore_removed=True, filters=filters)
+    return [container for container in found if container.labels.get(ONE_OFF) != "True"]
+
+
+def variables_of(container: Container) -> dict[str, str]:
+    """Return a container's environment."""
+    entries = (entry.partition("=") for entry in container.attrs["Config"]["Env"] or ())
+    return {key: value for key, _, value in entries}
+
+
+def lab_of(container: Container) -> str:
+    """Return the lab that a container has opted into, or ""."""
+    label: str = container.labels.get(_LAB_LABEL, "")
+    return variables_of(container).get(LAB_VARIABLE) or label
+
+
+def runs_server(container: Container) -> bool:
+    """Return whether a container's command is the server, and not a client or job."""
+    config = container.attrs["Config"]
+    command = " ".join([*(config["Entrypoint"] or ()), *(config["Cmd"] or ())])
+    return "start-foreground" in command or command.endswith("node.image")
+
+
+def read_server(container: Container, folder: Path) -> Server:
+    """Read a container's configuration; LabError if it is not an ensemble's.
+
+    `folder` is the lab's, whose copy is much faster to read than the container's file.
+    """
+    name = container.labels[SERVICE]
+    variables = variables_of(container)
+    try:
+        sid, text = _stored_config(container, folder) or _written_config(container)
+        is_written = bool(text)
+        if not is_written:
+            host = container.attrs["Config"]["Hostname"]
+            generated = image_variables.read(variables, host=host)
+            sid, text = generated.my_id, "\n".join(generated.lines)
+        settings = _settings(text)
+        if path := settings.get("dynamicConfigFile"):
+            settings |= _settings(_read_text(container, path))
+        members = _members(settings)
+    except (ImageError, ValueError) as error:
+        raise LabError.of("compose.invalid", USAGE, service=name, why=error) from error
+    if len(members) < 2 and settings.get("standaloneEnabled") != "false":
+        raise LabError.of("compose.standalone", USAGE, service=name)
+    if not sid.isdecimal() or int(sid) not in members:
+        ids = ", ".join(map(str, members))
+        raise LabError.of("compose.no-id", USAGE, service=name, ids=ids)
+    is_final = is_written and settings.get("reconfigEnabled") != "true"
+    return Server(container, int(sid), text, settings, members, is_final)
+
+
+def _run_of(container: Container) -> str:
+    return f"{container.id} {container.attrs['State']['StartedAt']}"
+
+
+def _stored_config(container: Container, folder: Path) -> tuple[str, str] | None:
+    """Return the id and the zoo.cfg that the lab has read in this run, if it has."""
+    for sid, service in load_services(folder, "", ()).items():
+        path = folder / f"n{sid}" / "zoo.cfg"
+        if service.run == _run_of(container) and path.exists():
+            return str(sid), path.read_text("utf-8")
+    return None
+
+
+def _written_config(container: Container) -> tuple[str, str]:
+    """Return the id and the zoo.cfg in a container; both empty if it has no file."""
+    variables = variables_of(container)
+    for path in image_variables.config_paths(variables):
+        if text := _read_text(container, path):
+            myid_path = posixpath.join(_settings(text).get("dataDir", ""), "myid")
+            sid = _read_text(container, myid_path)
+            sid = sid or variables.get(image_variables.dialect_of(variables).my_id, "")
+            return sid.strip(), text
+    return "", ""
+
+
+def _settings(text: str) -> dict[str, str]:
+    return {line.key: line.value for line in parse_properties(text)}
+
+
+def _members(settings: Mapping[str, str]) -> dict[int, ServerSpec]:
+    members = {}
+    for key, value in settings.items():
+        if key.startswith("server."):
+            member = parse_server(value)
+            if member is None:
+                raise ValueError(f"{key}={value}")
+            members[int(key.removeprefix("server."))] = member
+    return members
+
+
+def _read_text(container: Container, path: str) -> str:
+    return decode_settings(read_file(container, _absolute(container, path)))
+
+
+def _absolute(container: Container, path: str) -> str:
+    start = container.attrs["Config"]["WorkingDir"] or "/"
+    return posixpath.normpath(posixpath.join(start, path))
+
+
+def load_services(
+    folder: Path, project: str, sids: Iterable[int]
+) -> dict[int, Service]:
+    """Return a lab's services by id; an earlier release knew only our own file's."""
+    try:
+        document = json.loads((folder / _SERVICES_FILE).read_bytes())
+        return {int(sid): Service(**fields) for sid, fields in document.items()}
+    except (OSError, ValueError, TypeError, AttributeError):
+        return {
+            sid: Service(f"zoo{sid}", f"zoo{sid}", volume=f"{project}_zoo{sid}")
+            for sid in sids
+        }
+
+
+def save_services(folder: Path, services: Mapping[int, Service]) -> None:
+    """Store a lab's services, if they have changed."""
+    document = {sid: service._asdict() for sid, service in sorted(services.items())}
+    write_if_changed(folder / _SERVICES_FILE, json.dumps(document, indent=1))
+
+
+def write_if_changed(path: Path, text: str) -> None:
+    """Write a file, unless it has this text."""
+    if not path.exists() or path.read_bytes() != text.encode():
+        path.parent.mkdir(parents=True, exist_ok=True)
+        write_atomically(path, text.encode())

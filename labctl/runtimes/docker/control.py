@@ -1,0 +1,78 @@
+"""Signals and inspects one node's container, whoever has created it."""
+
+from pathlib import Path
+from typing import Any
+
+from docker.models.containers import Container
+
+from labctl.errors import LabError
+from labctl.runtimes.base import DOWN, PAUSED, UP, NodeRun, Signal
+from labctl.runtimes.docker import freezing
+from labctl.runtimes.docker.engine import call, find
+from labctl.runtimes.docker.image import SOURCE_LABEL
+from labctl.runtimes.owner import BOOT
+from labctl.runtimes.remote import logs_in
+
+
+def is_alive(container: Container) -> bool:
+    """Return whether a container has a process, which may be paused."""
+    return container.status in ("running", "paused")
+
+
+def networks_of(container: Container) -> dict[str, Any]:
+    """Return a container's settings on each of its networks, by the network's name."""
+    return container.attrs["NetworkSettings"].get("Networks") or {}
+
+
+def state_of(container: Container, node_folder: Path, *, is_connected: bool) -> NodeRun:
+    """Return the state of a node's container."""
+    state: dict[str, Any] = container.attrs["State"]
+    boot = str(container.labels.get(BOOT, ""))
+    run = NodeRun(DOWN, boot, started=state.get("StartedAt", ""))
+    if container.status == "created":
+        return run
+    run = run._replace(is_disconnected=not is_connected)
+    if not is_alive(container):
+        return run._replace(exit_code=int(state.get("ExitCode", 0)))
+    is_frozen = freezing.is_frozen(container, node_folder)
+    return run._replace(
+        condition=PAUSED if is_frozen or container.status == "paused" else UP,
+        pid=int(state["Pid"]),
+        code=container.labels.get(SOURCE_LABEL) or container.attrs["Image"],
+    )
+
+
+def send_signal(container: Container | None, node_folder: Path, name: Signal) -> None:
+    """Signal a node's container; STOP and CONT use Docker's pause and unpause."""
+    if container is None or not is_alive(container):
+        return
+    is_paused = container.status == "paused"
+    if name == "STOP":
+        if not is_paused:
+            call(container.pause)
+        return
+    is_frozen = name != "KILL" and freezing.is_frozen(container, node_folder)
+    # Signal first, or a paused server would do more work before it ends.
+    if name != "CONT":
+        call(container.kill, signal=f"SIG{name}")
+    if is_frozen:
+        call(container.kill, signal="SIGCONT")
+    if is_paused:
+        _unpause(container)
+
+
+def _unpause(container: Any) -> None:
+    try:
+        call(container.unpause)
+    except LabError:  # Docker itself unpauses a container that gets a fatal signal
+        current = find(container.collection.get, container.id)
+        if current is not None and current.status == "paused":
+            raise
+
+
+def txn_logs(container: Container | None, folder: str) -> list[bytes]:
+    """Fetch the transaction logs from a folder of a container, running or not."""
+    if container is None:
+        return []
+    archive = find(lambda: b"".join(container.get_archive(folder)[0]))
+    return [] if archive is None else logs_in(archive)

@@ -1,0 +1,105 @@
+"""The event source for nodes that write their events to a file in their container."""
+
+import shutil
+from collections.abc import Callable
+from functools import cached_property, partial
+from pathlib import Path
+
+from docker import DockerClient
+from docker.models.containers import Container
+
+from labctl.config.config_files import VOLUME_EVENTS
+from labctl.config.fault_ledger import token
+from labctl.runtimes.admin_http import Exchange, over_tcp
+from labctl.runtimes.base import UP, LineTail, Runtime
+from labctl.runtimes.docker import freezing
+from labctl.runtimes.docker.engine import call
+from labctl.runtimes.docker.event_copy import CopyingTail, EventCopy
+from labctl.runtimes.docker.holding import Holds
+from labctl.runtimes.output import saved_lines
+from labctl.system.atomic import append_lines
+
+
+class CopiedEvents:
+    """Keeps a copy of each node's event file in the lab's folder, and reads that."""
+
+    def __init__(
+        self,
+        runtime: Runtime,
+        client: DockerClient,
+        container_of: Callable[[int], Container | None],
+        exchange: Exchange = over_tcp,
+        path_of: Callable[[int], str] = lambda _sid: VOLUME_EVENTS,
+    ) -> None:
+        self.runtime = runtime
+        self.client = client
+        self.container_of = container_of
+        self.exchange = exchange
+        self.path_of = path_of  # inside the container
+        self.holds = Holds(runtime.folder)
+        self._copies: dict[int, EventCopy] = {}
+
+    def follow(self, sid: int) -> LineTail:
+        """Follow the node's events from now on, across restarts."""
+        self.collect(sid)
+
+        def is_running() -> bool:
+            is_python = self._is_python(sid)
+            return is_python and self.runtime.process_state(sid).condition == UP
+
+        def from_engine() -> None:
+            if container := self.container_of(sid):
+                self.copy_from(container, sid)
+
+        from_node = partial(self._copy_from_node, sid, wait=True)
+        await_release = partial(self.holds.await_release, sid)
+        return CopyingTail(
+            self._copy(sid).path, await_release, is_running, from_node, from_engine
+        )
+
+    def history(self, sid: int) -> list[str]:
+        """Return all events that the node has written so far."""
+        self.collect(sid)
+        return saved_lines(self._copy(sid).path)
+
+    def collect(self, sid: int) -> None:
+        """Bring the copy up to date, if the node has a container."""
+        container = self.container_of(sid)
+        if container is None:
+            return
+        is_frozen = freezing.is_frozen(container, self.runtime.node_folder(sid))
+        if container.status != "running" or is_frozen or not self._copy_from_node(sid):
+            self.copy_from(container, sid)
+
+    def archive(self, sid: int, to: Path) -> None:
+        """Add the node's log to the file in a folder, and copy its events there."""
+        if container := self.container_of(sid):
+            append_lines(to / "node.log", call(lambda: container.logs(stream=False)))
+        self.collect(sid)
+        path = self._copy(sid).path
+        if to != path.parent and path.exists():
+            shutil.copy(path, to)
+
+    def copy_from(self, container: Container, sid: int) -> None:
+        """Update the copy from a container that has the node's file, running or not."""
+        self._copy(sid).from_engine(self.client, container, self.path_of(sid))
+
+    def _copy(self, sid: int) -> EventCopy:
+        path = self.runtime.node_folder(sid) / "events.jsonl"
+        return self._copies.setdefault(sid, EventCopy(path))
+
+    def _copy_from_node(self, sid: int, *, wait: bool = False) -> bool:
+        if self.holds.is_held(sid):
+            return True  # such a server has no events yet
+        if not self._is_python(sid):
+            return False
+        node = self.runtime.topology.node(sid)
+        return self._copy(sid).from_node(node, self._token, self.exchange, wait=wait)
+
+    def _is_python(self, sid: int) -> bool:
+        topology = self.runtime.topology
+        return sid in topology.sids and sid not in topology.java
+
+    @cached_property
+    def _token(self) -> str:
+        return token(self.runtime.folder)

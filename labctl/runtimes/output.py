@@ -1,0 +1,136 @@
+"""Reads what a container, a service or a pod prints: its log, perhaps its events."""
+
+import queue
+import threading
+import time
+from collections.abc import Callable, Iterator
+from pathlib import Path
+from typing import NamedTuple, Protocol
+
+from labctl.runtimes.base import LineTail
+from labctl.system.atomic import append_lines
+
+_CHECK_INTERVAL_S = 0.2  # asking for the present run costs milliseconds
+
+
+class Output(NamedTuple):
+    """The output stream of one run of a node."""
+
+    run: str  # changes with every start
+    # Yields its chunks from this position on (None: all), and ends when the run does.
+    chunks: Callable[[float | None], Iterator[bytes]]
+    end: Callable[[], float | None]  # the position after everything written so far
+
+
+class NodeOutput(Protocol):
+    """The two output streams of a lab's nodes."""
+
+    def lines(self, sid: int, *, events: bool, last: int = 0) -> list[str]:
+        """Return a node's events or log: at least the `last` lines, if given."""
+
+    def open_stream(self, sid: int, *, events: bool) -> Output | None:
+        """Return a node's events or log as a stream; None before it starts."""
+
+
+class EventSource(Protocol):
+    """The place from which a runtime gets its nodes' events."""
+
+    def follow(self, sid: int) -> LineTail:
+        """Follow the node's events from now on, across restarts."""
+
+    def history(self, sid: int) -> list[str]:
+        """Return all events that the node has written so far."""
+
+    def collect(self, sid: int) -> None:
+        """Save the events that might otherwise be lost with the node."""
+
+    def archive(self, sid: int, to: Path) -> None:
+        """Add the node's log and events to the files in a folder."""
+
+
+class LoggedEvents:
+    """The events of nodes that print them beside their log."""
+
+    def __init__(self, output: NodeOutput, folder: Path) -> None:
+        self.output = output
+        self.folder = folder  # the lab's
+
+    def follow(self, sid: int) -> LineTail:
+        """Follow the node's events from now on, across restarts."""
+        return OutputTail(lambda: self.output.open_stream(sid, events=True))
+
+    def history(self, sid: int) -> list[str]:
+        """Return the events of the node's earlier containers and its current one."""
+        saved = saved_lines(self.folder / f"n{sid}" / "events.jsonl")
+        return saved + self.output.lines(sid, events=True)
+
+    def collect(self, sid: int) -> None:
+        """Leave the events in the log, which outlasts the node's process."""
+
+    def archive(self, sid: int, to: Path) -> None:
+        """Append the node's output to the log and event files in a folder."""
+        for name, events in (("node.log", False), ("events.jsonl", True)):
+            lines = self.output.lines(sid, events=events)
+            append_lines(to / name, "".join(f"{line}\n" for line in lines).encode())
+
+
+class OutputTail:
+    """Follows a node's output across restarts, with one reading thread per run."""
+
+    def __init__(self, find: Callable[[], Output | None]) -> None:
+        """Follow the node's current run from now on, and later runs from the start."""
+        self.find = find
+        self.received_chunks: queue.SimpleQueue[bytes] = queue.SimpleQueue()
+        self.partial_line = b""
+        self.current_run = ""
+        self.closed = False
+        self.next_check_s = 0.0
+        self.reader: threading.Thread | None = None
+        if (output := find()) is not None:
+            self._start(output, output.end())
+
+    def read(self) -> list[str]:
+        """Return the complete lines that arrived."""
+        self._follow_current_run()
+        while not self.received_chunks.empty():
+            self.partial_line += self.received_chunks.get_nowait()
+        *full_lines, self.partial_line = self.partial_line.split(b"\n")
+        return [line.decode("utf-8", "replace") for line in full_lines]
+
+    def close(self) -> None:
+        """Stop following; the reader threads exit when their streams end."""
+        self.closed = True
+
+    def _follow_current_run(self) -> None:
+        """Switch to the node's current run if it has changed."""
+        now = time.monotonic()
+        running = self.reader is not None and self.reader.is_alive()
+        if running or now < self.next_check_s:  # while it runs its stream is open
+            return
+        self.next_check_s = now + _CHECK_INTERVAL_S
+        output = self.find()
+        if output is not None and output.run != self.current_run:
+            self._start(output, None)
+
+    def _start(self, output: Output, position: float | None) -> None:
+        self.current_run = output.run
+        self.reader = threading.Thread(
+            target=self._read_chunks, args=(output, position), daemon=True
+        )
+        self.reader.start()
+
+    def _read_chunks(self, output: Output, position: float | None) -> None:
+        for chunk in output.chunks(position):
+            if self.closed:
+                return
+            self.received_chunks.put(chunk)
+
+
+def lines_of(output: bytes) -> list[str]:
+    """Decode a container's output; a Unicode line separator does not end a line."""
+    return [line.decode("utf-8", "replace") for line in output.splitlines()]
+
+
+def saved_lines(path: Path) -> list[str]:
+    """Return the lines of a saved output; none if the file is missing."""
+    return lines_of(path.read_bytes()) if path.exists() else []
