@@ -13,6 +13,7 @@ from node.wire.client import Perm
 EPHEMERAL = 1
 SEQUENTIAL = 2
 _CREATE_FLAGS = {"e": EPHEMERAL, "s": SEQUENTIAL}
+_WATCH_WORDS = ("true", "watch", "1")  # what tutorials write after the path
 _UNDELETABLE = ("/", "/zookeeper")  # `deleteall` would fail halfway
 _PERMISSIONS = {
     "c": Perm.CREATE,
@@ -57,6 +58,7 @@ class ParsedLine(NamedTuple):
     data: str | None  # None if it was omitted
     version: int  # -1: any
     options: str
+    is_old_form: bool = False  # `get PATH true`, for `get -w PATH`
 
     @property
     def create_flags(self) -> int:
@@ -104,11 +106,15 @@ def parse(
     data = rest.pop(0) if rest and syntax.takes_data else None
     if syntax.kind == "set" and data is None:
         raise GrammarError("no-data")
+    is_old_form = "w" in syntax.options and len(rest) == 1 and rest[0] in _WATCH_WORDS
+    if is_old_form:
+        options += "w"
+        rest.clear()
     if extra := (rest[1:] if syntax.takes_version else rest):
         raise GrammarError("too-much", word=extra[0])
     if rest:
         version = _parse_version(rest[0])
-    return ParsedLine(syntax.kind, path, data, version, options)
+    return ParsedLine(syntax.kind, path, data, version, options, is_old_form)
 
 
 def usage_lines(commands: Mapping[str, Syntax] = COMMANDS) -> list[str]:

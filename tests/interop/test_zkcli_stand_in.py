@@ -2,11 +2,15 @@
 
 import os
 import re
+import signal
 import subprocess
 import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
+from kazoo.client import KazooClient
 
 from tools.harness.ensemble import ROOT, Ensemble, ours
 
@@ -29,6 +33,8 @@ ERRORS = ["set -v 7 /a 2", "delete /a", "create /a", "get a", "getAcl /no", "ls 
 WATCHES = [
     *("get -w /a", "set /a 2", "set /a 3", "sync /"),
     *("ls -R -w /a/b/d", "delete /a/b/d/e", "sync /"),
+    *("create /o", "get /o true", "set /o 1", "sync /", "ls /o watch", "create /o/p"),
+    *("sync /", "stat /o/p 1", "delete /o/p", "sync /"),
     *("stat -w /a/c", "ls -w /", "deleteall /a", "sync /", "ls /", "deleteall /a"),
 ]
 
@@ -58,8 +64,115 @@ def test_stand_in_prints_what_apache_zkcli_prints(tmp_path: Path) -> None:
     apache_usages, expected = transcript(APACHE, tmp_path / "apache")
     usages, actual = transcript(STAND_IN, tmp_path / "ours")
     assert actual == expected
-    assert actual.count("WATCHER::") == 6
+    assert actual.count("WATCHER::") == 9
     assert usages - apache_usages == {  # these have fewer options
         "create [-s] [-e] path [data]",
         "deleteall path",
     }
+
+
+class Shell:
+    """A running zkCli, and the lines that it has printed about watches and errors."""
+
+    def __init__(self, process: subprocess.Popen[str]) -> None:
+        self.process = process
+        self.seen: list[str] = []
+
+    def type(self, *lines: str) -> None:
+        self.process.stdin.write("".join(f"{line}\n" for line in lines))
+        self.process.stdin.flush()
+
+    def until(self, words: str) -> None:
+        """Read up to a line with these words."""
+        for line in self.process.stdout:
+            if line.startswith(("WatchedEvent", "Created", "Not connected", "[")):
+                self.seen.append(re.sub(r" zxid: -?\d+", "", line.strip()))
+            if words in line:
+                return
+        raise AssertionError(f"no {words!r} after {self.seen}")
+
+
+@contextmanager
+def shell(program: list[str], *options: str) -> Iterator[Shell]:
+    pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE}
+    with subprocess.Popen(
+        [*program, *options],
+        stderr=subprocess.STDOUT,
+        cwd=ROOT,
+        text=True,
+        start_new_session=True,
+        **pipes,
+    ) as process:
+        try:
+            yield Shell(process)
+        finally:
+            os.killpg(process.pid, signal.SIGKILL)
+
+
+def state_event(state: str) -> str:
+    return f"WatchedEvent state:{state} type:None path:null"
+
+
+@pytest.mark.parametrize("program", [APACHE, STAND_IN], ids=["apache", "ours"])
+def test_session_and_watches_outlast_the_leader(program, tmp_path: Path) -> None:
+    with Ensemble(tmp_path, [ours] * 3) as servers:
+        leader = servers.start(1, 2, 3)
+        follower = servers.followers()[0]
+        with shell(program, "-server", follower.address) as cli:
+            cli.type("create /fired", "get -w /fired", "set /fired 1", "create /data")
+            cli.type("get -w /data", "stat -w /new", "create /dir", "ls -w /dir")
+            cli.type("create -e /mine")
+            cli.until("Created /mine")
+            cli.seen.clear()
+            leader.stop()
+            cli.until("SyncConnected type:None")
+            cli.type("set /fired 2", "set /data 1", "create /new", "create /dir/a")
+            cli.until("NodeChildrenChanged")
+            cli.type("ls /")
+            cli.until("zookeeper]")
+
+            # What changes while the shell has no server is reported afterwards.
+            cli.type("get -w /data", "create /ready")
+            cli.until("Created /ready")
+            servers.start(leader.sid)
+            follower.stop()
+            cli.until("Disconnected")
+            other = KazooClient(servers.hosts)
+            other.start()
+            other.retry(other.set, "/data", b"missed")
+            other.stop()
+            other.close()
+            follower.start()
+            cli.until("NodeDataChanged")
+    assert [line for line in cli.seen if not line.startswith("Created")] == [
+        state_event("Disconnected"),
+        state_event("SyncConnected"),
+        "WatchedEvent state:SyncConnected type:NodeDataChanged path:/data",
+        "WatchedEvent state:SyncConnected type:NodeCreated path:/new",
+        "WatchedEvent state:SyncConnected type:NodeChildrenChanged path:/dir",
+        "[data, dir, fired, mine, new, zookeeper]",
+        state_event("Disconnected"),
+        state_event("SyncConnected"),
+        "WatchedEvent state:SyncConnected type:NodeDataChanged path:/data",
+    ]
+
+
+@pytest.mark.parametrize("program", [APACHE, STAND_IN], ids=["apache", "ours"])
+def test_an_expired_session_is_reported_and_not_replaced(program, tmp_path) -> None:
+    with Ensemble(tmp_path, [ours]) as servers:
+        server = servers.start_alone()
+        with shell(program, "-server", server.address, "-timeout", "4000") as cli:
+            cli.type("create -e /mine")
+            cli.until("Created /mine")
+            cli.seen.clear()
+            os.killpg(cli.process.pid, signal.SIGSTOP)
+            servers.wait_for(lambda: "Expiring session" in server.log(), "the expiry")
+            os.killpg(cli.process.pid, signal.SIGCONT)
+            cli.until("Expired")
+            cli.type("ls /")
+            cli.until("Not connected")
+    assert cli.seen == [
+        state_event("Disconnected"),
+        state_event("Expired"),
+        "Not connected",
+    ]

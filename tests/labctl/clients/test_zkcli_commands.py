@@ -136,3 +136,9 @@ def test_deleteall_skips_a_vanished_znode_and_stops_at_a_refusal():
     assert text(result_text(result), "en") == (
         "NOT_EMPTY: /a/b has children; deleteall stopped at /a/b after removing 1 znode"
     )
+
+
+@pytest.mark.parametrize("name", ["get", "ls", "stat"])
+@pytest.mark.parametrize("word", ["true", "watch", "1"])
+def test_the_older_form_sets_a_watch(name, word):
+    assert parse_command(f"{name} /a {word}") == parse_command(f"{name} -w /a")

@@ -93,7 +93,7 @@ def test_idle_zkcli_prints_a_watch_event_and_fails_once_its_server_is_gone(tmp_p
             assert any("type:NodeCreated path:/w" in line for line in cli.stdout)
             server.stop()
             _, errors = cli.communicate("ls /\n")
-    assert (cli.returncode, len(errors.splitlines())) == (1, 1)
+    assert (cli.returncode, errors) == (1, "KeeperErrorCode = ConnectionLoss for /\n")
 
 
 @pytest.mark.parametrize("line", ["zkServer.sh stop", "nc -l", "curl", "wget -r"])
