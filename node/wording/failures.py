@@ -53,7 +53,7 @@ def exception_for(why: str) -> str:
             )
         case "protocol":
             one_line = " ".join(detail.split())  # it may quote what a peer sent
-            return f"java.io.IOException: {one_line}"
+            return f"java.io.IOException: protocol error: {one_line}"
         case _:
             return _JAVA_EXCEPTION_BY_REASON.get(why, f"java.io.IOException: {why}")
 

@@ -33,6 +33,8 @@ _LENGTH_ERROR = re.compile(
     r"|Unreasonable buffer length|Invalid message length|Missing signature\. Got)"
     r"(?=[ =:]*-?\d))[ =:]*(?P<number>-?\d{1,20})"
 )
+# What our own image and server print, outside the log's layout, before they exit.
+OWN_REFUSAL = re.compile(r"quorumlab: |/\S+(?:\.cfg|/myid|/version-2)\S*: ")
 _ADDRESS = re.compile(r"/(?:[\d.]{7,15}|\[?[0-9a-f]*:[0-9a-f:%]{1,45}\]?):\d{1,5}\b")
 _HTTP = ("GET ", "POST", "HEAD", "PUT ", "OPTI", "DELE", "PATC", "CONN", "HTTP", "PRI ")
 _FOUR_LETTER_WORDS = """
@@ -76,7 +78,15 @@ def caller_in(text: str) -> str:
 
 def cause_of(line: LogLine) -> LogVerdict | None:
     """Return the cause that the line or its stack trace names, if any."""
-    return _cause_in(line.text[:_TEXT_CHARS_MAX])
+    text = line.text[:_TEXT_CHARS_MAX]
+    if not line.has_layout and OWN_REFUSAL.match(text):
+        return _cause_in(text) or _cause(
+            "own-refusal",
+            NEEDS_ACTION,
+            {"text": line.message.removeprefix("quorumlab: ")},
+            "",
+        )
+    return _cause_in(text)
 
 
 @lru_cache(maxsize=128)  # a log says the same again and again

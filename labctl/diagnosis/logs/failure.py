@@ -19,7 +19,8 @@ FAILURE_KINDS = {  # the first that fits; the words of Java, glibc, macOS and Wi
     "tls": r"SSL\w*Exception",
     "no-name": r"UnknownHost|UnresolvedAddress|(?:to|not) resolve|not resolvable"
     r"|getaddrinfo|no such host|service not known|Host not found|DNS error|ENOTFOUND"
-    r"|name resolution|nodename nor|未知的名称",
+    r"|name resolution|nodename nor|No address associated|IOException: Try again"
+    r"|未知的名称",
     "no-route": r"NoRouteToHost|No route to|is unreachable|errno=1(?:01|13)\b"
     r"|没有到主机的路由|网络不可达",
     "silent": r"(?:connect|connection|operation|read) timed out(?! for)|i/o timeout"

@@ -181,7 +181,9 @@ def _parse_lines(
                 layouts.append(detected)
                 parsers.append(_parser_for(detected))
                 line = parsers[-1](text, number)
-        line = line or _unparsed(text, number, layouts[0].wrappers if layouts else ())
+        if line is None:  # servers that refuse to start print no line with a layout
+            wrappers = layouts[0].wrappers if layouts else ("compose",)
+            line = _unparsed(text, number, wrappers)
         yield _masked(line) if may_hold_secret(text) else line
 
 

@@ -127,8 +127,16 @@ def merge_logs(files: list[Log], names: Sequence[str]) -> list[LogEntry]:
         last = next((e.line.at_ms for e in file if e.line.at_ms is not None), None)
         if last is None:
             return [entry for log in logs for entry in log]
+        # An undated line goes with its own container: the line before, or the first.
+        times: dict[str, float] = {}
         for entry in file:
-            last = entry.line.at_ms if entry.line.at_ms is not None else last
+            if entry.line.source and entry.line.at_ms is not None:
+                times.setdefault(entry.line.source, entry.line.at_ms)
+        for entry in file:
+            source, at_ms = entry.line.source, entry.line.at_ms
+            last = times.get(source, last) if at_ms is None else at_ms
+            if source in times:
+                times[source] = last
             timed_lines.append((last, entry))
     return [entry for _, entry in sorted(timed_lines, key=lambda pair: pair[0])]
 

@@ -12,7 +12,7 @@ _ROUTINE = re.compile(  # the class without its package, and the whole message
     r"(?:EOF|Interrupted|ClosedChannel|AsynchronousClose|CancelledKey)Exception"
     r"(?:: null|: sleep interrupted)?"
     r"|(?:Socket|IO|NativeIo)Exception: (?:Socket (?:is )?closed|Broken pipe"
-    r"|Socket closed: a new connection replaces it"
+    r"|Socket closed: a new connection replaces it|a write of a session that has moved"
     r"|Connection reset(?: by peer)?|Channel eof|Failed connect to \S+)"
     r"(?: \(\w+ failed\))?"
     r"|ConnectException: Connection refused(?: \(Connection refused\)|: connect)?"
@@ -20,7 +20,11 @@ _ROUTINE = re.compile(  # the class without its package, and the whole message
     r"|InstanceAlreadyExistsException: org\.apache\.ZooKeeperService:\S+"
     r"|Exception: shutdown (?:Follower|Observer|Leader! reason: .*)"
 )
-_NET_ERROR = re.compile(r"(?:Socket|Connect|Host|Address|SSL|Sasl|Session)\w*Exception")
+_NET_ERROR = re.compile(
+    r"(?:Socket|Connect|Host|Address|SSL|Sasl|Session)\w*Exception"
+    # Our own server quotes the system's words for a name or a route that is missing.
+    r"|^IOException: (?:Name |No address|No route|Network is|Temporary|Try again)"
+)
 
 
 def exceptions(line: LogLine) -> list[str]:

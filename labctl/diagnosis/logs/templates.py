@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from functools import lru_cache
 from typing import NamedTuple
 
-from labctl.diagnosis.logs.causes import cause_of
+from labctl.diagnosis.logs.causes import OWN_REFUSAL, cause_of
 from labctl.diagnosis.logs.client_templates import CLIENT_CLASSES, CLIENT_RULES
 from labctl.diagnosis.logs.layout import LogLine
 from labctl.diagnosis.logs.rare_templates import is_zookeeper, theme_of
@@ -17,6 +17,10 @@ from labctl.diagnosis.logs.template_search import index_rules, search, theme_in
 
 _HEX = r"(?:0x)?[0-9a-f-]+"
 _CLIENT_LEFT = r"(?: sessionid \S+)?(?:,? (?:likely client|it probably) .*)?"
+_IMAGE_NOTES = (  # what our image's entry point prints before it starts all the same
+    r"\w+(?:: \S+)? has no effect|\w+ is not a variable of|server\.\d+ is 0\.0\.0\.0"
+    r"|no id is given|a reconfig has changed|\S+ is there: it counts"
+)
 _TEMPLATES: tuple[tuple[str, str], ...] = (
     ("looking", r"LOOKING"),
     ("following", r"FOLLOWING"),
@@ -130,6 +134,7 @@ _TEMPLATES: tuple[tuple[str, str], ...] = (
     ("new-log", r"Creating new log file: (?P<file>.*)"),
     ("fsync", r"fsync-ing the write ahead log in .* took (?P<ms>\d+)ms which will .*"),
     ("empty", r".* has no data: this server starts empty"),
+    ("script", rf"quorumlab: (?P<text>(?:{_IMAGE_NOTES}).*)"),
     ("fresh", r"(?:current|accepted)Epoch not found! .*"),
     (
         "session",
@@ -176,6 +181,7 @@ _BANNER_PATTERN = re.compile(r"[\s_|/\\()<'.]*")
 _JETTY_WARNING = re.compile(  # what it warns of at every start of the AdminServer
     r"contextPath ends with /|Empty contextPath|has uncovered http methods for path"
 )
+_OWN_WARNING = re.compile(r"\S+:\d+: ")  # our server names the file and the line
 _KAFKA_NAME = re.compile(r"^\[ZooKeeperClient[^\]]*\] ")
 _ENTRY = re.compile(r"\d\d:\d\d:\d\d.{0,60}?\b(?:INFO|WARN|ERROR|FATAL)\b")
 _ANY_CLASS_RULES = index_rules(_TEMPLATES)
@@ -240,6 +246,8 @@ def _recognise_by_class(cls: str, level: str, message: str) -> Recognized | None
         return Recognized(key, _captures(pattern.fullmatch(message) or any_match))
     if theme := theme_of(cls, message):
         return Recognized(theme, {})
+    if cls == "QuorumPeerConfig" and level == "WARN" and _OWN_WARNING.match(message):
+        return Recognized("config-note", {"text": message})
     if level in ("", "INFO") and _SETTING_PATTERN.fullmatch(message):
         return Recognized("setting", {})
     return None
@@ -258,6 +266,7 @@ def _recognise_by_text(line: LogLine) -> Recognized | None:
     if theme := theme_in(text):
         return Recognized(theme, {})
     is_failure = "xception" in text or "rror" in text or _FAILURE_PATTERN.search(text)
+    is_failure = is_failure or OWN_REFUSAL.match(text)
     is_known_class = not line.has_layout or "==>" in text  # Bitnami's start script
     if (is_failure or line.more) and is_known_class and cause_of(line) is not None:
         return Recognized("exception", {"text": text if is_failure else line.more[0]})

@@ -28,8 +28,10 @@ _CAUSES_OF_LOSS = frozenset(  # causes that matter more than the lost connection
     for key in """
     no-space disk-io read-only-disk no-memory open-files permission epoch-leader
     length.large length.disk name-unknown tls-expired tls-trust tls-ours
+    peer-unread peer-protocol peer-same-id cannot-truncate
     """.split()
 )
+_NOT_HEALED_BY_RETURN = ("cause.peer-unread", "cause.peer-protocol")
 _CLIENT_CAUSES = tuple(  # causes that other programs' lines name, too
     f"cause.{prefix}"
     for prefix in """
@@ -147,6 +149,8 @@ class LogJudge:
         if sid is None and cause and cause.how.key == "cause.name-unknown":
             sid = self.peers.get(str(cause.how.params["host"]))  # a pod not yet up?
         if sid is not None:
+            if verdict and verdict.how.key in _NOT_HEALED_BY_RETURN:
+                return verdict
             peer = self._judge_peer(i, entry, sid)
             if peer.kind == "act":
                 return verdict or peer

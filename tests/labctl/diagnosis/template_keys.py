@@ -12,6 +12,7 @@ KEYS |= {
     "ending",
     "exception",
     "script",
+    "config-note",
     "jetty",
     "cl.unconnected",
 }

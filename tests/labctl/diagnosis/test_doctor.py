@@ -13,6 +13,7 @@ from labctl.diagnosis.doctor.finding import CONSIDER, FINE, FIX, Finding
 from labctl.errors import LabError
 from labctl.i18n.text import CATALOG
 from labctl.runtimes.base import DOWN, UP, NodeRun
+from node.config_keys import KEYS
 from tests.node.test_security_settings import (
     RUN_TOGETHER_SECRET_LINES,
     SECRET,
@@ -70,6 +71,7 @@ def drop_lines(start: str) -> ConfigEdit:
 
 CONFIG_MISTAKES: list[tuple[str, str, ConfigEdit]] = [
     ("id-twice", FIX, add("server.2=zk9:2888:3888")),
+    ("comment", FIX, replace_text("ruok,srvr", "ruok,srvr # for monitors")),
     ("key-twice", CONSIDER, add("tickTime=2000")),
     ("typo", CONSIDER, replace_text("tickTime", "ticktime")),
     ("typo", FIX, replace_text("syncLimit", "synclimit")),
@@ -292,3 +294,27 @@ def test_an_empty_myid_is_called_empty(tmp_path: Path) -> None:
     (tmp_path / "data1/myid").write_text("")
     (finding,) = [it for it in findings_for(paths) if it.key == "my-id-text"]
     assert "holds an empty value" in Console("en").text(finding.what)
+
+
+@pytest.mark.parametrize("comment", ["  # why", "\t#why", " // why"])
+def test_a_comment_after_any_keys_value_is_reported(
+    comment: str, tmp_path: Path
+) -> None:
+    paths = ensemble(tmp_path, add())
+    valid = paths[0].read_text().splitlines()
+    missed = []
+    for key in [*KEYS, "server.2"]:
+        others = [line for line in valid if not line.startswith(f"{key}=")]
+        line = next((line for line in valid if line not in others), f"{key}=1")
+        paths[0].write_text("\n".join([line + comment, *others, ""]))
+        found = {f.key for f in findings_for(paths) if f.where.endswith("zoo1.cfg:1")}
+        if not found & {"comment", "not-a-number", "not-a-flag", "ignored"}:
+            missed.append(key)
+    assert missed == []
+
+
+def test_a_hash_inside_a_value_is_no_comment(tmp_path: Path) -> None:
+    paths = ensemble(
+        tmp_path, add("ssl.keyStore.password=a#b", "oraclePath=//host/a#1")
+    )
+    assert "comment" not in {finding.key for finding in findings_for(paths)}

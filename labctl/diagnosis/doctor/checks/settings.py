@@ -15,6 +15,7 @@ from node.java_rules import BOOLEAN_KEYS, INTEGER_KEYS, is_integer
 
 _INT_KEYS = ("admin.serverPort", "snapCount")  # Java ignores what is not a number
 _REQUIRED_KEYS = "dataDir clientPort initLimit syncLimit dynamicConfigFile".split()
+_TRAILING_COMMENT = re.compile(r"(?:^|\s+)(#|//(?=\s|$))")
 _SANE_TICK_MS = range(100, 60_001)
 _PURGE, _RETAIN_KEY = "autopurge.purgeInterval", "autopurge.snapRetainCount"
 WHITELIST_KEY = "4lw.commands.whitelist"
@@ -93,6 +94,19 @@ def _check_keys(server: Server) -> Iterator[Finding]:
             yield fix("joined", location, key=key)
         elif value == server.config.value(key):  # otherwise a later line wins
             yield from _check_type(key, value, location)
+            if known_key or key.startswith(config_keys.MEMBERSHIP_PREFIXES):
+                yield from _check_comment(key, value, location)
+
+
+def _check_comment(key: str, value: str, location: str) -> Iterator[Finding]:
+    """Report a comment after a value; `_check_type` does so for numbers and flags."""
+    is_typed = key in BOOLEAN_KEYS or key in INTEGER_KEYS or key in _INT_KEYS
+    comment = _TRAILING_COMMENT.search(value)
+    if comment and not is_typed:
+        is_hidden = is_secret(key)  # a password may really contain the mark
+        right = f"{key}={MASK_TEXT if is_hidden else value[: comment.start()]}"
+        report = consider if is_hidden or key == "dataLogDir" else fix
+        yield report("comment", location, key=key, mark=comment[1], right=right)
 
 
 def _check_type(key: str, value: str, location: str) -> Iterator[Finding]:

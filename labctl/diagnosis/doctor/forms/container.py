@@ -214,7 +214,8 @@ def _generated_config(server: Server) -> Iterator[Setting]:
             yield Setting(key, value, server.variable(name).where or server.where)
     members = server.variable(dialect.servers)
     port = server.variable(dialect.client_port)
-    if dialect is OFFICIAL and server.is_3_5_or_later:
+    is_ours = "quorumlab" in server.image  # it reads the variable, as 3.4 did
+    if dialect is OFFICIAL and server.is_3_5_or_later and not (is_ours and port.text):
         if not members.text and server.complete:
             yield Setting("clientPort", "2181", server.where)
     elif port.text or (dialect is not CONFLUENT and server.complete):
