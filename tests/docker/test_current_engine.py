@@ -37,9 +37,10 @@ def test_engine_is_current_and_uses_the_containerd_image_store():
         ["tests/e2e/test_up_kill_start_docker.py", "tests/e2e/test_real_faults.py"],
         ["tests/e2e/test_leftovers_docker.py"],
         ["tests/docker/test_compose.py"],
+        ["tests/docker/test_own_compose_file.py"],
         ["tests/docker/test_lab_image.py", "tests/docker/test_pull.py"],
     ],
-    ids=["lab", "prune", "compose", "image"],
+    ids=["lab", "prune", "compose", "own-compose", "image"],
 )
 def test_container_tests_pass_on_a_current_engine(paths):
     for plugin in ("docker-buildx", "docker-compose"):

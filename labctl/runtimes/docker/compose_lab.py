@@ -35,11 +35,13 @@ from labctl.runtimes.docker.compose_services import (
 )
 from labctl.runtimes.docker.control import is_alive, networks_of
 from labctl.runtimes.docker.engine_events import time_ms
+from labctl.runtimes.docker.output import last_output
 from labctl.runtimes.engine_clock import EngineClock
 from labctl.system.atomic import write_secret
 from labctl.system.ownership import check_free
 
 _READS_LABEL = "quorumlab.reads"  # images of earlier releases ignore the variable
+_EXIT_CONFIG = 2  # of a server whose configuration is invalid
 _WILDCARDS = ("", "0.0.0.0", "::")
 
 
@@ -77,6 +79,7 @@ def find_servers(
                 "compose.same-id", USAGE, sid=server.sid, names=tuple(names)
             )
     found = [servers[sid] for sid in sorted(servers)]
+    _check_some_server_starts(found)
     _check_no_member_is_outside(client, found, name)
     return found
 
@@ -115,6 +118,15 @@ def _check_reachable(server: Server, name: str) -> None:
             raise LabError.of("compose.old-image", USAGE, image=image)
     elif server.settings.get("quorumlab.lab") != name or not _admin_address(server)[1]:
         raise _not_joined_error([container], name)  # only the label is left
+
+
+def _check_some_server_starts(servers: Sequence[Server]) -> None:
+    """Raise LabError with the image's own advice if it has refused every server."""
+    containers = [server.container for server in servers]
+    if all(c.attrs["State"]["ExitCode"] == _EXIT_CONFIG for c in containers):
+        why = last_output(containers[0]).removeprefix("quorumlab: ")
+        service = containers[0].labels[SERVICE]
+        raise LabError.of("compose.invalid", USAGE, service=service, why=why)
 
 
 def _check_no_member_is_outside(

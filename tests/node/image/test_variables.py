@@ -1,5 +1,6 @@
 """Translation of the official and Bitnami ZOO_* variables into a zoo.cfg."""
 
+import re
 from pathlib import Path
 
 import pytest
@@ -226,3 +227,70 @@ def test_quorum_tls_client_auth_accepts_both_variable_names(name: str) -> None:
     )
     assert "ssl.quorum.clientAuth=want" in generated.lines
     assert generated.warnings == ()
+
+
+PORTLESS = SERVERS.replace(";2181", "")
+CONFLUENTS = {
+    "ZOOKEEPER_SERVER_ID": "2",
+    "ZOOKEEPER_CLIENT_PORT": "32181",
+    "ZOOKEEPER_SERVERS": "a:2888:3888;b:2888:3888",
+}
+
+
+def client_ports(generated: GeneratedConfig) -> list[str]:
+    return [line for line in generated.lines if line.startswith("clientPort=")]
+
+
+@pytest.mark.parametrize(
+    ("variables", "lines", "is_ignored"),
+    [
+        ({"ZOO_SERVERS": PORTLESS, "ZOO_PORT": "2190"}, ["clientPort=2190"], False),
+        ({"ZOO_SERVERS": "", "ZOO_PORT": "2190"}, ["clientPort=2190"], False),
+        ({"ZOO_PORT": "2181"}, [], False),
+        ({"ZOO_PORT": "2190"}, [], True),
+        (
+            {
+                "ZOO_SERVERS": PORTLESS,
+                "ZOO_PORT": "2190",
+                "ZOO_CFG_EXTRA": "clientPort=7",
+            },
+            ["clientPort=7"],
+            True,
+        ),
+        (
+            {"ZOO_SERVERS": PORTLESS, "ZOO_PORT": "tcp://10.0.0.1:9"},
+            ["clientPort=2181"],
+            False,
+        ),
+    ],
+)
+def test_zoo_port_is_the_client_port_unless_another_setting_names_one(
+    variables: dict[str, str], lines: list[str], *, is_ignored: bool
+) -> None:
+    generated = read_with_three_servers(**variables)
+    assert client_ports(generated) == lines
+    assert bool(generated.warnings) == is_ignored
+
+
+@pytest.mark.parametrize("port", ["0", "65536", "x"])
+def test_invalid_zoo_port_is_refused(port: str) -> None:
+    with pytest.raises(ImageError, match="ZOO_PORT must be a number"):
+        read({"ZOO_PORT": port})
+
+
+def test_confluents_ensemble_is_refused_with_variables_that_give_the_same() -> None:
+    with pytest.raises(
+        ImageError, match=r"^ZOOKEEPER_SERVERS is Confluent's"
+    ) as caught:
+        read(CONFLUENTS)
+    advised = dict(re.findall(r'(\w+): "([^"]*)"', str(caught.value)))
+    generated = read(CONFLUENTS | advised)
+    assert (generated.my_id, client_ports(generated)) == ("2", ["clientPort=32181"])
+    assert generated.lines[-2:] == ("server.1=a:2888:3888", "server.2=b:2888:3888")
+
+
+def test_confluents_single_server_starts_unless_it_would_lose_its_port() -> None:
+    single = CONFLUENTS | {"ZOOKEEPER_SERVERS": "a:2888:3888"}
+    assert read(single | {"ZOOKEEPER_CLIENT_PORT": "2181"}).my_id == ""
+    with pytest.raises(ImageError, match='set ZOO_PORT: "32181"'):
+        read(single)

@@ -1,0 +1,323 @@
+"""A learner's compose file is a lab once its services have QUORUMLAB_LAB."""
+
+import json
+import subprocess
+import time
+from pathlib import Path
+
+import pytest
+import yaml
+
+from labctl.runtimes.docker.build_context import build_context
+from tests.docker import engine
+from tests.released.trees import OldCli
+from tools.harness.ensemble import ROOT, free_ports
+from tools.harness.waiting import wait_for
+
+pytestmark = [pytest.mark.compose, pytest.mark.docker, pytest.mark.slow]
+
+NAMES = {4: "alpha", 7: "beta", 20: "gamma"}
+
+
+def docker(*args):
+    return subprocess.check_output(["docker", *args], text=True)
+
+
+class Project:
+    """A compose project that has the name of the test's lab."""
+
+    def __init__(self, folder: Path, cli) -> None:
+        self.folder = folder
+        self.cli = cli
+        self.name = cli.environment["LABCTL_LAB"]
+
+    def run(self, *args):
+        command = [*engine.compose(), "-p", self.name, *args]
+        process = subprocess.run(
+            command,
+            cwd=self.folder,
+            env=self.cli.environment,
+            capture_output=True,
+            text=True,
+            check=False,
+        )
+        assert process.returncode == 0, process.stderr
+        return process.stdout
+
+    def up(self, document):
+        (self.folder / "docker-compose.yml").write_text(yaml.safe_dump(document))
+        self.run("up", "-d", "--no-build")
+
+    def join(self, document, **variables):
+        """Add the documented line to each service, and wait until all serve."""
+        for service in document["services"].values():
+            service.setdefault("environment", {})
+            service["environment"] |= {"QUORUMLAB_LAB": self.name, **variables}
+        self.up(document)
+        self.wait_serving()
+
+    def wait_serving(self):
+        def all_serve():
+            return all(node["serving"] for node in self.cli.status()["nodes"])
+
+        wait_for(all_serve, "all servers serve", lambda: self.run("logs"))
+
+    def container(self, service):
+        labels = {"project": self.name, "service": service}
+        filters = [f"-flabel=com.docker.compose.{key}={labels[key]}" for key in labels]
+        return docker("ps", "-aq", *filters).strip()
+
+    def refusal(self, *args):
+        process = self.cli.run(*args)
+        assert process.returncode in (2, 4, 5), process.stdout + process.stderr
+        return process.stderr
+
+
+@pytest.fixture
+def project(cli, tmp_path):
+    project = Project(tmp_path, cli)
+    yield project
+    project.run("down", "-v", "--remove-orphans")
+
+
+def official(image):
+    """Other names, ids, network and client port than ours, and no AdminServer port."""
+    services = {}
+    for sid, name in NAMES.items():
+        hosts = NAMES | {sid: "0.0.0.0"}
+        servers = " ".join(f"server.{n}={host}:2888:3888" for n, host in hosts.items())
+        services[name] = {
+            "image": image,
+            "restart": "always",
+            "networks": ["back"],
+            "volumes": [f"{name}-data:/data", f"{name}-log:/datalog"],
+            "environment": {
+                "ZOO_MY_ID": str(sid),
+                "ZOO_PORT": "2190",
+                "ZOO_SERVERS": servers,
+            },
+        }
+    services["alpha"]["ports"] = [f"127.0.0.1:{free_ports().client}:2190"]
+    volumes = {f"{name}-{kind}": None for name in services for kind in ("data", "log")}
+    return {"services": services, "networks": {"back": None}, "volumes": volumes}
+
+
+def bitnami(image):
+    """No AdminServer at all, and client ports that change with each start."""
+    servers = ",".join(f"{name}:2888:3888::{sid}" for sid, name in NAMES.items())
+    variables = {"ZOO_SERVERS": servers, "ALLOW_ANONYMOUS_LOGIN": "yes"}
+    services = {
+        name: {
+            "image": image,
+            "ports": ["127.0.0.1::2181"],
+            "environment": {**variables, "ZOO_SERVER_ID": str(sid)},
+        }
+        for sid, name in NAMES.items()
+    }
+    return {"services": services}
+
+
+def mounted(image, folder):
+    """A zoo.cfg of its own, host folders, and a network for each pair of servers."""
+    lines = ["dataDir=/data/zk", "clientPort=2181", "initLimit=5", "syncLimit=3"]
+    lines += [f"server.{sid}={name}:2888:3888" for sid, name in NAMES.items()]
+    (folder / "zoo.cfg").write_text("\n".join([*lines, "quorumListenOnAllIPs=true\n"]))
+    services = {}
+    for sid, name in NAMES.items():
+        (folder / name / "zk").mkdir(parents=True)
+        (folder / name / "zk" / "myid").write_text(f"{sid}\n")
+        services[name] = {
+            "image": image,
+            "user": "root",
+            "volumes": ["./zoo.cfg:/conf/zoo.cfg", f"./{name}:/data"],
+            "networks": [f"not-{other}" for other in NAMES.values() if other != name],
+        }
+    return {
+        "services": services,
+        "networks": {f"not-{name}": None for name in services},
+    }
+
+
+def on_host(image):
+    """The host's network, on which only one server gets the AdminServer's port."""
+    ports = {sid: free_ports() for sid in NAMES}
+    servers = " ".join(
+        f"server.{sid}=127.0.0.1:{p.quorum}:{p.election};127.0.0.1:{p.client}"
+        for sid, p in ports.items()
+    )
+    extra = f"admin.serverPort={ports[4].admin} admin.serverAddress=127.0.0.1"
+    services = {
+        name: {
+            "image": image,
+            "network_mode": "host",
+            "environment": {
+                "ZOO_MY_ID": str(sid),
+                "ZOO_SERVERS": servers,
+                "ZOO_CFG_EXTRA": extra,
+            },
+        }
+        for sid, name in NAMES.items()
+    }
+    return {"services": services}
+
+
+@pytest.mark.full(but=["official"])
+@pytest.mark.parametrize("form", ["official", "bitnami", "mounted", "on_host"])
+def test_a_failover_and_a_compose_stop_are_narrated(form, project, cli, image):
+    forms = {"official": official, "bitnami": bitnami, "on_host": on_host}
+    project.join(
+        forms[form](image) if form in forms else mounted(image, project.folder)
+    )
+    status = cli.status()
+    assert ([node["id"] for node in status["nodes"]], status["faults"]) == (
+        [*NAMES],
+        [],
+    )
+    leader = status["leader"]
+    mode = project.run("exec", "-T", NAMES[leader], "zkServer.sh", "status")
+    assert mode.strip() == "Mode: leader"
+
+    assert f"new leader: n{leader} → " in cli.ok("kill", "leader")
+    assert "quorum: yes (3/3 voters)" in cli.ok("start", "down")
+    if form != "mounted":
+        assert "created /a" in cli.ok("do", "create /a 1")
+    project.run("stop", "beta")
+    assert "n7 was stopped outside labctl" in cli.ok("why", "7")
+
+    assert "add QUORUMLAB_TOKEN" in project.refusal("partition", "4", "/", "rest")
+    url = "http://127.0.0.1:8080/commands/quorumlab/"
+    if form == "official":  # the server itself takes no faults either
+        answer = project.run("exec", "-T", "alpha", "curl", f"{url}active")
+        assert sorted(json.loads(answer)) == ["glance", "tap"]
+
+
+@pytest.mark.full
+def test_with_a_token_faults_work_without_a_published_admin_server(project, cli, image):
+    document = official(image)
+    document["services"]["alpha"]["mem_limit"] = "300m"
+    project.join(
+        document, QUORUMLAB_TOKEN="s3", ZOO_CFG_EXTRA="quorumListenOnAllIPs=true"
+    )
+    for real in ((), ("--real",)):
+        leader = cli.status()["leader"]
+        assert "new leader" in cli.ok("partition", "leader", "/", "rest", *real)
+        assert cli.status()["leader"] != leader
+        cli.ok("heal", "--all")
+        project.wait_serving()
+    assert "limits of its own" in project.refusal("limit", "4", "--cpus", "0.5")
+    memory = docker(
+        "inspect", "-f", "{{.HostConfig.Memory}}", project.container("alpha")
+    )
+    assert int(memory) == 300 << 20
+    assert '"127.0.0.1::2190"' in project.refusal("do", "--node", "7", "ls /")
+
+    docker("network", "disconnect", f"{project.name}_back", project.container("beta"))
+    assert [fault["id"] for fault in cli.status()["faults"]] == ["net-n7"]
+    cli.ok("heal", "net-n7")
+    project.wait_serving()
+
+
+@pytest.mark.full
+def test_containers_that_have_not_opted_in_are_named_and_left_alone(
+    project, cli, image
+):
+    document = official(image)
+    project.up(document)
+    assert f"add QUORUMLAB_LAB: {project.name}" in project.refusal("kill", "all")
+    for name in ("alpha", "beta"):
+        document["services"][name]["environment"]["QUORUMLAB_LAB"] = project.name
+    project.up(document)
+    assert "runs our image in gamma," in project.refusal("kill", "all")
+    cli.ok("down", "--yes")
+    running = docker(
+        "ps", "-q", "-f", f"label=com.docker.compose.project={project.name}"
+    )
+    assert len(running.split()) == 3
+
+    gamma = document["services"]["gamma"]
+    gamma |= {"image": engine.base_image(), "command": ["sleep", "600"], "init": True}
+    project.up(document)
+    assert "the member gamma runs in the container" in project.refusal("status")
+
+    gamma |= {"image": image, "command": [], "restart": "no"}
+    gamma["environment"] = {
+        "QUORUMLAB_LAB": project.name,
+        "ZOOKEEPER_SERVERS": "a:1:2;b:1:2",
+    }
+    project.up(document)
+    assert 'ZOO_SERVERS: "server.1=a:1:2 server.2=b:1:2"' in project.refusal("status")
+
+
+@pytest.mark.full
+def test_servers_that_the_image_refuses_are_refused_with_its_advice(project, image):
+    document = official(image)
+    for name, service in document["services"].items():
+        service |= {"restart": "no", "volumes": [f"./{name}:/data"]}
+        service["environment"]["QUORUMLAB_LAB"] = project.name
+    project.up(document)
+    docker("wait", *map(project.container, NAMES.values()))
+    assert "add the line `user: root`" in project.refusal("kill", "leader")
+
+
+@pytest.mark.full
+def test_after_compose_down_no_volume_is_mounted_and_hints_name_compose(
+    project, cli, image
+):
+    project.join(official(image))
+    assert "labctl down" not in cli.ok("up")
+    project.run("down")
+    since = f"{time.time():.3f}"
+    texts = [cli.ok("status"), cli.ok("why"), project.refusal("do", "ls /")]
+    assert not any("labctl start" in text for text in texts)
+    assert all(f"docker compose -p {project.name} up -d" in text for text in texts[1:])
+    span = ("--since", since, "--until", f"{time.time():.3f}")
+    assert docker("events", *span, "-f", f"volume={project.name}_alpha-data") == ""
+
+    output = cli.up()
+    assert "a different lab" in output
+    assert f"{project.name}_alpha-data" in output
+
+
+@pytest.mark.full
+def test_lab_and_volumes_of_the_first_release_with_compose_keep_working(
+    project, cli, image
+):
+    old = OldCli("1ccadfda", cli.home)
+    old.environment = {**old.environment, "LABCTL_LAB": project.name}
+    context = {
+        name: data for name, data in build_context().items() if "wheels/" in name
+    }
+    for path in [old.tree / "Dockerfile", *(old.tree / "node").rglob("*.*")]:
+        context[path.relative_to(old.tree).as_posix()] = path.read_bytes()
+    old_image = "quorumlab-test:1ccadfda"
+    assert engine.build_image(context, old_image).returncode == 0
+
+    def compose_file(root, name):
+        document = yaml.safe_load((root / "docker-compose.yml").read_text())
+        for service, ports in zip(
+            document["services"].values(), all_ports, strict=True
+        ):
+            service["image"] = name
+            service["ports"] = [
+                f"127.0.0.1:{ports.client}:2181",
+                f"127.0.0.1:{ports.admin}:8080",
+            ]
+        return document
+
+    all_ports = [free_ports() for _ in range(5)]
+    project.up(compose_file(old.tree, old_image))
+    old.ok("wait", "quorum")
+    old.ok("do", "create /kept 1")
+    old.ok("kill", "1")
+    assert "labctl kill 1" in cli.ok("why", "1")
+    cli.ok("start", "1")
+    project.wait_serving()
+    cli.ok("cut", "1-3")
+    cli.ok("heal", "--all")
+
+    project.up(compose_file(ROOT, old_image))
+    assert f"docker build -t {old_image}" in project.refusal("status")
+    project.up(compose_file(ROOT, image))
+    project.wait_serving()
+    assert "kept" in cli.ok("do", "ls /")
+    assert "new leader" in cli.ok("kill", "leader")
