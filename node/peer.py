@@ -189,7 +189,9 @@ class Peer:
                     )
                 case do.Abandon(why, designated_sid):
                     # The vote that follows claims the log: nobody waits any more.
-                    kept = [do.Flush() if type(e) is do.Sync else e for e in result]
+                    kept = [
+                        do.BlockingFsync() if type(e) is do.Fsync else e for e in result
+                    ]
                     ended = self._end_role(why, now_ms, designated_sid)
                     return kept + self._apply_transitions(ended, now_ms)
                 case do.Serve(state, epoch):
@@ -332,7 +334,7 @@ class Peer:
             effects += [do.StopServing(why), note(ServingStopped(why))]
         self.serving = False
         effects += [StopTimer(name) for name in ROLE_TIMERS]
-        effects.append(do.Flush())
+        effects.append(do.BlockingFsync())
         if role and role.tail:
             self.history.committed(role.tail)
             effects.append(do.ApplyTail(role.tail))

@@ -2,7 +2,7 @@
 
     input event -> machine.handle(event) -> effects -> disk, peers, tree, clients
 
-Effects are performed strictly in order.  Whatever follows a `Sync` is deferred until
+Effects are performed strictly in order.  Whatever follows an `Fsync` is deferred until
 the disk has synced; everything else happens at once.  The environment is a parameter
 (`node.environment`): sockets and threads in `node.shell`, a heap of future events in
 the simulator.
@@ -213,10 +213,10 @@ class Server:
     # --- effects out ----------------------------------------------------------
 
     def perform(self, effects: list[Any]) -> None:
-        """Perform effects strictly in order; those after a Sync wait for it."""
+        """Perform effects strictly in order; those after an Fsync wait for it."""
         handlers = self._effect_handlers
         for index, effect in enumerate(effects):
-            if type(effect) is do.Sync:
+            if type(effect) is do.Fsync:
                 # Even without a tail: what was appended must get to the disk.
                 remaining_effects = effects[index + 1 :]
                 self.env.store.when_durable(partial(self.perform, remaining_effects))
@@ -245,7 +245,7 @@ class Server:
             do.Serve: self._serve,
             do.ServeReadOnly: lambda _: self.service.start(read_only=True),
             do.StopServing: self._stop_serving,
-            do.Flush: lambda _: store.flush(),
+            do.BlockingFsync: lambda _: store.flush(),
             do.SaveEpoch: lambda e: store.save_epoch(e.name, e.epoch),
             do.Configure: self._configure,
             do.SaveTree: lambda _: self._save_tree(),

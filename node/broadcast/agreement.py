@@ -69,8 +69,8 @@ class Agreement:
     def propose(self, proposals: Sequence[Proposal]) -> list[do.Effect]:
         """Send transactions to every follower and append them to our own log.
 
-        The PROPOSAL is sent before the `Sync`, so that followers write in parallel with
-        our own disk. Only our own ack waits for the `Sync`.
+        The PROPOSAL is sent before the `Fsync`, so that the followers' disks work in
+        parallel with ours. Only our own ACK waits for the `Fsync`.
         """
         first, last = first_zxid_in(proposals), last_zxid_in(proposals)
         if (first, last) != (self.last_zxid + 1, self.last_zxid + len(proposals)):
@@ -81,7 +81,7 @@ class Agreement:
             *proposed(self.membership, proposals),
             do.Send(self.followers, [Batch(PacketType.PROPOSAL, proposals)]),
             do.Append(proposals),
-            do.SYNC,
+            do.FSYNC,
             do.AckSelf(last),
         ]
 

@@ -1,9 +1,9 @@
 """Effects returned by a leader or learner; inputs are in `node.broadcast.events`.
 
-Safety depends on running an event's effects in order. Whatever follows a `Sync` waits
-until everything appended so far is on disk, so a promise (`Send(ACK)`) after a `Sync`
-can never be broken by a power cut. `Flush` is the same for recovery, when no client is
-served: everything waits for it.
+Safety depends on running an event's effects in order. Whatever follows an `Fsync` waits
+until everything appended so far is on disk, so a power cut cannot break a promise
+(`Send(ACK)`) that comes after it. The server handles other events meanwhile; during a
+`BlockingFsync` it does not.
 
 Work is batched: transactions and packets travel in ordered lists, even when there is
 only one.
@@ -26,7 +26,7 @@ UPSTREAM = 0  # the link of a learner to its leader; a leader's links count from
 
 @hex_repr
 class Append(NamedTuple):
-    """Write transactions to the log; durable only after the next Sync or Flush."""
+    """Write transactions to the log; durable only after the next fsync."""
 
     proposals: Sequence[Proposal]
 
@@ -44,14 +44,14 @@ class ReadLog(NamedTuple):
     last: int
 
 
-class Sync(NamedTuple):
+class Fsync(NamedTuple):
     """Delay the remaining effects until the log is durable; other events still run."""
 
 
-SYNC = Sync()  # it has no fields, so one instance serves all writes
+FSYNC = Fsync()  # it has no fields, so one instance serves all writes
 
 
-class Flush(NamedTuple):
+class BlockingFsync(NamedTuple):
     """Make everything appended durable, blocking all other work until then."""
 
 
@@ -247,9 +247,9 @@ class Abandon(NamedTuple):
 Effect = (
     Append
     | ReadLog
-    | Sync
+    | Fsync
     | ServeReadOnly
-    | Flush
+    | BlockingFsync
     | SaveEpoch
     | Configure
     | Truncate

@@ -89,7 +89,9 @@ class Learner:
         self.truncated_tail: TruncatedTail | None = None
         self.tree_zxid = -1  # zxid of the snapshot waiting to be installed
         self.config = LearnerConfig(membership, leader, observer=observer)
-        self.accepted = False  # NEWLEADER is acknowledged: log at once from here on
+        self.acked_newleader = (
+            False  # NEWLEADER is acknowledged: log at once from here on
+        )
         self.pending: deque[Proposal] = deque()  # proposed, not yet committed
         self.unlogged_proposals: list[Proposal] = []  # received before NEWLEADER
         self.committed: list[Proposal] = []  # likewise, but already committed
@@ -102,7 +104,7 @@ class Learner:
     @property
     def tail(self) -> tuple[Proposal, ...]:
         """The proposals that are logged but not known to be committed."""
-        return tuple(self.pending) if self.accepted else ()
+        return tuple(self.pending) if self.acked_newleader else ()
 
     def start(self, upstream_sid: int | None = None) -> list[do.Effect]:
         """Start following: connect to the leader or to an observer master."""
@@ -245,7 +247,7 @@ class Learner:
                 return [self._on_sync_received("SNAP", batch.zxid)]
             case PacketType.NEWLEADER:
                 return self._accept_history(batch)
-            case PacketType.UPTODATE if self.accepted:
+            case PacketType.UPTODATE if self.acked_newleader:
                 return self._on_up_to_date()
             case PacketType.PING | PacketType.SYNC | PacketType.REVALIDATE:
                 return []  # meant for a learner that is already serving
@@ -272,7 +274,7 @@ class Learner:
 
     def _collect(self, proposals: Sequence[Proposal]) -> list[do.Effect]:
         """Buffer proposals before NEWLEADER; after it, log them as in broadcast."""
-        if self.accepted:
+        if self.acked_newleader:
             return self._log(proposals)
         self._check_order(proposals)
         self.unlogged_bytes += sum(len(entry) for _, entry in proposals)
@@ -284,7 +286,7 @@ class Learner:
         return []
 
     def _commit_during_sync(self, batch: Batch) -> list[do.Effect]:
-        if not self.accepted:
+        if not self.acked_newleader:
             self.committed += take_committed(self.pending, batch.pairs)
             return []
         if batch.type == PacketType.COMMITANDACTIVATE:
@@ -299,9 +301,9 @@ class Learner:
         be committed (ZOOKEEPER-4643, -4646, -4785). Memory is changed only after the
         disk (ZOOKEEPER-5094).
         """
-        if epoch_of(packet.zxid) != self.epoch or self.accepted:
+        if epoch_of(packet.zxid) != self.epoch or self.acked_newleader:
             raise ProtocolViolation(f"NEWLEADER 0x{packet.zxid:x} in {self.epoch}")
-        self.accepted = True
+        self.acked_newleader = True
         effects: list[do.Effect] = [
             note(NewLeaderReceived(self.epoch)),
             *self.config.accept(packet.data, self.unlogged_proposals),
@@ -312,7 +314,7 @@ class Learner:
         self.history.current_epoch = self.epoch
         steps: dict[str, list[do.Effect]] = {
             "write": self._write_history(),
-            "fsync": [do.Flush()],
+            "fsync": [do.BlockingFsync()],
             "save_epoch": [
                 do.SaveEpoch("currentEpoch", self.epoch),
                 note(EpochSaved(self.epoch, self.state)),
@@ -359,7 +361,7 @@ class Learner:
         self.pending += proposals
         steps: dict[str, do.Effect] = {
             "write": do.Append(proposals),
-            "fsync": do.SYNC,
+            "fsync": do.FSYNC,
             "ack": do.Send((UPSTREAM,), [packet_per_zxid(PacketType.ACK, proposals)]),
         }
         effects = proposed(self.config.membership, proposals)
@@ -369,12 +371,12 @@ class Learner:
 
     def _on_inform(self, proposals: Sequence[Proposal]) -> list[do.Effect]:
         """Handle INFORM: log and apply at once, since an observer sends no ACK."""
-        if not self.accepted:
+        if not self.acked_newleader:
             commits = packet_per_zxid(PacketType.COMMIT, proposals)
             return self._collect(proposals) + self._commit_during_sync(commits)
         self.history.last_zxid = self._check_order(proposals)
         self.history.committed(proposals)
-        return [do.Append(proposals), do.Deliver(proposals), do.SYNC]
+        return [do.Append(proposals), do.Deliver(proposals), do.FSYNC]
 
     def _commit(self, batch: Batch) -> list[do.Effect]:
         proposals = take_committed(self.pending, batch.pairs)
@@ -395,7 +397,7 @@ class Learner:
         """Handle INFORMANDACTIVATE: a reconfig's proposal and commit in one packet."""
         leader, entry = read_designated_leader(packet)
         inform_effects = self._on_inform([(packet.zxid, entry)])
-        if not self.accepted:
+        if not self.acked_newleader:
             return inform_effects  # NEWLEADER will bring the configuration
         return self.config.activate(entry, leader, inform_effects)
 
@@ -468,7 +470,7 @@ class Learner:
         if self.rejection_reason:
             return self._on_leader_lost(self.rejection_reason)
         limit_ticks = self.limits.init_limit
-        if self.accepted:
+        if self.acked_newleader:
             limit_ticks = self.limits.sync_limit
         if self.silent_half_ticks > 2 * limit_ticks:
             return self._on_leader_lost("silent")

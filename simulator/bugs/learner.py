@@ -32,7 +32,7 @@ def _bug_epoch_before_history(self: Learner, packet: Batch) -> list[do.Effect]:
 )
 def _bug_ack_before_history(self: Learner, packet: Batch) -> list[do.Effect]:
     """Bug: NEWLEADER is acknowledged before the history is durable."""
-    return _without_effect(do.Flush, _original_accept_history(self, packet))
+    return _without_effect(do.BlockingFsync, _original_accept_history(self, packet))
 
 
 @BUGS.add(
@@ -47,7 +47,7 @@ def _bug_diff_never_logged(self: Learner, packet: Batch) -> list[do.Effect]:
 def _bug_commit_lost_in_sync(self: Learner, batch: Batch) -> list[do.Effect]:
     """Bug: a COMMIT between the ACK of NEWLEADER and UPTODATE finds no proposal."""
     effects = _original_commit_during_sync(self, batch)
-    return [] if self.accepted else effects
+    return [] if self.acked_newleader else effects
 
 
 @BUGS.add("hole-in-window", "ZOOKEEPER-4925", Learner, "_accept_history")

@@ -40,7 +40,7 @@ class Coverage(Counter[str]):
             self[f"observer master, observer {stage} <- {kind}"] += 1
         elif isinstance(role, Learner):
             who = "observer" if role.observer else "follower"
-            has_acked = role.phase.value == "synchronization" and role.accepted
+            has_acked = role.phase.value == "synchronization" and role.acked_newleader
             phase = "NEWLEADER acked" if has_acked else role.phase.value
             self[f"{who} in {phase} <- {kind}"] += 1
 

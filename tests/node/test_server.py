@@ -116,7 +116,7 @@ def test_observer_log_is_synced_although_no_ack_waits_for_it(
     server = server_of(world, tmp_path, lines + "server.3=h:31:32:observer\n", 3)
     server.boot()
     entry = b"\0" * 28 + b"\xff\xff\xff\xf6" + b"\0\0\x10\0"
-    server.perform([do.Append([(1, entry)]), do.Sync()])
+    server.perform([do.Append([(1, entry)]), do.Fsync()])
     assert world.store.appended == [1]
     assert len(world.store.on_durable) == 1
 

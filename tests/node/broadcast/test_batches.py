@@ -38,7 +38,7 @@ def test_batch_is_logged_with_one_sync_and_every_proposal_is_acked() -> None:
         on.Received(UPSTREAM, proposals(1, 2, 3))
     )
     assert append == do.Append([(z(1, n), ENTRY) for n in (1, 2, 3)])
-    assert sync == do.Sync()
+    assert sync == do.Fsync()
     assert sent([acks]) == [("ACK", z(1, n)) for n in (1, 2, 3)]
 
 

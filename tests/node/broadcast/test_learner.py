@@ -125,7 +125,7 @@ def test_rejected_learner_waits_half_a_tick_before_giving_up() -> None:
 def test_proposal_is_acked_only_after_the_log_is_synced() -> None:
     harness = LearnerHarness().serving()
     effects = harness.propose(z(1, 1))
-    assert effects[:2] == [do.Append([(z(1, 1), ENTRY)]), do.Sync()]
+    assert effects[:2] == [do.Append([(z(1, 1), ENTRY)]), do.Fsync()]
     assert sent(effects[2:]) == [("ACK", z(1, 1))]
     assert harness.history.last_zxid == z(1, 1)
     assert harness.receive(PacketType.COMMIT, z(1, 1)) == [
@@ -194,7 +194,7 @@ def test_follower_rejects_unexpected_packets_during_broadcast(kind: str) -> None
 def test_observer_applies_inform_packets_without_acking() -> None:
     harness = LearnerHarness(observer=True).serving()
     first = [(z(1, 1), ENTRY)]
-    logged = [do.Append(first), do.Deliver(first), do.Sync()]
+    logged = [do.Append(first), do.Deliver(first), do.Fsync()]
     assert harness.receive(PacketType.INFORM, z(1, 1), ENTRY) == logged
     assert harness.history.last_zxid == harness.history.committed_zxid == z(1, 1)
     assert harness.propose(z(1, 9)) == []
@@ -224,7 +224,7 @@ def test_inform_before_newleader_is_applied_at_newleader() -> None:
     assert of(do.Append, effects) == [do.Append([(z(1, 1), ENTRY)])]
     assert of(do.Deliver, effects) == [do.Deliver([(z(1, 1), ENTRY)])]
     assert sent(effects) == [("ACK", z(1, 0))]
-    assert harness.receive(PacketType.INFORM, z(1, 2), ENTRY)[-1] == do.Sync()
+    assert harness.receive(PacketType.INFORM, z(1, 2), ENTRY)[-1] == do.Fsync()
 
 
 # --- silence ---------------------------------------------------------------

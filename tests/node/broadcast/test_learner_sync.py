@@ -35,7 +35,7 @@ def test_learner_logs_history_then_saves_the_epoch_then_acks_newleader() -> None
     names = [type(e).__name__ for e in effects if type(e).__name__ != "Note"]
     assert names == [
         "Append",
-        "Flush",
+        "BlockingFsync",
         "SaveEpoch",
         "Deliver",
         "Send",
@@ -102,7 +102,7 @@ def test_snapshot_is_adopted_only_at_newleader() -> None:
     harness.receive(PacketType.COMMIT, z(1, 9))
     effects = harness.receive(PacketType.NEWLEADER, z(2, 0))
     assert of(do.AdoptTree, effects) == [do.AdoptTree(z(1, 8))]
-    assert effects.index(do.AdoptTree(z(1, 8))) < effects.index(do.Flush())
+    assert effects.index(do.AdoptTree(z(1, 8))) < effects.index(do.BlockingFsync())
     assert harness.history.window == (z(1, 9), z(1, 9))
 
 

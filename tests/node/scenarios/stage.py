@@ -114,7 +114,7 @@ class Stage:
     def perform(self, server: Server, effects: list[Any]) -> None:
         """Perform a server's effects; those after a Sync wait for the disk."""
         for index, effect in enumerate(effects):
-            if isinstance(effect, do.Sync):
+            if isinstance(effect, do.Fsync):
                 server.awaiting_sync.append(effects[index + 1 :])
                 return
             self._perform_one(server, effect)
@@ -153,7 +153,7 @@ class Stage:
                 disk.log += proposals
                 for zxid, _ in proposals:
                     print_line(f"n{sid} disk: append {show(zxid)}")
-            case do.Flush():
+            case do.BlockingFsync():
                 if disk.synced_count < len(disk.log):
                     print_line(f"n{sid} disk: flush to {show(disk.log[-1][0])}")
                 disk.sync()

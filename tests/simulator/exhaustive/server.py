@@ -140,7 +140,7 @@ class Server:
 
     def _perform(self, effects: list, output: Output) -> None:
         for index, effect in enumerate(effects):
-            if isinstance(effect, do.Sync):
+            if isinstance(effect, do.Fsync):
                 self.effects_after_sync.append(effects[index + 1 :])
                 return
             before = self.disk()
@@ -154,7 +154,7 @@ class Server:
         match effect:
             case do.Append(proposals):
                 self.log += [zxid for zxid, _ in proposals]
-            case do.Flush():
+            case do.BlockingFsync():
                 self.synced_count = len(self.log)
                 self.effects_after_sync = []
             case do.SaveEpoch("acceptedEpoch", epoch):
