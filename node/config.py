@@ -43,6 +43,7 @@ METRICS_PROVIDERS = (
     PROMETHEUS_PROVIDER,
     "NullMetricsProvider",
 )
+ADMIN_PORT = 8080
 METRICS_PORT = 7000
 TICK_MAX_MS = 0x3FFFFFFF  # a session timeout of two ticks must fit in an `int`
 _SECURITY_NOTE = "(a security setting: correct or remove the line)"

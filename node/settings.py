@@ -3,12 +3,11 @@
 from contextlib import suppress
 from math import isfinite
 
-from node.broadcast.history import COMMIT_LOG_COUNT
 from node.broadcast.limits import Limits
 from node.clients.cleaner import CleanerLimits
-from node.clients.state import ClientSettings
+from node.clients.state import OUTSTANDING_MAX, ClientSettings
 from node.clients.throttle import ThrottleLimits
-from node.config import Config, ConfigError
+from node.config import ADMIN_PORT, Config, ConfigError
 from node.election.machine import ElectionTimeouts
 from node.events import NodeStarted
 from node.identity import acl_rules, audit_user, auth_settings
@@ -17,6 +16,7 @@ from node.peer import Member
 from node.quorum import Ensemble, Majority
 from node.storage.log_reader import SNAPSHOT_SIZE_FACTOR
 from node.storage.purge import RETAIN_MIN
+from node.wire.limits import COMMIT_LOG_COUNT
 
 READ_ONLY_MIN_MS = 2000  # how long to look for a leader before reads are answered
 SID_MAX = 254  # with extendedTypesEnabled
@@ -29,7 +29,7 @@ def started_event(config: Config, pid: int) -> NodeStarted:
         tuple(sorted(config.voters)),
         tuple(sorted(config.observers)),
         config.client_port,
-        port(config, "admin.serverPort", 8080),
+        port(config, "admin.serverPort", ADMIN_PORT),
         config.tick_ms,
         config.init_limit,
         config.sync_limit,
@@ -72,11 +72,6 @@ def config_warnings(config: Config) -> tuple[str, ...]:
 
 def member(config: Config) -> Member:
     """Return the peer's membership, limits and timeouts."""
-    election_timeouts = ElectionTimeouts(
-        config.number("quorumlab.finalizeWaitMs", 200, minimum=0),
-        config.number("fastleader.minNotificationInterval", 200, minimum=1),
-        config.number("fastleader.maxNotificationInterval", 60_000, minimum=1),
-    )
     limits = Limits(
         config.tick_ms, max(config.init_limit, 1), max(config.sync_limit, 1)
     )
@@ -87,9 +82,22 @@ def member(config: Config) -> Member:
     return Member(
         membership(config),
         limits,
-        election_timeouts,
+        _election_timeouts(config),
         read_only_after_ms,
         reconnect_spread_ms,
+    )
+
+
+def _election_timeouts(config: Config) -> ElectionTimeouts:
+    default = ElectionTimeouts()
+    return ElectionTimeouts(
+        config.number("quorumlab.finalizeWaitMs", default.finalize_ms, minimum=0),
+        config.number(
+            "fastleader.minNotificationInterval", default.resend_min_ms, minimum=1
+        ),
+        config.number(
+            "fastleader.maxNotificationInterval", default.resend_max_ms, minimum=1
+        ),
     )
 
 
@@ -147,13 +155,8 @@ def client_settings(config: Config) -> ClientSettings:
         config.min_session_ms,
         config.max_session_ms,
         max(config.max_client_cnxns, 0),  # negative means no limit, as in Java
-        config.number("globalOutstandingLimit", 1000, minimum=0),
-        CleanerLimits(
-            config.number("znode.container.checkIntervalMs", 60_000, minimum=1),
-            config.number("znode.container.maxPerMinute", 10_000, minimum=1),
-            config.number("znode.container.maxNeverUsedIntervalMs", 0, minimum=0),
-            ttl_nodes=_extended_types_enabled(config),
-        ),
+        config.number("globalOutstandingLimit", OUTSTANDING_MAX, minimum=0),
+        _cleaner_limits(config),
         config.flag("standaloneEnabled", default=True),
         config.flag("enforceQuota"),
         config.flag("localSessionsEnabled") and bool(config.servers),  # as in Java
@@ -171,18 +174,33 @@ def client_settings(config: Config) -> ClientSettings:
     )
 
 
+def _cleaner_limits(config: Config) -> CleanerLimits:
+    """Return the limits for deleting containers and TTL nodes."""
+    key = "znode.container."
+    default = CleanerLimits()
+    return CleanerLimits(
+        config.number(f"{key}checkIntervalMs", default.interval_ms, minimum=1),
+        config.number(f"{key}maxPerMinute", default.max_per_minute, minimum=1),
+        config.number(f"{key}maxNeverUsedIntervalMs", default.never_used_ms, minimum=0),
+        ttl_nodes=_extended_types_enabled(config),
+    )
+
+
 def _throttle_limits(config: Config) -> ThrottleLimits:
     """Return the rate limits for handshakes."""
     key = "connection_throttle_"
-    local = config.number(f"{key}local_session_weight", 1, minimum=1)
+    default = ThrottleLimits()
+    local = config.number(f"{key}local_session_weight", default.local_weight, minimum=1)
+    global_weight = max(local, default.global_weight)
+    renew_weight = max(local, default.renew_weight)
     return ThrottleLimits(
-        config.number(f"{key}tokens", 0, minimum=0),
-        config.number(f"{key}fill_time", 1, minimum=1),
-        config.number(f"{key}fill_count", 1, minimum=1),
+        config.number(f"{key}tokens", default.tokens, minimum=0),
+        config.number(f"{key}fill_time", default.fill_ms, minimum=1),
+        config.number(f"{key}fill_count", default.fill_count, minimum=1),
         config.flag(f"{key}weight_enabled"),
-        config.number(f"{key}global_session_weight", max(local, 3), minimum=local),
+        config.number(f"{key}global_session_weight", global_weight, minimum=local),
         local,
-        config.number(f"{key}renew_session_weight", max(local, 2), minimum=local),
+        config.number(f"{key}renew_session_weight", renew_weight, minimum=local),
     )
 
 

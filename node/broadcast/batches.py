@@ -6,9 +6,8 @@ from collections.abc import Iterable, Sequence
 from node.broadcast.history import Proposal
 from node.wire.errors import ProtocolViolation
 from node.wire.quorum import Batch, PacketType
+from node.wire.txn import HEADER_BYTES
 from node.zxid import is_next_zxid
-
-TXN_MIN_BYTES = 32  # bytes of a TxnHeader
 
 
 def packet_per_zxid(kind: PacketType, proposals: Iterable[Proposal]) -> Batch:
@@ -36,7 +35,7 @@ def check_order(proposals: Iterable[tuple[int, bytes | None]], last: int) -> int
     for zxid, entry in proposals:
         if zxid != last + 1 and not is_next_zxid(last, zxid):
             raise ProtocolViolation(f"Got zxid 0x{zxid:x} after 0x{last:x}")
-        if entry is None or len(entry) < TXN_MIN_BYTES:
+        if entry is None or len(entry) < HEADER_BYTES:
             raise ProtocolViolation(f"PROPOSAL of {len(entry or b'')} bytes")
         last = zxid
     return last

@@ -18,9 +18,6 @@ from node.rules import Epochs
 from node.wire import limits
 from node.zxid import show
 
-COMMIT_LOG_COUNT = 500  # zookeeper.commitLogCount
-
-
 # A transaction in flight, or in the window: its zxid and its entry.  There are so many
 # that a NamedTuple, which takes five times as long to make, would be noticeably slower.
 Proposal: TypeAlias = tuple[int, bytes]
@@ -53,7 +50,7 @@ class History:
         accepted_epoch: int = 0,
         current_epoch: int = 0,
         recent: Iterable[Proposal] = (),
-        window: int = COMMIT_LOG_COUNT,
+        window: int = limits.COMMIT_LOG_COUNT,
     ) -> None:
         """Initialize from the state that recovery read from disk."""
         self.last_zxid = last_zxid

@@ -23,6 +23,8 @@ from node.tree.znodes import Tree
 from node.wire.client import Err, Op, Xid, reply
 from node.wire.jute import INT
 
+OUTSTANDING_MAX = 1000  # globalOutstandingLimit: requests in flight
+
 # Request types that need the quorum; createSession comes only from the handshake.
 WRITE_OPS = frozenset(
     (
@@ -77,7 +79,7 @@ class ClientSettings(NamedTuple):
     min_session_ms: int
     max_session_ms: int
     max_client_cnxns: int  # connections per source address; 0: no limit
-    outstanding_max: int = 1000  # globalOutstandingLimit: requests in flight
+    outstanding_max: int = OUTSTANDING_MAX
     cleaner: CleanerLimits = CleanerLimits()
     standalone: bool = True  # standaloneEnabled: no reconfig to a single voter
     enforce_quota: bool = False

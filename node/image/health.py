@@ -10,7 +10,7 @@ import socket
 from http.client import HTTPConnection, HTTPException
 from pathlib import Path
 
-from node.config import Config, ConfigError, load_config, read_config
+from node.config import ADMIN_PORT, Config, ConfigError, load_config, read_config
 from node.dynamic_files import without_members
 from node.image.variables import CLIENT_PORT
 from node.properties import decode_settings
@@ -71,7 +71,7 @@ def _health_by_http(config: Config) -> tuple[str, str]:
     if not config.flag("admin.enableServer", default=True):
         return SERVING, "whether it serves nobody may ask: neither srvr nor AdminServer"
     host = config.extra.get("admin.serverAddress", "127.0.0.1")
-    port = config.number("admin.serverPort", 8080)
+    port = config.number("admin.serverPort", ADMIN_PORT)
     connection = HTTPConnection(
         "127.0.0.1" if host == "0.0.0.0" else host, port, timeout=_TIMEOUT_S
     )

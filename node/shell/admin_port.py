@@ -22,7 +22,7 @@ from node.admin.restore import NAMES as RESTORE
 from node.admin.restore import IncomingTree
 from node.admin.shed import NAMES as SHED
 from node.admin.snapshot import NAMES as SNAPSHOT
-from node.config import Config
+from node.config import ADMIN_PORT, Config
 from node.effects import Note, note
 from node.events import AdminUnavailable, ListenerOpened, TlsRefused
 from node.faults.commands import AllCommands, CommandHandler, CommandRefused
@@ -75,7 +75,7 @@ class AdminPort:
         self.commands = commands
         self.owner = owner
         self.host = config.extra.get("admin.serverAddress", "0.0.0.0")
-        self.port = config.number("admin.serverPort", 8080)
+        self.port = config.number("admin.serverPort", ADMIN_PORT)
         self.prefix = config.extra.get("admin.commandURL", "/commands")
         self.enabled = config.flag("admin.enableServer", default=True)
         self.server: asyncio.Server | TlsListener | None = None

@@ -12,7 +12,7 @@ from node.admin.metrics import Metrics
 from node.admin.view import View
 from node.admin.words import FourLetterWords
 from node.clients.session import SessionTracker
-from node.config import Config, ConfigError
+from node.config import ADMIN_PORT, Config, ConfigError
 from node.effects import EXTERNAL_CAUSE, Note, note
 from node.events import AdminUnavailable, ConfigUnwritten, NodeStopped, TlsRefused
 from node.fault_events import PowerLost
@@ -244,7 +244,7 @@ class Node:
         try:
             from node.shell.admin_port import AdminPort
         except ImportError as error:
-            port = self.config.number("admin.serverPort", 8080)
+            port = self.config.number("admin.serverPort", ADMIN_PORT)
             self.publish(note(AdminUnavailable(port, str(error))))
             return
         self.admin_port = AdminPort(self.config, self.commands, self)

@@ -17,7 +17,6 @@ from node.wire import limits
 from node.wire.jute import MalformedRecord
 from node.wire.txn import shorten_close_session
 
-RECENT_TXNS_MAX = 500  # commitLogCount: transactions kept to bring followers up to date
 SNAPSHOTS_TRIED_MAX = 100
 
 
@@ -66,7 +65,9 @@ def recover(snap_disk: Disk, log_disk: Disk, *, trust_log: bool = False) -> Reco
             tree.digest.compare(zxid, recorded_digest)
         recent.append((zxid, shorten_close_session(entry)))
         recent_bytes += len(recent[-1][1])
-        while len(recent) > RECENT_TXNS_MAX or recent_bytes > limits.WINDOW_BYTES:
+        while (
+            len(recent) > limits.COMMIT_LOG_COUNT or recent_bytes > limits.WINDOW_BYTES
+        ):
             recent_bytes -= len(recent.popleft()[1])
         replayed += 1
     last_zxid = tree.processed_zxid

@@ -36,7 +36,7 @@ from node.storage.snapshot import (
     zxid_in,
 )
 from node.storage.snapshot_trigger import SnapshotTrigger
-from node.storage.txnlog import LogBatch, TxnLog, log_names
+from node.storage.txnlog import PREALLOCATE_BYTES, LogBatch, TxnLog, log_names
 from node.tree.znodes import Tree
 from node.zxid import EPOCH_MAX, epoch_of
 
@@ -102,8 +102,10 @@ class Store:
         self.expects_data = expects_data
         self.snap_disk = env.snap_disk
         self.log_disk = env.log_disk
-        preallocate = config.number("preAllocSize", 65536, minimum=0) * 1024
-        self.log = TxnLog(self.log_disk, preallocate)
+        preallocate_kb = config.number(
+            "preAllocSize", PREALLOCATE_BYTES >> 10, minimum=0
+        )
+        self.log = TxnLog(self.log_disk, preallocate_kb << 10)
         self.slow_sync_ms = config.number("fsync.warningthresholdms", SLOW_SYNC_MS)
         self.trusts_log = config.flag("snapshot.trust.empty")
         self._trigger = SnapshotTrigger(config, env.draw)

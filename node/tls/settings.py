@@ -7,7 +7,7 @@ that reverse lookups are allowed unless they are turned off.
 from pathlib import Path
 from typing import NamedTuple
 
-from node.config import Config, ConfigError
+from node.config import ADMIN_PORT, Config, ConfigError
 from node.config_keys import KEYS, intended_key, printable_key
 from node.tls.stores import KeyStoreFile
 
@@ -95,7 +95,7 @@ def quorum_tls(config: Config) -> TlsSettings | None:
 def admin_tls(config: Config) -> TlsSettings | None:
     """Return the AdminServer's HTTPS settings, using the peers' key; None if off."""
     enabled = config.flag("admin.enableServer", default=True)
-    if not enabled or not config.number("admin.serverPort", 8080):
+    if not enabled or not config.number("admin.serverPort", ADMIN_PORT):
         return None
     key = "admin.needClientAuth"
     needs_client_auth = config.flag(key)

@@ -9,7 +9,8 @@ BUFFER_MAX = 0xFFFFF
 BUFFER_MIN = 1024  # any smaller, and logins and member lists would not fit
 EXTRA_BYTES = 0x100000  # jute.maxbuffer.extrasize: what a server may add to a request
 # Committed transactions kept in memory for learners.  A DIFF is queued in one piece, so
-# this stays well below the backlog at which a leader disconnects a learner.
+# their size stays well below the backlog at which a leader disconnects a learner.
+COMMIT_LOG_COUNT = 500  # zookeeper.commitLogCount
 WINDOW_BYTES = 64 << 20
 
 buffer_max = BUFFER_MAX  # jute.maxbuffer

@@ -1,6 +1,7 @@
 """`History`: a server's last zxid and its window of committed transactions."""
 
-from node.broadcast.history import COMMIT_LOG_COUNT, History
+from node.broadcast.history import History
+from node.wire.limits import COMMIT_LOG_COUNT
 
 ENTRY = b"x"
 

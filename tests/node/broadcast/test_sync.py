@@ -4,8 +4,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.broadcast.history import COMMIT_LOG_COUNT, History
+from node.broadcast.history import History
 from node.broadcast.sync import plan_sync
+from node.wire.limits import COMMIT_LOG_COUNT
 from tests.node.broadcast.following import z
 
 

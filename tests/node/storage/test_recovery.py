@@ -3,12 +3,13 @@
 import pytest
 
 from node.storage.disk import StorageError
-from node.storage.recovery import RECENT_TXNS_MAX, recover
+from node.storage.recovery import recover
 from node.storage.snapshot import file_chunks
 from node.storage.txnlog import TxnLog
 from node.tree.apply import apply
 from node.tree.znodes import Tree
 from node.wire.client import ACL, Id, Op
+from node.wire.limits import COMMIT_LOG_COUNT
 from node.wire.txn import TxnHeader, pack_entry
 from tests.node.storage.stores import create
 from tests.support.java_traffic import LOG, SNAPSHOT
@@ -68,7 +69,7 @@ def test_java_data_dir_is_recovered() -> None:
 def test_recovery_keeps_only_the_last_500_transactions_in_memory() -> None:
     disk = disk_with([0], range(1, 700))
 
-    assert len(recover(disk, disk).recent) == RECENT_TXNS_MAX
+    assert len(recover(disk, disk).recent) == COMMIT_LOG_COUNT
 
 
 def test_corrupt_snapshot_falls_back_to_the_previous_one() -> None:
