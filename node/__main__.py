@@ -19,6 +19,7 @@ from typing import NoReturn
 from node.config import Config, ConfigError, load_config
 from node.shell.data_folders import FolderError, locked_data_folders
 from node.shell.eventlog import EventLog
+from node.shell.exceptions import publish_exceptions
 from node.shell.lab_variable import with_lab_settings
 from node.shell.own_certificate import host_warnings
 from node.shell.secure import credentials_of
@@ -104,6 +105,8 @@ async def serve(config: Config, client_sockets: Sequence[socket.socket] = ()) ->
     gc.enable()
     gc.set_threshold(50_000, 20, 20)
     on_stop_signal(node.stop)
+    if events.lab:
+        publish_exceptions(node.publish)
     try:
         await node.start(client_sockets)
     except OSError as error:

@@ -61,3 +61,10 @@ class DescriptorsExhausted(NamedTuple):
 
     port_of: str  # client | secure client | admin | metrics | quorum | election
     limit: int  # how many files the process may open
+
+
+class ExceptionRaised(NamedTuple):
+    """The server's code raised an exception; only a lab's servers publish this."""
+
+    place: str  # node/rules.py:68
+    error: str  # its type and message

@@ -17,6 +17,7 @@ from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.status import candidates, verdict_text
 from labctl.runtimes.base import DOWN
+from labctl.runtimes.exits import exception_hint
 from labctl.system import clock
 
 T = TypeVar("T")
@@ -116,6 +117,8 @@ def _no_session_hint(lab: OpenLab, sids: Sequence[int]) -> Text:
         return Text("data.silent.step", {"lab": lab.suffix})
     if all(view.is_silent for view in views):
         return Text("data.silent.unreachable", {"lab": lab.suffix})
+    if not clock.current_virtual() and (hint := exception_hint(lab.runtime)):
+        return hint
     if not any(view.serving for view in views):
         return Text("data.silent.alone", {"lab": lab.suffix})
     return Text("data.silent.unsent", {"lab": lab.suffix})

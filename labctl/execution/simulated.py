@@ -15,6 +15,7 @@ from labctl.i18n.text import Text
 from labctl.runtimes.sim_script import (
     CachedClock,
     Script,
+    is_cached_status_stale,
     read_script,
 )
 from labctl.system import clock
@@ -61,11 +62,24 @@ def run_simulated(ctx: Context, action: Action) -> int:
     if command.access is not Access.STATUS or not ctx.has_lab:
         return action()
     if ctx.caller.sandbox is None:
+        if is_cached_status_stale(ctx.folder):
+            _replay_with_current_source(ctx)
         return _run_read_only(ctx, action)
     with clock.use_clock(_NonBlockingClock(ctx.folder)), suppress(_WouldBlock):
         return action()
     ctx.console.print(Text("sim.watch"))
     return DONE
+
+
+def _replay_with_current_source(ctx: Context) -> None:
+    """Bring the lab to the state that the next command would find."""
+    try:
+        run_in_virtual_time(ctx, lambda: DONE)
+    except PermissionError:
+        pass  # somebody else's lab: no command of ours can change it
+    except LabError as error:
+        if error.code != CONFLICT:  # else a command is running, and will cache it
+            raise
 
 
 def _run_read_only(ctx: Context, action: Action) -> int:

@@ -88,6 +88,7 @@ def settle(  # noqa: PLR0913  (the last three are optional keywords)
 
     def done(cluster: ClusterState) -> bool:
         nonlocal has_ended, settled_since_s, last_fingerprint, last_unsettled
+        monitor.check_exceptions()
         has_ended = has_ended or fault_ended()
         now = clock.monotonic()
         settled_since_s = min(settled_since_s, now)

@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from labctl.config.topology import Topology
 from labctl.console.line import STORY, Line
-from labctl.errors import CONFLICT, LabError
+from labctl.errors import CONFLICT, USAGE, LabError
 from labctl.events.cluster_state import (
     ClusterState,
     NodeState,
@@ -43,6 +43,7 @@ from node.events import (
     PeerLost,
     Record,
 )
+from node.service_events import ExceptionRaised
 
 _REORDER_WINDOW_MS = 60.0  # a slower stream may still deliver earlier events
 _POLL_S = 0.02
@@ -107,6 +108,7 @@ class EventMonitor:
         self.expected = {view.node.sid for view in start.views if view.up}  # to run
         self.elections = 0  # how many times a voter began to vote
         self.losses: dict[int, Record] = {}  # the first that each node reported
+        self.exceptions: dict[int, ExceptionRaised] = {}  # since each node's start
         self.next_check_s = 0.0
         self.noted_ms = 0.0  # when this command's latest action began
         self.checked: set[str] = set()  # ids of starts, stops and outside actions
@@ -185,6 +187,13 @@ class EventMonitor:
             if now > deadline:
                 return False
             clock.sleep(poll_s)
+
+    def check_exceptions(self) -> None:
+        """Raise LabError if a running server's code has raised an exception."""
+        for sid, (place, error) in self.exceptions.items():
+            if sid in self.expected:
+                why = f"{place}: {error}"
+                raise LabError.of("source.raised", USAGE, sid=sid, why=why)
 
     def narrate_pending(self) -> None:
         """Narrate the events that are still held back, for a stop in a debugger.
@@ -292,6 +301,10 @@ class EventMonitor:
                 self.elections += 1
             if isinstance(record.event, LeaderLost | LearnerLost | LeadershipLost):
                 self.losses.setdefault(record.node, record)
+            if isinstance(record.event, ExceptionRaised):
+                self.exceptions.setdefault(record.node, record.event)
+            if isinstance(record.event, NodeStarted):
+                self.exceptions.pop(record.node, None)
             self.cluster = advance(self.cluster, record)
             tails = self.start.tails  # another command may add a node meanwhile
             if isinstance(record.event, NodeAdded) and record.event.sid not in tails:

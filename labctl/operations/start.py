@@ -56,6 +56,7 @@ def _await_start(lab: OpenLab, monitor: EventMonitor, sids: Sequence[int]) -> No
     must_settle = lab.settles and not is_step_mode(lab)
 
     def done(cluster: ClusterState) -> bool:
+        monitor.check_exceptions()
         died = not monitor.expected.issuperset(sids)
         all_voting = all(has_started_voting(cluster, sid) for sid in sids)
         return died or (all_voting and (not must_settle or settled(cluster, links)))

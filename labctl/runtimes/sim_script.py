@@ -8,6 +8,7 @@ labs/NAME/sim/N.snapshot    the checkpoint after N commands
 import json
 import os
 from collections.abc import Mapping
+from functools import cache
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -110,3 +111,24 @@ def read_cached_status(folder: Path) -> CachedStatus:
         return CachedStatus(**json.loads((folder / CACHED_STATUS_FILE).read_bytes()))
     except (OSError, ValueError, TypeError):
         return CachedStatus()
+
+
+def is_cached_status_stale(folder: Path) -> bool:
+    """Return whether the source was edited after the lab's status was cached."""
+    try:
+        return (folder / CACHED_STATUS_FILE).stat().st_mtime_ns < last_edit_ns()
+    except OSError:
+        return False
+
+
+def last_edit_ns() -> int:
+    """Return when the source of the simulated servers was last edited."""
+    root = Path(__file__).parents[2]
+    sources = (*root.glob("node/**/*.py"), *root.glob("simulator/**/*.py"))
+    return max(path.stat().st_mtime_ns for path in sources)
+
+
+@cache  # an edit made at a breakpoint does not change the code that is running
+def loaded_source_ns() -> int:
+    """Return the time of the last edit that this process runs."""
+    return last_edit_ns()

@@ -13,12 +13,10 @@ import re
 import sys
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
-from functools import cache
 from pathlib import Path
 from typing import NamedTuple
 
-import simulator
-from labctl.runtimes.sim_script import BUSY_MARKER, Script
+from labctl.runtimes.sim_script import BUSY_MARKER, Script, loaded_source_ns
 from labctl.system.atomic import load_or_create_secret, naming_errors, write_atomically
 from labctl.system.ownership import contents, remove_files
 from node import VERSION
@@ -144,14 +142,7 @@ def _signature(folder: Path, script: Script, body: bytes) -> bytes:
 
 def _code() -> tuple[str, str, int]:
     """Return a fingerprint of the source code, which a student may have edited."""
-    return VERSION, sys.version, _last_edit_ns()
-
-
-@cache  # an edit made at a breakpoint does not change the code that is running
-def _last_edit_ns() -> int:
-    root = Path(simulator.__file__).parents[1]
-    sources = (*root.glob("node/**/*.py"), *root.glob("simulator/**/*.py"))
-    return max(path.stat().st_mtime_ns for path in sources)
+    return VERSION, sys.version, loaded_source_ns()
 
 
 def read_files(folder: Path) -> Files:

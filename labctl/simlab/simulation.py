@@ -32,6 +32,8 @@ from labctl.runtimes.sim_script import (
     CACHED_STATUS_FILE,
     Script,
     ScriptEntry,
+    last_edit_ns,
+    loaded_source_ns,
     read_cached_status,
     write_script,
 )
@@ -395,6 +397,8 @@ class Simulation:
             self.script = script
         if not self.stays_in_memory:
             checkpoint.save(self.folder, self.script, self.machine)
+            if loaded_source_ns() < last_edit_ns():  # an edit during the command
+                os.utime(self.folder / CACHED_STATUS_FILE, ns=(loaded_source_ns(),) * 2)
 
     def _cfg_edits(self) -> dict[str, str]:
         """Return each zoo.cfg that was edited since the last command."""

@@ -1,5 +1,6 @@
 """A student edits a copy of the source: a rule, a `breakpoint()`, a mistake."""
 
+import re
 import shutil
 import subprocess
 import sys
@@ -15,6 +16,9 @@ pytestmark = pytest.mark.e2e
 
 COMPARISON = (
     "return (a.peer_epoch, a.zxid, a.leader) > (b.peer_epoch, b.zxid, b.leader)"
+)
+LOWER_ID_WINS = COMPARISON.replace("a.leader", "-a.leader").replace(
+    "b.leader", "-b.leader"
 )
 MISTAKES = {  # the file, the line before which it is made, and the mistake
     "syntax": ("node/rules.py", COMPARISON, "if a"),
@@ -157,3 +161,56 @@ def test_processes_that_cannot_start_cite_the_line(checkout, line):
     code, output = checkout.run(f"up --runtime process --base-port {port}")
     assert code != 0
     assert line in output.partition(f"{place}: ")[2], output
+    assert "did not settle" not in output
+
+
+@pytest.mark.full
+@pytest.mark.parametrize("name", ["command", "task"])
+def test_exception_in_a_process_ends_the_wait_and_can_be_corrected(checkout, name):
+    file, anchor, _ = MISTAKES[name]
+    mistake = {
+        "command": "assert a.peer_epoch == 0",
+        "task": "assert self.peer.history.current_epoch == 0",
+    }[name]
+    place = checkout.insert(file, anchor, mistake)
+    checkout.run(f"up --runtime process --base-port {checkout.cli.base_port}")
+    code, output = checkout.run("kill leader")
+    assert code == USAGE, output
+    assert f"raised an exception at {place}: AssertionError" in output
+    shutil.copyfile(ROOT / file, checkout.folder / file)
+    code, output = checkout.run("restart all")
+    assert code == 0, output
+
+
+@pytest.mark.full
+def test_write_that_a_process_cannot_commit_cites_the_exception(checkout):
+    place = checkout.insert("node/rules.py", "holders = set()", "oops")
+    checkout.run(f"up --runtime process --base-port {checkout.cli.base_port}")
+    assert f"{place}: NameError" in checkout.run("do create /a 1")[1]
+
+
+def test_status_after_an_edit_shows_the_lab_of_the_next_command(checkout):
+    checkout.run("up --runtime sim")
+    checkout.replace("node/rules.py", COMPARISON, LOWER_ID_WINS)
+    code, output = checkout.run("status")
+    assert (code, "(the code has changed)" in output) == (0, True), output
+    assert re.search(r"n1 .*LEADING", output), output
+    assert "(the code has changed)" not in checkout.run("status")[1]
+
+
+@pytest.mark.full
+def test_status_notices_an_edit_that_was_made_at_a_breakpoint(checkout):
+    checkout.run("up --runtime sim")
+    text = "open('node/rules.py').read()"
+    edit = f"!text = {text}.replace({COMPARISON!r}, {LOWER_ID_WINS!r})"
+    save = "!__import__('pathlib').Path('node/rules.py').write_text(text)"
+    checkout.run("kill 3 --break Leader._remove_learner", f"{edit}\n{save}\nc\n")
+    assert re.search(r"n1 .*LEADING", checkout.run("status")[1])
+
+
+@pytest.mark.full
+def test_edited_final_wait_delays_the_election(checkout):
+    file = "node/election/machine.py"
+    checkout.replace(file, "FINALIZE_WAIT_MS = 200", "FINALIZE_WAIT_MS = 1500")
+    checkout.run("up --runtime sim")
+    assert re.search(r"t\+1\.5\d .*LEADING", checkout.run("kill leader")[1])

@@ -50,6 +50,7 @@ NARRATORS: Narrators = {
     service_events.DescriptorsExhausted: story(
         "DescriptorsExhausted", "DescriptorsExhausted.why"
     ),
+    service_events.ExceptionRaised: story("ExceptionRaised", "ExceptionRaised.why"),
     service_events.RequestsThrottled: story(
         "RequestsThrottled", "RequestsThrottled.why"
     ),
