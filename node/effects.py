@@ -7,6 +7,8 @@ production, the simulator in tests) performs them strictly in order.
 import sys
 from typing import Any, NamedTuple
 
+from node.zxid import show_fields
+
 
 class SetTimer(NamedTuple):
     """Schedule `TimerFired(name)`; setting a timer again replaces it."""
@@ -33,6 +35,9 @@ class Note(NamedTuple):
     event: Any  # one of node.events
     cause: tuple[str, ...]  # ids of earlier events, where the machine knows them
     src: str  # "node/election/machine.py:120"
+
+    def __repr__(self) -> str:
+        return f"Note({show_fields(self.event)})"
 
 
 EXTERNAL_CAUSE = ""  # as the cause of an event: nothing that this node knows led to it

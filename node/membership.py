@@ -11,7 +11,6 @@ Primary/Backup Clusters, USENIX ATC 2012.
 """
 
 import struct
-from collections.abc import Iterable
 
 from node.quorum import Ensemble, JointMajority, Majority, OracleMajority, read_ensemble
 from node.wire.client import Op
@@ -112,23 +111,8 @@ class Membership:
 
 def new_config(entry: bytes) -> Ensemble | None:
     """Return the ensemble that a transaction sets; None if it is not a reconfig."""
-    return (
-        _parse_reconfig(entry)
-        if entry.startswith(_RECONFIG_TYPE_BYTES, _TYPE_OFFSET)
-        else None
-    )
-
-
-def new_configs(txns: Iterable[tuple[int, bytes]]) -> list[Ensemble]:
-    """Return the ensembles that a batch of transactions sets; usually none."""
-    return [
-        _parse_reconfig(entry)
-        for _, entry in txns
-        if entry.startswith(_RECONFIG_TYPE_BYTES, _TYPE_OFFSET)
-    ]
-
-
-def _parse_reconfig(entry: bytes) -> Ensemble:
+    if not entry.startswith(_RECONFIG_TYPE_BYTES, _TYPE_OFFSET):
+        return None
     _, at = read_buffer(entry, HEADER_BYTES)
     text, _ = read_buffer(entry, at)
     try:

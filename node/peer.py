@@ -35,7 +35,7 @@ from node.service_events import ReadOnlyStarted, ReadOnlyStopped
 from node.wire.errors import ProtocolViolation
 from node.wire.notification import PeerState, config_version
 
-_TRANSITION_EFFECTS = frozenset((election.Elected, do.Abandon, do.Serve))
+_TRANSITION_EFFECTS = frozenset((do.Serve, do.Abandon))
 ROLE_TIMERS = ("tick", "init", "redial", "call")
 GOLDEN_RATIO = 0.618  # the fractional parts of its multiples are spread evenly
 READ_ONLY = "read-only"  # a timer, and a phase
@@ -106,12 +106,12 @@ class Peer:
         `now_ms` is any monotonic clock; it is only used to time elections.
         """
         match event:
-            case on.Received() | on.Propose() | on.OwnAck() if self.role:  # every write
+            case on.Received() | on.Propose() | do.OwnAck() if self.role:  # every write
                 return self._pass_to_role(self.role, event, now_ms)
             case election.VoteReceived() if self._reports_newer_config(event):
                 return self._adopt_newer_config(event, now_ms)
             case election.VoteReceived() | TimerFired("resend" | "finalize"):
-                return self._apply_transitions(self.election.handle(event), now_ms)
+                return self._pass_to_election(event)
             case TimerFired("read-only"):
                 return self._serve_read_only()
             case TimerFired("call") if isinstance(self.role, Learner):
@@ -154,6 +154,16 @@ class Peer:
             return [failed, *self._end_role(NO_QUORUM_PORT, now_ms)]
         return [note(PortUnavailable("observer master", *event))]
 
+    def _pass_to_election(self, event: election.Event) -> list[Effect]:
+        """Pass an event to the election; begin a role if the election is over."""
+        effects: list[Effect] = []
+        for effect in self.election.handle(event):
+            if isinstance(effect, election.Elected):
+                effects += self._begin_role(effect.state, effect.vote)
+            else:
+                effects.append(effect)
+        return effects
+
     def _pass_to_role(
         self, role: Leader | Learner, event: on.Event, now_ms: int
     ) -> list[Effect]:
@@ -173,31 +183,23 @@ class Peer:
             link_down_event = on.LinkDown(event.link, f"protocol: {violation}")
             effects = [do.CloseLink(event.link), *machine.handle(link_down_event)]
         if _TRANSITION_EFFECTS.isdisjoint(map(type, effects)):
-            return [*effects]  # the usual case
+            return [*effects]  # as for every write: the role goes on unchanged
         return self._apply_transitions(effects, now_ms)
 
     def _apply_transitions(
-        self, effects: Sequence[Effect], now_ms: int
+        self, effects: Sequence[do.Effect], now_ms: int
     ) -> list[Effect]:
-        """Carry out the effects that change the role; pass the others through."""
+        """Act on a role's `Serve` and `Abandon`; pass its other effects through."""
         result: list[Effect] = []
         for effect in effects:
             match effect:
-                case election.Elected(state, vote):
-                    result += self._apply_transitions(
-                        self._begin_role(state, vote), now_ms
-                    )
-                case do.Abandon(why, designated_sid):
-                    # The vote that follows claims the log: nobody waits any more.
-                    kept = [
-                        do.BlockingFsync() if type(e) is do.Fsync else e for e in result
-                    ]
-                    ended = self._end_role(why, now_ms, designated_sid)
-                    return kept + self._apply_transitions(ended, now_ms)
                 case do.Serve(state, epoch):
                     self.serving = True
                     self.election.set_established_epoch(epoch)
                     result += [effect, note(ServingClients(state, epoch))]
+                case do.Abandon(why, designated_sid):
+                    last_effects = _with_blocking_fsync(result)
+                    return last_effects + self._end_role(why, now_ms, designated_sid)
                 case _:
                     result.append(effect)
         return result
@@ -212,13 +214,11 @@ class Peer:
         zxid = -1 if history.lost else history.last_zxid
         ballot = Vote(member.sid, zxid, history.current_epoch)
         if member.membership.standalone:
-            return self._apply_transitions(
-                self._begin_role(PeerState.LEADING, ballot), now_ms
-            )
-        effects = list(self.election.handle(election.Start(ballot, now_ms)))
+            return self._begin_role(PeerState.LEADING, ballot)
+        effects = self._pass_to_election(election.Start(ballot, now_ms))
         if member.read_only_after_ms:
             effects.append(SetTimer(READ_ONLY, member.read_only_after_ms))
-        return self._apply_transitions(effects, now_ms)
+        return effects
 
     def _serve_read_only(self) -> list[Effect]:
         """Answer reads while there is no leader, as ReadOnlyZooKeeperServer does."""
@@ -308,16 +308,16 @@ class Peer:
             *own_membership.members,
             *newer_ensemble.members,
         }:
-            return self._apply_transitions(self.election.handle(received), now_ms)
+            return self._pass_to_election(received)
         changed = record_config(own_membership, newer_ensemble, committed=True)
         return [*changed, *self._start_election(now_ms)]
 
-    def _begin_designated_role(self, leader: int, now_ms: int) -> list[Effect]:
+    def _begin_designated_role(self, leader: int) -> list[Effect]:
         """Follow or become the leader that a reconfig designated, without a vote."""
         history = self.history
         vote = Vote(leader, history.last_zxid, history.current_epoch)
         state = self.election.accept_designated_leader(vote)
-        return self._apply_transitions(self._begin_role(state, vote), now_ms)
+        return self._begin_role(state, vote)
 
     def _end_role(
         self, why: str, now_ms: int, designated_sid: int = -1
@@ -341,8 +341,20 @@ class Peer:
         effects.append(note(StateChanged(self.state.name, "LOOKING", why)))
         self.state = PeerState.LOOKING
         if designated_sid in self.member.membership.quorum.voters:
-            return effects + self._begin_designated_role(designated_sid, now_ms)
+            return effects + self._begin_designated_role(designated_sid)
         return effects + self._start_election(now_ms)
 
     def __repr__(self) -> str:
         return f"<Peer n{self.member.sid}: {self.state.name}, {self.phase}>"
+
+
+def _with_blocking_fsync(effects: list[Effect]) -> list[Effect]:
+    """Return the last effects of a role, with each `Fsync` made a `BlockingFsync`.
+
+    An `Fsync` postpones all effects after it. Here those would include closing the
+    role's links and starting the election, which must precede the next event.
+    """
+    return [
+        do.BlockingFsync() if isinstance(effect, do.Fsync) else effect
+        for effect in effects
+    ]

@@ -13,7 +13,6 @@ from dataclasses import dataclass
 from node.broadcast import effects as do
 from node.broadcast import events as on
 from node.broadcast.effects import UPSTREAM
-from node.broadcast.history import Proposal, last_zxid_in
 from node.broadcast.leader import Leader
 from node.clients.cleaner import Cleaner
 from node.clients.prepare import Preparer
@@ -43,7 +42,7 @@ from node.wire.quorum import (
     pack_touches,
     sessions_moved_packet,
 )
-from node.wire.txn import summary_of, with_digest
+from node.wire.txn import Proposal, summary_of, with_digest
 
 EXPIRY_BATCH_MAX = 128  # expired sessions closed per batch
 EPHEMERALS_PER_SESSION_COST = 100  # as much work as closing one session
@@ -180,7 +179,7 @@ class Requests:
 
     def on_delivered(self, zxid: int, applied: Iterable[TxnResult]) -> None:
         """Drop the in-flight state of transactions up to `zxid`, which are applied."""
-        while self.batches and (last := last_zxid_in(self.batches[0])) <= zxid:
+        while self.batches and (last := self.batches[0][-1].zxid) <= zxid:
             self.batches.popleft()
             self.preparer.committed(last)
         for txn in applied:
@@ -337,20 +336,24 @@ class Requests:
         describe = self.proposed.in_lab and self.proposed.has_room(len(requests))
         for zxid, request in enumerate(requests, first):
             entry = prepare(request, zxid, wall_ms)
-            proposals.append((zxid, entry))
+            proposals.append(Proposal(zxid, entry))
             if describe:  # here, because the next request may change an ACL
-                summary = summary_of(entry, self.preparer.is_public)
-                self.proposed.summaries[zxid] = summary, request.session
+                self._summarize(zxid, entry, request.session)
             if request.op == Op.RECONFIG:
                 break
         if self.tracker.now_ms >= self.digest_due_ms:
             self._add_digest(proposals)
-        self.proposal_bytes.extend([len(entry) for _, entry in proposals])
+        self.proposal_bytes.extend([len(proposal.entry) for proposal in proposals])
         while self.preparer.excesses:
             excess = self.excesses.add(self.preparer.excesses.pop(0))
             if excess is not None:
                 self.env.publish(note(excess))
         return proposals
+
+    def _summarize(self, zxid: int, entry: bytes, session: int) -> None:
+        """Keep a write's summary, such as `create /a 1`, for a lab's narration."""
+        summary = summary_of(entry, self.preparer.is_public)
+        self.proposed.summaries[zxid] = summary, session
 
     def _add_digest(self, batch: list[Proposal]) -> None:
         """Attach the expected tree digest to a batch's last transaction."""
@@ -366,7 +369,7 @@ class Requests:
         ]
         digest = digest_after(tree, pending_paths, pending_entries)
         zxid, entry = batch[-1]
-        batch[-1] = zxid, with_digest(entry, digest)
+        batch[-1] = Proposal(zxid, with_digest(entry, digest))
         self.digest_due_ms = (
             self.tracker.now_ms + DIGEST_EVERY_MS + len(pending_entries)
         )

@@ -16,7 +16,7 @@ from typing import Any
 from node.broadcast import effects as do
 from node.broadcast import events as on
 from node.broadcast.effects import UPSTREAM
-from node.broadcast.history import History, first_zxid_in, last_zxid_in
+from node.broadcast.history import History
 from node.clients.service import Service
 from node.clients.write_times import WriteTimes
 from node.config import Config
@@ -33,7 +33,7 @@ from node.settings import (
     member,
     snapshot_size_factor,
 )
-from node.storage.log_reader import LogReader, Txns
+from node.storage.log_reader import LogReader
 from node.storage.snapshot import stream_chunks
 from node.tree.znodes import Tree
 from node.txn_ranges import TxnRanges
@@ -41,6 +41,7 @@ from node.wire.errors import ProtocolViolation
 from node.wire.jute import MalformedRecord
 from node.wire.notification import Notification, PeerState
 from node.wire.quorum import Batch
+from node.wire.txn import Proposal
 from node.zxid import COUNTER_MAX, make_zxid
 
 DEFERRED_BYTES_MAX = 256 << 20  # bytes received while a SNAP's tree is being written
@@ -62,7 +63,6 @@ class Server:
         self.deferred_packets: deque[tuple[Batch, str]] = deque()  # received meanwhile
         self.deferred_bytes = 0
         self.restoring: tuple[Tree, int, Callable[[int], None]] | None = None
-        self.own_acked_zxid = -1
         self.log_grew = False  # since we last asked whether a snapshot is due
         self.txn_ranges = TxnRanges(in_lab=bool(config.extra.get("quorumlab.lab")))
         disks = env.store.snap_disk, env.store.log_disk
@@ -214,26 +214,24 @@ class Server:
 
     def perform(self, effects: list[Any]) -> None:
         """Perform effects strictly in order; those after an Fsync wait for it."""
-        handlers = self._effect_handlers
         for index, effect in enumerate(effects):
             if type(effect) is do.Fsync:
-                # Even without a tail: what was appended must get to the disk.
-                remaining_effects = effects[index + 1 :]
-                self.env.store.when_durable(partial(self.perform, remaining_effects))
+                after_fsync = effects[index + 1 :]
+                self.env.store.when_durable(partial(self.perform, after_fsync))
                 return
-            handlers[type(effect)](effect)
+            self._effect_handlers[type(effect)](effect)
 
     def _build_effect_handlers(self) -> dict[type[Any], Callable[[Any], Any]]:
         """Map each effect type to its handler; hot ones are plain methods."""
         env = self.env
         store = self.env.store
         return {
-            do.Send: lambda e: env.send(e.links, e.batches),
+            do.Send: self._send,
             do.ReadLog: self._read_log,
             do.Append: self._append,
             do.Deliver: self._deliver,
             do.ApplyTail: self._apply_tail,
-            do.AckSelf: self._ack_self,
+            do.OwnAck: self._on_own_ack,
             do.Prepare: self.requests.on_forwarded,
             do.Pong: self.requests.pong,
             do.Touch: lambda e: self.requests.touch(e.sessions),
@@ -273,9 +271,13 @@ class Server:
         self.publish_txn_ranges()
         self.env.publish(event_note)
 
-    def _ack_self(self, effect: do.AckSelf) -> None:
-        """Record the leader's own ACK, for `settle` to process after the disk sync."""
-        self.own_acked_zxid = effect.zxid
+    def _send(self, effect: do.Send) -> None:
+        """Queue packets for other servers; `settle` writes them to the sockets."""
+        self.env.send(effect.links, effect.batches)
+
+    def _on_own_ack(self, ack: do.OwnAck) -> None:
+        """Hand the leader its own ACK, now that the fsync before it has ended."""
+        self.perform(self.peer.handle(ack, self.env.now_ms()))
 
     def _append(self, effect: do.Append) -> None:
         """Append transactions to the log; a follower has just received them."""
@@ -285,15 +287,16 @@ class Server:
             self.write_times.proposed(effect.proposals)
 
     def _deliver(self, effect: do.Deliver) -> None:
+        """Apply committed transactions to the tree, and reply to their clients."""
         service = self.service
-        entries = [entry for _, entry in effect.proposals]
+        entries = [proposal.entry for proposal in effect.proposals]
         now_ms = self.env.now_ms()
         is_leader = self.peer.state is LEADING
         applied = service.deliver(entries, now_ms)
         if service.serving:  # not while we catch up
             took_ms = self.env.now_ms() - now_ms
             self.write_times.applied(entries, took_ms, is_leader=is_leader)
-        first, last = first_zxid_in(effect.proposals), last_zxid_in(effect.proposals)
+        first, last = effect.proposals[0].zxid, effect.proposals[-1].zxid
         self.txn_ranges.committed.add(first, last, len(applied))
         if service.state.tree.digest.mismatches:
             self._report_mismatches()
@@ -313,7 +316,7 @@ class Server:
     def _apply_tail(self, effect: do.ApplyTail) -> None:
         """Apply uncommitted logged transactions, keeping them out of snapshots."""
         self.env.store.drop_snapshot()
-        entries = [entry for _, entry in effect.proposals]
+        entries = [proposal.entry for proposal in effect.proposals]
         self.service.deliver(entries, self.env.now_ms())
 
     def _read_log(self, effect: do.ReadLog) -> None:
@@ -327,7 +330,7 @@ class Server:
             read = partial(self.log_reader.read, first, last)
             self.env.run_in_background(read, partial(self._on_log_read, link))
 
-    def _on_log_read(self, link: int, txns: Txns) -> None:
+    def _on_log_read(self, link: int, txns: list[Proposal]) -> None:
         """Pass on a log read's result; a late one is safe, as link ids are unique."""
         self.handle(on.LogRead(link, txns))
         self.env.settle_soon()
@@ -407,15 +410,15 @@ class Server:
     # --- turns of the loop --------------------------------------------------------
 
     def settle(self) -> None:
-        """Process all queued work: propose requests, send output, start a sync."""
+        """End a turn of the loop: pass on requests, send output, start an fsync.
+
+        Handlers only queue this work, so that all input of one turn shares one batch
+        of proposals, one write to each socket and one fsync.
+        """
         service = self.service
         leading = self.peer.state is LEADING and service.serving
         if self.log_reads:
             self._start_log_reads()
-        if self.own_acked_zxid >= 0:
-            ack = on.OwnAck(self.own_acked_zxid)
-            self.own_acked_zxid = -1
-            self.perform(self.peer.handle(ack, self.env.now_ms()))
         if leading and self.requests.has_expired_sessions:
             self.requests.close_expired()
         self.requests.take(leading=leading)
@@ -451,3 +454,6 @@ class Server:
         self.requests.publish_quota_excesses()
         self.env.store.purge()
         self.settle()
+
+    def __repr__(self) -> str:
+        return f"<Server n{self.config.my_id}>"

@@ -60,11 +60,12 @@ def show_value(name: str, value: object) -> str:
 
 def hex_repr(named_tuple: _Class) -> _Class:
     """Make a named tuple's `repr` show zxids in hex."""
-    named_tuple.__repr__ = _show_fields  # type: ignore[method-assign, assignment]
+    named_tuple.__repr__ = show_fields  # type: ignore[method-assign, assignment]
     return named_tuple
 
 
-def _show_fields(record: Any) -> str:
+def show_fields(record: Any) -> str:
+    """Return a named tuple's `repr` with zxids in hex."""
     fields = record._asdict().items()
     text = ", ".join(f"{name}={show_value(name, value)}" for name, value in fields)
     return f"{type(record).__name__}({text})"

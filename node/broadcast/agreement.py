@@ -10,15 +10,20 @@ from collections.abc import Sequence
 
 from node.broadcast import effects as do
 from node.broadcast.batches import inform_and_activate, packet_per_zxid, take
-from node.broadcast.history import History, Proposal, first_zxid_in, last_zxid_in
+from node.broadcast.history import History
 from node.broadcast.learner_handler import LearnerHandler, Stage, choose_successor
-from node.broadcast.reconfig import keeps_vote_and_address, proposed, record_config
+from node.broadcast.reconfig import (
+    keeps_vote_and_address,
+    record_config,
+    record_reconfigs,
+)
 from node.effects import note
 from node.events import LeaderDesignated
 from node.membership import Membership, new_config
 from node.quorum import Ensemble
 from node.wire.errors import ProtocolViolation
 from node.wire.quorum import Batch, PacketType
+from node.wire.txn import Proposal
 from node.zxid import COUNTER_MAX, counter_of
 
 
@@ -72,17 +77,17 @@ class Agreement:
         The PROPOSAL is sent before the `Fsync`, so that the followers' disks work in
         parallel with ours. Only our own ACK waits for the `Fsync`.
         """
-        first, last = first_zxid_in(proposals), last_zxid_in(proposals)
+        first, last = proposals[0].zxid, proposals[-1].zxid
         if (first, last) != (self.last_zxid + 1, self.last_zxid + len(proposals)):
             raise AssertionError(f"{first:#x} to {last:#x} after {self.last_zxid:#x}")
         self.last_zxid = self.history.last_zxid = last
         self.outstanding.extend(proposals)
         return [
-            *proposed(self.membership, proposals),
+            *record_reconfigs(self.membership, proposals),
             do.Send(self.followers, [Batch(PacketType.PROPOSAL, proposals)]),
             do.Append(proposals),
             do.FSYNC,
-            do.AckSelf(last),
+            do.OwnAck(last),
         ]
 
     def on_own_ack(self, zxid: int) -> list[do.Effect]:
@@ -107,7 +112,7 @@ class Agreement:
         """Answer a client's `sync` once everything proposed before it is committed."""
         if not self.outstanding:
             return [_sync_reply(link)]
-        self.pending_syncs.append((last_zxid_in(self.outstanding), link))
+        self.pending_syncs.append((self.outstanding[-1].zxid, link))
         return []
 
     def advance(self) -> list[do.Effect]:
@@ -117,15 +122,15 @@ class Agreement:
         quorum_zxid = self.membership.quorum.quorum_zxid(self._acked_zxids())
         effects: list[do.Effect] = []
         while self.outstanding:
-            first, entry = self.outstanding[0]
-            if first > quorum_zxid:
+            oldest = self.outstanding[0]
+            if oldest.zxid > quorum_zxid:
                 break
-            if (config := new_config(entry)) is not None:
+            if (config := new_config(oldest.entry)) is not None:
                 return effects + self._activate_config(
                     self.outstanding.popleft(), config
                 )
             last = self._batch_end_zxid(quorum_zxid)
-            batch = take(self.outstanding, last - first + 1)
+            batch = take(self.outstanding, last - oldest.zxid + 1)
             self.history.committed(batch)
             commits = packet_per_zxid(PacketType.COMMIT, batch)
             effects.append(do.Send(self.followers, [commits]))

@@ -3,16 +3,15 @@
 from collections import deque
 from collections.abc import Iterable, Sequence
 
-from node.broadcast.history import Proposal
 from node.wire.errors import ProtocolViolation
 from node.wire.quorum import Batch, PacketType
-from node.wire.txn import HEADER_BYTES
+from node.wire.txn import HEADER_BYTES, Proposal
 from node.zxid import is_next_zxid
 
 
 def packet_per_zxid(kind: PacketType, proposals: Iterable[Proposal]) -> Batch:
     """Return one ACK or COMMIT per transaction, as Java servers expect."""
-    return Batch(kind, [(zxid, None) for zxid, _ in proposals])
+    return Batch(kind, [(proposal.zxid, None) for proposal in proposals])
 
 
 def take(pending: deque[Proposal], count: int) -> list[Proposal]:
@@ -48,9 +47,9 @@ def take_committed(
 
     Raises ProtocolViolation, and takes none, if they are not.
     """
-    for (zxid, _), (oldest, _) in zip(commits, pending, strict=False):
-        if zxid != oldest:
-            raise _unexpected_commit_error(zxid, f"0x{oldest:x}")
+    for (zxid, _), oldest in zip(commits, pending, strict=False):
+        if zxid != oldest.zxid:
+            raise _unexpected_commit_error(zxid, f"0x{oldest.zxid:x}")
     if len(commits) > len(pending):
         raise _unexpected_commit_error(commits[len(pending)][0], "none")
     return [pending.popleft() for _ in commits]

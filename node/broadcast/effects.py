@@ -12,10 +12,10 @@ only one.
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from node.broadcast.history import Proposal
 from node.effects import Note, SetTimer, StopTimer
 from node.quorum import Ensemble
 from node.wire.quorum import Batch, ForwardedRequest
+from node.wire.txn import Proposal
 from node.zxid import hex_repr
 
 UPSTREAM = 0  # the link of a learner to its leader; a leader's links count from 1
@@ -148,8 +148,12 @@ class Pong(NamedTuple):
 
 
 @hex_repr
-class AckSelf(NamedTuple):
-    """Feed `OwnAck` back to the leader, whose own log counts toward the quorum."""
+class OwnAck(NamedTuple):
+    """The leader's ACK to itself: its own log counts toward the quorum.
+
+    Like a follower's ACK, it comes after an `Fsync`. It needs no network, so the server
+    hands it straight back to the leader, as an event.
+    """
 
     zxid: int
 
@@ -262,7 +266,7 @@ Effect = (
     | CloseLink
     | CloseLinks
     | Pong
-    | AckSelf
+    | OwnAck
     | Deliver
     | ApplyTail
     | Prepare

@@ -7,10 +7,10 @@ imported as `on` (`on.LinkUp`), and the effects as `do` (`do.CloseLink`).
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from node.broadcast.effects import UPSTREAM
-from node.broadcast.history import Proposal
+from node.broadcast.effects import UPSTREAM, OwnAck
 from node.effects import TimerFired
 from node.wire.quorum import Batch
+from node.wire.txn import Proposal
 from node.zxid import hex_repr
 
 
@@ -99,13 +99,6 @@ class Propose(NamedTuple):
     """Prepared transactions are ready to propose, starting at `Leader.next_zxid`."""
 
     proposals: Sequence[Proposal]
-
-
-@hex_repr
-class OwnAck(NamedTuple):
-    """Our own log is durable up to this zxid; the result of `AckSelf`."""
-
-    zxid: int
 
 
 class SyncRequested(NamedTuple):

@@ -11,26 +11,13 @@ from bisect import bisect_right
 from collections import deque
 from collections.abc import Iterable, Sequence
 from itertools import islice
-from operator import itemgetter
-from typing import NamedTuple, TypeAlias
+from operator import attrgetter
+from typing import NamedTuple
 
 from node.rules import Epochs
 from node.wire import limits
+from node.wire.txn import Proposal
 from node.zxid import show
-
-# A transaction in flight, or in the window: its zxid and its entry.  There are so many
-# that a NamedTuple, which takes five times as long to make, would be noticeably slower.
-Proposal: TypeAlias = tuple[int, bytes]
-
-
-def first_zxid_in(txns: Sequence[Proposal]) -> int:
-    """Return the zxid of the first of these transactions."""
-    return txns[0][0]
-
-
-def last_zxid_in(txns: Sequence[Proposal]) -> int:
-    """Return the zxid of the last of these transactions."""
-    return txns[-1][0]
 
 
 class TruncatedTail(NamedTuple):
@@ -66,9 +53,10 @@ class History:
 
     def committed(self, proposals: Sequence[Proposal]) -> None:
         """Add a non-empty batch of commits to the in-memory committed log."""
-        self.committed_zxid = last_zxid_in(proposals)
+        self.committed_zxid = proposals[-1].zxid
         self.recent.extend(proposals)
-        self._size_upper_bound += sum([len(entry) for _, entry in proposals])
+        for proposal in proposals:
+            self._size_upper_bound += len(proposal.entry)
         if self._size_upper_bound > limits.WINDOW_BYTES:
             self._trim()
 
@@ -76,7 +64,7 @@ class History:
         """Drop the oldest commits until the committed log fits its byte limit."""
         size = sum(len(entry) for _, entry in self.recent)
         while size > limits.WINDOW_BYTES and len(self.recent) > 1:
-            size -= len(self.recent.popleft()[1])
+            size -= len(self.recent.popleft().entry)
         self._size_upper_bound = size
 
     def cut(self, zxid: int) -> TruncatedTail:
@@ -84,7 +72,7 @@ class History:
         last_zxid = self.last_zxid
         committed_zxid = self.committed_zxid
         removed_proposals: deque[Proposal] = deque()
-        while self.recent and last_zxid_in(self.recent) > zxid:
+        while self.recent and self.recent[-1].zxid > zxid:
             removed_proposals.appendleft(self.recent.pop())
         self.last_zxid = self.committed_zxid = zxid
         return TruncatedTail(last_zxid, committed_zxid, tuple(removed_proposals))
@@ -109,12 +97,12 @@ class History:
     @property
     def window(self) -> tuple[int, int]:
         """The oldest and newest zxid in the in-memory committed log."""
-        oldest = first_zxid_in(self.recent) if self.recent else self.committed_zxid
+        oldest = self.recent[0].zxid if self.recent else self.committed_zxid
         return oldest, self.committed_zxid
 
     def after(self, zxid: int) -> tuple[Proposal, ...]:
         """Return the in-memory committed transactions after `zxid`, oldest first."""
-        start = bisect_right(self.recent, zxid, key=itemgetter(0))
+        start = bisect_right(self.recent, zxid, key=attrgetter("zxid"))
         return tuple(islice(self.recent, start, None))
 
     def __repr__(self) -> str:

@@ -17,7 +17,7 @@ from node import rules
 from node.broadcast import effects as do
 from node.broadcast import events as on
 from node.broadcast.agreement import Agreement
-from node.broadcast.history import History, Proposal
+from node.broadcast.history import History
 from node.broadcast.learner_handler import (
     LearnerHandler,
     Stage,
@@ -58,6 +58,7 @@ from node.membership import Membership
 from node.quorum import Majority
 from node.wire.errors import ProtocolViolation
 from node.wire.quorum import Batch, PacketType
+from node.wire.txn import Proposal
 from node.zxid import EPOCH_MAX, epoch_of, make_zxid
 
 NO_EPOCH_LEFT = "no-epoch-left"  # step-down reason: there is no newer epoch to propose
@@ -154,7 +155,7 @@ class Leader:
                 if len(event.proposals) > self.agreement.zxids_left:
                     return self._step_down("rollover")
                 return self.agreement.propose(event.proposals)
-            case on.OwnAck():
+            case do.OwnAck():
                 return self.agreement.on_own_ack(event.zxid)
             case _:
                 return self._handle_control_event(event)

@@ -18,12 +18,12 @@ from node.broadcast import effects as do
 from node.broadcast import events as on
 from node.broadcast.batches import check_order, packet_per_zxid, take_committed
 from node.broadcast.effects import UPSTREAM
-from node.broadcast.history import History, Proposal, TruncatedTail, last_zxid_in
+from node.broadcast.history import History, TruncatedTail
 from node.broadcast.learner_config import LearnerConfig, read_designated_leader
 from node.broadcast.limits import Limits
 from node.broadcast.observer_master import ObserverMaster
 from node.broadcast.phase import Phase
-from node.broadcast.reconfig import proposed
+from node.broadcast.reconfig import record_reconfigs
 from node.effects import SetTimer, TimerFired, note
 from node.events import (
     EpochAccepted,
@@ -46,6 +46,7 @@ from node.wire.quorum import (
     unpack_revalidation,
     unpack_touches,
 )
+from node.wire.txn import Proposal
 from node.zxid import epoch_of, make_zxid
 
 CONNECT_ATTEMPTS = 5
@@ -89,12 +90,10 @@ class Learner:
         self.truncated_tail: TruncatedTail | None = None
         self.tree_zxid = -1  # zxid of the snapshot waiting to be installed
         self.config = LearnerConfig(membership, leader, observer=observer)
-        self.acked_newleader = (
-            False  # NEWLEADER is acknowledged: log at once from here on
-        )
+        self.acked_newleader = False  # from then on, proposals are logged at once
         self.pending: deque[Proposal] = deque()  # proposed, not yet committed
         self.unlogged_proposals: list[Proposal] = []  # received before NEWLEADER
-        self.committed: list[Proposal] = []  # likewise, but already committed
+        self.unapplied_commits: list[Proposal] = []  # committed before NEWLEADER
         self.unlogged_bytes = 0
         self.last_received_zxid = 0  # the zxid of the last proposal received
         self.half_ticks = 0
@@ -169,7 +168,7 @@ class Learner:
         """Handle a batch of packets; a protocol violation logs and applies nothing."""
         match self.phase, batch.type:
             case Phase.BROADCAST, PacketType.PROPOSAL if not self.observer:
-                return self._log(batch.pairs)
+                return self._log(batch.proposals())
             case Phase.BROADCAST, PacketType.COMMIT if not self.observer:
                 return self._commit(batch)
             case Phase.BROADCAST, PacketType.COMMITANDACTIVATE if not self.observer:
@@ -228,13 +227,13 @@ class Learner:
     def _synchronize(self, batch: Batch) -> list[do.Effect]:
         match batch.type:
             case PacketType.PROPOSAL:
-                return self._collect(batch.pairs)
+                return self._collect(batch.proposals())
             case PacketType.COMMIT | PacketType.COMMITANDACTIVATE:
                 return self._commit_during_sync(batch)
             case PacketType.INFORMANDACTIVATE:
                 return self._inform_and_activate(batch)
             case PacketType.INFORM:
-                return self._on_inform(batch.pairs)
+                return self._on_inform(batch.proposals())
             case PacketType.DIFF:
                 if self.history.needs_tree:
                     self.tree_zxid = 0  # we reported 0, and the leader is at 0 too
@@ -287,7 +286,7 @@ class Learner:
 
     def _commit_during_sync(self, batch: Batch) -> list[do.Effect]:
         if not self.acked_newleader:
-            self.committed += take_committed(self.pending, batch.pairs)
+            self.unapplied_commits += take_committed(self.pending, batch.pairs)
             return []
         if batch.type == PacketType.COMMITANDACTIVATE:
             return self._activate_config(batch)
@@ -304,33 +303,18 @@ class Learner:
         if epoch_of(packet.zxid) != self.epoch or self.acked_newleader:
             raise ProtocolViolation(f"NEWLEADER 0x{packet.zxid:x} in {self.epoch}")
         self.acked_newleader = True
-        effects: list[do.Effect] = [
+        return [
             note(NewLeaderReceived(self.epoch)),
             *self.config.accept(packet.data, self.unlogged_proposals),
+            *_in_order(
+                rules.newleader_steps(),
+                write=self._write_history(),
+                fsync=[do.BlockingFsync()],
+                save_epoch=self._save_current_epoch(),
+                ack=self._ack_history(packet.zxid),
+            ),
+            *self._apply_commits(),
         ]
-        acks = [Batch.of(PacketType.ACK, packet.zxid)]
-        if self.pending and not self.observer:
-            acks.append(packet_per_zxid(PacketType.ACK, self.pending))
-        self.history.current_epoch = self.epoch
-        steps: dict[str, list[do.Effect]] = {
-            "write": self._write_history(),
-            "fsync": [do.BlockingFsync()],
-            "save_epoch": [
-                do.SaveEpoch("currentEpoch", self.epoch),
-                note(EpochSaved(self.epoch, self.state)),
-            ],
-            "ack": [self._send(*acks)],
-        }
-        order = rules.newleader_steps()
-        if self.committed:
-            self.history.committed(self.committed)
-            last_disk_step = max("write", "fsync", "save_epoch", key=order.index)
-            steps[last_disk_step].append(do.Deliver(self.committed))
-        for step in order:
-            effects += steps[step]
-        self.unlogged_proposals = []
-        self.committed = []
-        return effects
 
     def _write_history(self) -> list[do.Effect]:
         """Persist the snapshot and the proposals that arrived before NEWLEADER."""
@@ -340,8 +324,32 @@ class Learner:
             effects.append(do.AdoptTree(self.tree_zxid))
         if self.unlogged_proposals:
             effects.append(do.Append(self.unlogged_proposals))
-            self.history.last_zxid = last_zxid_in(self.unlogged_proposals)
+            self.history.last_zxid = self.unlogged_proposals[-1].zxid
+            self.unlogged_proposals = []
         return effects
+
+    def _save_current_epoch(self) -> list[do.Effect]:
+        """Record on disk whose history we hold; our later votes carry this epoch."""
+        self.history.current_epoch = self.epoch
+        return [
+            do.SaveEpoch("currentEpoch", self.epoch),
+            note(EpochSaved(self.epoch, self.state)),
+        ]
+
+    def _ack_history(self, newleader_zxid: int) -> list[do.Effect]:
+        """Acknowledge NEWLEADER, and the proposals that still await their commit."""
+        acks = [Batch.of(PacketType.ACK, newleader_zxid)]
+        if self.pending and not self.observer:
+            acks.append(packet_per_zxid(PacketType.ACK, self.pending))
+        return [self._send(*acks)]
+
+    def _apply_commits(self) -> list[do.Effect]:
+        """Apply the transactions that were committed before NEWLEADER to the tree."""
+        commits, self.unapplied_commits = self.unapplied_commits, []
+        if not commits:
+            return []
+        self.history.committed(commits)
+        return [do.Deliver(commits)]
 
     def _on_up_to_date(self) -> list[do.Effect]:
         self.phase = Phase.BROADCAST
@@ -359,15 +367,14 @@ class Learner:
         """Log the proposals, wait for the disk, and only then acknowledge them."""
         self.history.last_zxid = self._check_order(proposals)
         self.pending += proposals
-        steps: dict[str, do.Effect] = {
-            "write": do.Append(proposals),
-            "fsync": do.FSYNC,
-            "ack": do.Send((UPSTREAM,), [packet_per_zxid(PacketType.ACK, proposals)]),
-        }
-        effects = proposed(self.config.membership, proposals)
-        for step in rules.proposal_steps():
-            effects.append(steps[step])
-        return effects
+        acks = packet_per_zxid(PacketType.ACK, proposals)
+        effects = _in_order(
+            rules.proposal_steps(),
+            write=[do.Append(proposals)],
+            fsync=[do.FSYNC],
+            ack=[do.Send((UPSTREAM,), [acks])],
+        )
+        return record_reconfigs(self.config.membership, proposals) + effects
 
     def _on_inform(self, proposals: Sequence[Proposal]) -> list[do.Effect]:
         """Handle INFORM: log and apply at once, since an observer sends no ACK."""
@@ -390,13 +397,12 @@ class Learner:
         self.history.committed(proposals)
         inform_effects = self.observers.activate(proposals[0], leader)
         effects = [do.Deliver(proposals), *inform_effects]
-        _, entry = proposals[0]
-        return self.config.activate(entry, leader, effects)
+        return self.config.activate(proposals[0].entry, leader, effects)
 
     def _inform_and_activate(self, packet: Batch) -> list[do.Effect]:
         """Handle INFORMANDACTIVATE: a reconfig's proposal and commit in one packet."""
         leader, entry = read_designated_leader(packet)
-        inform_effects = self._on_inform([(packet.zxid, entry)])
+        inform_effects = self._on_inform([Proposal(packet.zxid, entry)])
         if not self.acked_newleader:
             return inform_effects  # NEWLEADER will bring the configuration
         return self.config.activate(entry, leader, inform_effects)
@@ -415,7 +421,7 @@ class Learner:
             case PacketType.PING:
                 return self._on_ping(batch)
             case PacketType.INFORM if self.observer:
-                return self._on_inform(batch.pairs)
+                return self._on_inform(batch.proposals())
             case PacketType.INFORMANDACTIVATE if self.observer:
                 return self._inform_and_activate(batch)
             case PacketType.REVALIDATE:
@@ -484,7 +490,18 @@ class Learner:
         ]
 
     def _send(self, *batches: Batch) -> do.Effect:
-        return do.Send((UPSTREAM,), batches)
+        return do.Send((UPSTREAM,), list(batches))
 
     def __repr__(self) -> str:
         return f"<Learner n{self.sid} of leader n{self.leader}: {self.phase.value}>"
+
+
+def _in_order(order: Sequence[str], **steps: list[do.Effect]) -> list[do.Effect]:
+    """Join the steps' effects in the order that a rule names.
+
+    Our rules name the order in which the caller lists the steps. A student's may not.
+    """
+    effects: list[do.Effect] = []
+    for name in order:
+        effects += steps[name]
+    return effects

@@ -3,12 +3,12 @@
 from collections.abc import Iterable
 
 from node.broadcast import effects as do
-from node.broadcast.history import Proposal
-from node.broadcast.reconfig import proposed, record_config
+from node.broadcast.reconfig import record_config, record_reconfigs
 from node.membership import Membership, new_config
 from node.quorum import Ensemble, read_ensemble
 from node.wire.errors import ProtocolViolation
 from node.wire.quorum import Batch
+from node.wire.txn import Proposal
 
 LEADER_SID_BYTES = 8
 
@@ -42,7 +42,7 @@ class LearnerConfig:
         effects = []
         if config.version != self.membership.last_seen.version:
             effects = record_config(self.membership, config, committed=False)
-        return effects + proposed(self.membership, unlogged_proposals)
+        return effects + record_reconfigs(self.membership, unlogged_proposals)
 
     def on_up_to_date(
         self, pending: Iterable[Proposal], serve_effect: do.Effect

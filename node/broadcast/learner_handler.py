@@ -7,7 +7,6 @@ ZooKeeper's LearnerHandler.
 from enum import IntEnum
 
 from node.broadcast import effects as do
-from node.broadcast.history import Proposal
 from node.broadcast.limits import Limits
 from node.effects import note
 from node.events import LearnerLost, PeerRefused
@@ -20,6 +19,7 @@ from node.wire.quorum import (
     PacketType,
     unpack_learner_info,
 )
+from node.wire.txn import Proposal
 from node.zxid import counter_of, epoch_of, make_zxid
 
 EPOCHS_AHEAD_MAX = 1 << 16  # failed elections never put a voter further ahead than this

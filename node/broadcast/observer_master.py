@@ -15,7 +15,7 @@ from typing import Any
 from node.broadcast import effects as do
 from node.broadcast import events as on
 from node.broadcast.batches import inform_and_activate
-from node.broadcast.history import History, Proposal
+from node.broadcast.history import History
 from node.broadcast.learner_handler import (
     LearnerHandler,
     Stage,
@@ -34,6 +34,7 @@ from node.events import EpochAcked, LearnerJoined, LearnerSynced, NewLeaderAcked
 from node.membership import Membership
 from node.wire.errors import ProtocolViolation
 from node.wire.quorum import Batch, PacketType, unpack_request, unpack_touches
+from node.wire.txn import Proposal
 from node.zxid import counter_of, epoch_of, make_zxid
 
 # Packets to forward to the leader.  They are parsed first, so a malformed one closes

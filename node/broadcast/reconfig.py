@@ -3,11 +3,11 @@
 from collections.abc import Iterable
 
 from node.broadcast import effects as do
-from node.broadcast.history import Proposal
 from node.effects import note
 from node.events import ConfigActivated, ConfigProposed, QuorumGrouped
-from node.membership import Membership, new_configs
+from node.membership import Membership, new_config
 from node.quorum import Ensemble
+from node.wire.txn import Proposal
 from node.zxid import make_zxid
 
 
@@ -39,14 +39,17 @@ def record_config(
     return effects
 
 
-def proposed(membership: Membership, proposals: Iterable[Proposal]) -> list[do.Effect]:
+def record_reconfigs(
+    membership: Membership, proposals: Iterable[Proposal]
+) -> list[do.Effect]:
     """Persist the configuration of a reconfig proposal before it is logged.
 
     From here on, a commit needs majorities of both the old and the new configuration.
     """
     effects: list[do.Effect] = []
-    for config in new_configs(proposals):
-        effects += record_config(membership, config, committed=False)
+    for proposal in proposals:
+        if (config := new_config(proposal.entry)) is not None:
+            effects += record_config(membership, config, committed=False)
     return effects
 
 

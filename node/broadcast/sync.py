@@ -14,11 +14,12 @@ from typing import NamedTuple
 
 from node import rules
 from node.broadcast import effects as do
-from node.broadcast.history import History, Proposal, last_zxid_in
+from node.broadcast.history import History
 from node.broadcast.learner_handler import LearnerHandler
 from node.effects import note
 from node.events import SyncPlanned
 from node.wire.quorum import Batch, PacketType
+from node.wire.txn import Proposal
 from node.zxid import counter_of
 
 # The window advances while the log is read, so also read what it may drop meanwhile.
@@ -39,7 +40,7 @@ class SyncPlan(NamedTuple):
             return Batch.of(PacketType.TRUNC, self.truncate_to)
         if self.mode == "SNAP":
             return Batch.of(PacketType.SNAP, newest_zxid)
-        reached_zxid = last_zxid_in(self.missing) if self.missing else learner_last_zxid
+        reached_zxid = self.missing[-1].zxid if self.missing else learner_last_zxid
         return Batch.of(PacketType.DIFF, reached_zxid)
 
     def replay(self) -> list[Batch]:
@@ -113,9 +114,7 @@ def request_log_read(
     zxid on our own disk.
     """
     reached_zxid = (
-        last_zxid_in(learner.txns_from_log)
-        if learner.txns_from_log
-        else learner.last_zxid
+        learner.txns_from_log[-1].zxid if learner.txns_from_log else learner.last_zxid
     )
     oldest_zxid, _ = history.window
     is_before_window = counter_of(reached_zxid) and reached_zxid < oldest_zxid
@@ -148,9 +147,9 @@ def plan_sync(
     oldest_zxid, newest_zxid = history.window
     if history.force_snap_sync:
         return SyncPlan("SNAP", "forced")
-    from_log = bool(older_proposals) and last_zxid_in(older_proposals) >= oldest_zxid
+    from_log = bool(older_proposals) and older_proposals[-1].zxid >= oldest_zxid
     known = (
-        [*older_proposals, *history.after(last_zxid_in(older_proposals))]
+        [*older_proposals, *history.after(older_proposals[-1].zxid)]
         if from_log
         else history.recent
     )
@@ -180,4 +179,4 @@ def plan_sync(
 
 
 def _txns_after(last_zxid: int, txns: Sequence[Proposal]) -> tuple[Proposal, ...]:
-    return tuple((zxid, entry) for zxid, entry in txns if zxid > last_zxid)
+    return tuple(txn for txn in txns if txn.zxid > last_zxid)

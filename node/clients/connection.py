@@ -5,6 +5,8 @@ from typing import NamedTuple
 
 from node.sasl.digest_md5 import DigestServer
 from node.wire.client import Id, Op
+from node.wire.operations import show_operation
+from node.zxid import show
 
 # Connection states; plain ints, since the hot path compares them.
 GREETING, CONNECTING, OPEN = range(3)
@@ -53,6 +55,9 @@ class Pending(NamedTuple):
     op: int
     body: bytes
     at_ms: int  # when it arrived
+
+    def __repr__(self) -> str:
+        return f"Pending({show_operation(self.op, self.body)}, xid={self.xid})"
 
 
 class Latency:
@@ -138,7 +143,7 @@ class Connection:
         self.login: DigestServer | None = None  # the SASL login in progress
         self.state = GREETING
         self.out: list[bytes] = []  # to be written, in order; the shell empties it
-        self.unsent_bytes = 0  # bytes in `out`; small replies are not counted
+        self.unsent_bytes = 0  # bytes in `out`; of a fast read, only the data
         self.reserved_bytes = 0  # bytes of replies to the reads in `pending`, estimated
         self.largest_write = 0  # size of the largest write in `pending`
         # Complete requests are buffered until `out` is written.
@@ -184,3 +189,6 @@ class Connection:
     def last_op_name(self) -> str:
         """Return the last operation as `cons` shows it."""
         return OPERATION_NAMES.get(self.last_op, "NA")
+
+    def __repr__(self) -> str:
+        return f"<Connection from {self.address}, session {show(self.session)}>"

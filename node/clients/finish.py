@@ -9,7 +9,14 @@ from collections.abc import Callable, Iterable
 from itertools import zip_longest
 
 from node.clients.audit import audit_events, session_end_events
-from node.clients.connection import OPEN, PENDING_MAX, Connection, Pending
+from node.clients.connection import (
+    OPEN,
+    PENDING_MAX,
+    UNSENT_BYTES_MAX,
+    Connection,
+    Pending,
+)
+from node.clients.fast_reads import FAST_READ_OPS, answer_fast
 from node.clients.handshake import Handshaker
 from node.clients.multi import requested_types
 from node.clients.reads import event_frame
@@ -131,13 +138,25 @@ class FinalProcessor:
                 if not conn.syncs_done:
                     break
                 self._answer_sync(conn, pending.popleft(), now_ms)
-            elif took_ms := self.state.reads.answer_simple_reads(conn, now_ms):
+            elif took_ms := self._answer_fast_reads(conn, now_ms):
                 self.state.count_reads(conn, took_ms)
             else:
                 self.state.answer(conn, pending.popleft(), now_ms)
         if conn.paused and len(pending) <= PENDING_MAX // 2:
             conn.paused = False
             self.state.dirty[conn] = None  # so the shell resumes reading
+
+    def _answer_fast_reads(self, conn: Connection, now_ms: int) -> list[int]:
+        """Answer queued reads while the fast path takes them; return their waits."""
+        tree = self.state.tree
+        took_ms = []
+        while conn.pending and conn.unsent_bytes <= UNSENT_BYTES_MAX:
+            xid, op, body, at_ms = conn.pending[0]
+            if op not in FAST_READ_OPS or not answer_fast(tree, conn, xid, op, body):
+                break
+            conn.pending.popleft()
+            took_ms.append(now_ms - at_ms)
+        return took_ms
 
     def _answer_sync(self, conn: Connection, request: Pending, now_ms: int) -> None:
         conn.syncs_done -= 1

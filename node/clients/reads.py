@@ -1,15 +1,14 @@
 """Requests served without the leader: reads, watches and whoAmI.
 
 Every server answers these from its own tree, as of the last transaction it has applied:
-fast, and possibly a little behind. The two hottest, getData and exists without a watch,
-are answered in `node.clients.service` in the loop that splits the frames, with the same
-behaviour as here. Based on ZooKeeper's FinalRequestProcessor.
+fast, and possibly a little behind. `node.clients.fast_reads` is a shortcut for the two
+most frequent. Based on ZooKeeper's FinalRequestProcessor.
 """
 
 import struct
 from collections.abc import Callable
 
-from node.clients.connection import UNSENT_BYTES_MAX, Connection
+from node.clients.connection import Connection
 from node.clients.request import Refused
 from node.tree.acl import AclList, mask_digests
 from node.tree.watches import (
@@ -55,12 +54,6 @@ from node.wire.jute import (
 SYNC_CONNECTED = 3
 _Paths = tuple[str, ...] | None
 MULTI_READ_MAX = 16 << 20  # bytes of one answer: no client accepts a larger one
-_SIMPLE_READ_OPS = frozenset((Op.GET_DATA, Op.EXISTS))
-_unpack_int, _pack_size, _pack_reply_header = (
-    INT.unpack_from,
-    INT.pack,
-    REPLY_HEADER.pack,
-)
 
 
 def event_frame(event_type: int, path: str, zxid: int) -> bytes:
@@ -103,48 +96,6 @@ class Reads:
             return self._handlers[op](conn, body)
         except (MalformedRecord, struct.error):
             raise Refused(Err.MARSHALLING) from None
-
-    def answer_simple_reads(self, conn: Connection, now_ms: int) -> list[int]:
-        """Answer plain reads at the head of the queue; return how long each waited.
-
-        When a client pipelines requests, most of its reads wait behind a write.  So
-        they get their own loop, like reads that do not wait (`Service._serve`).
-        Anything but a plain read of a world-readable node is left to `answer`.
-        """
-        pending = conn.pending
-        out = conn.out
-        took_ms = []
-        get_node = self.tree.nodes.get
-        granted = self.tree.acls.world.get
-        zxid = self.tree.processed_zxid
-        while pending and conn.unsent_bytes <= UNSENT_BYTES_MAX:
-            xid, op, body, at_ms = pending[0]
-            size = len(body) - INT.size - 1  # of the path; the watch flag follows it
-            if (
-                op not in _SIMPLE_READ_OPS
-                or size < 0
-                or body[-1]
-                or _unpack_int(body)[0] != size
-            ):
-                break
-            node = get_node(str(body[4:-1], "utf-8", "replace"))
-            if not node or node.data is None or not granted(node.acl, 0) & Perm.READ:
-                break
-            stat = node.stat or node.packed_stat()
-            size = len(node.data)
-            if op == Op.EXISTS:
-                out += (_pack_reply_header(84, xid, zxid, 0), stat)
-            else:
-                out += (
-                    _pack_reply_header(88 + size, xid, zxid, 0),
-                    _pack_size(size),
-                    node.data,
-                    stat,
-                )
-                conn.unsent_bytes += size
-            took_ms.append(now_ms - at_ms)
-            pending.popleft()
-        return took_ms
 
     def _get_data(self, conn: Connection, body: bytes) -> bytes:
         path, watch = _path_and_watch(body)

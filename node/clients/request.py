@@ -4,6 +4,8 @@ from dataclasses import dataclass
 from typing import Any
 
 from node.wire.client import Id
+from node.wire.operations import show_operation
+from node.zxid import show
 
 
 @dataclass(slots=True)  # one per write: twice as fast as a NamedTuple to make and read
@@ -16,6 +18,10 @@ class Request:
     body: bytes  # what followed the request's header
     ids: tuple[Id, ...]  # the client's authenticated identities
     owner: Any  # who serves the session: the Service here, or a learner
+
+    def __repr__(self) -> str:
+        operation = show_operation(self.op, self.body)
+        return f"Request({operation}, session={show(self.session)}, cxid={self.cxid})"
 
 
 class Refused(Exception):

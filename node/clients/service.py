@@ -10,7 +10,6 @@ write's commit, even if the write came on an earlier connection: see
 `Handshaker._await_earlier_writes`.  Otherwise sessions do not wait for each other.
 """
 
-import struct
 from collections.abc import Callable, Iterable
 
 from node.clients.auth import add_certificate_id
@@ -21,6 +20,7 @@ from node.clients.connection import (
     Connection,
     Pending,
 )
+from node.clients.fast_reads import FAST_READ_OPS, answer_fast
 from node.clients.finish import FinalProcessor
 from node.clients.handshake import Handshaker
 from node.clients.logins import OPS_WITHOUT_LOGIN, Logins
@@ -36,23 +36,16 @@ from node.clients.state import (
 )
 from node.events import ClientLost, SessionRefused
 from node.tree.apply import TxnResult
-from node.tree.znodes import Tree, Znode
+from node.tree.znodes import Tree
 from node.wire import limits
-from node.wire.client import REPLY_HEADER, Err, Op, Perm
+from node.wire.client import REQUEST_HEADER, Err, Op
 from node.wire.jute import INT
 
 HANDSHAKE_TIMEOUT_MS = 10_000  # how long a connection may take to open a session
-REQUEST_HEADER_BYTES = 8  # xid and type: the smallest possible request
-LARGE_REPLY_BYTES = 4096  # replies this large count toward back pressure
-
-# What the hot loop needs, as globals: each saves an attribute lookup.
-_REQUEST_HEAD = struct.Struct(">iiii")  # frame length, xid, type, and the path's length
-_SHORT_HEAD = struct.Struct(">iii")  # of a frame without a path, at a chunk's end
-_DATA_REPLY_HEAD = struct.Struct(">iiqii")  # a reply's head and the data's length
-_unpack_head, _unpack_short_head = _REQUEST_HEAD.unpack_from, _SHORT_HEAD.unpack_from
-_pack_reply, _pack_data = REPLY_HEADER.pack, _DATA_REPLY_HEAD.pack
-_new_tuple = tuple.__new__  # makes a NamedTuple in half the time
-_GET_DATA, _EXISTS, _READ = Op.GET_DATA, Op.EXISTS, Perm.READ
+LENGTH_BYTES = INT.size  # before every request: the length of the rest
+BODY_OFFSET = REQUEST_HEADER.size  # after that length, the xid and the type
+REQUEST_MIN_BYTES = BODY_OFFSET - LENGTH_BYTES  # the length of a request without a body
+_unpack_header = REQUEST_HEADER.unpack_from
 
 
 def _missing_nonce_source() -> str:
@@ -253,87 +246,58 @@ class Service:
             self._buffer_partial_frame(conn, chunk[at:] if at else chunk)
 
     def _serve(self, conn: Connection, chunk: bytes, now_ms: int) -> int:
-        """Answer or queue every complete frame; return the offset of the rest.
+        """Split a chunk into requests and handle each; return the offset of the rest.
 
-        This loop is the server's hot path, so it is written for speed: one `unpack`
-        gives length, xid, type and path length of a frame; getData and exists of a
-        readable node without a watch are answered on the spot from the packed Stat that
-        the znode keeps, and the pieces of all replies are joined once per chunk, by the
-        port that writes them; writes nearly always go straight to the leader.
-        Everything else takes the readable path through `_request`.
+        A write goes to `_request`, and so does any read that the fast path declines.
         """
-        tree, out, pending = self.state.tree, conn.out, conn.pending
-        nodes, fast_ops = self._fast_path_nodes_and_ops(conn)
-        get_node, perms_of, submit = (nodes.get, tree.acls.world.get, self.state.submit)
-        zxid, end = tree.processed_zxid, len(chunk)
-        at = answered = others = 0
+        tree = self.state.tree
+        is_authenticated = self._logins.may_forward(conn)
+        chunk_end = len(chunk)
+        start = received = fast_reads = 0
         xid, op = conn.last_cxid, conn.last_op
-        while conn.unsent_bytes + conn.reserved_bytes <= UNSENT_BYTES_HIGH:
-            if end - at >= 16:
-                length, xid, op, path_length = _unpack_head(chunk, at)
-            elif end - at >= 12:
-                length, xid, op, path_length = *_unpack_short_head(chunk, at), -1
+        while start + BODY_OFFSET <= chunk_end and not conn.closing:
+            if conn.unsent_bytes + conn.reserved_bytes > UNSENT_BYTES_HIGH:
+                break
+            length, xid, op = _unpack_header(chunk, start)
+            end = start + LENGTH_BYTES + length
+            if end > chunk_end or length < REQUEST_MIN_BYTES:
+                break  # incomplete or malformed: see `_buffer_partial_frame`
+            body = chunk[start + BODY_OFFSET : end]
+            # A read must not overtake the client's pending requests.
+            may_be_fast = op in FAST_READ_OPS and is_authenticated and not conn.pending
+            if may_be_fast and answer_fast(tree, conn, xid, op, body):
+                fast_reads += 1
             else:
-                break
-            stop = at + 4 + length
-            if stop > end or length < REQUEST_HEADER_BYTES:
-                break
-            if (
-                (op == _GET_DATA or op == _EXISTS)  # noqa: PLR1714, SIM109 (speed)
-                and path_length == length - 13
-                and not chunk[stop - 1]  # no watch
-                and not pending
-            ):
-                node = get_node(chunk[at + 16 : stop - 1].decode("utf-8", "replace"))
-                if node and node.data is not None and perms_of(node.acl, 0) & _READ:
-                    stat, data = node.stat or node.packed_stat(), node.data
-                    if op == _EXISTS:
-                        out += (_pack_reply(84, xid, zxid, 0), stat)
-                    else:
-                        size = len(data)
-                        out += (_pack_data(88 + size, xid, zxid, 0, size), data, stat)
-                        conn.unsent_bytes += size if size > LARGE_REPLY_BYTES else 0
-                    answered += 1
-                    at = stop
-                    continue
-            (submit if op in fast_ops else self._request)(
-                conn, _new_tuple(Pending, (xid, op, chunk[at + 12 : stop], now_ms))
-            )
-            others += 1
-            at = stop
-            if conn.closing:
-                break
+                self._request(conn, Pending(xid, op, body, now_ms))
+            received += 1
+            start = end
         conn.update_back_pressure()
-        if answered or others:
-            conn.last_op = op
-            conn.last_cxid = xid if xid >= 0 else conn.last_cxid  # a ping's is negative
-            self._count(conn, answered, others, now_ms)
-        return at
+        if received:
+            self._count_received(conn, received, xid, op)
+        if fast_reads:
+            self._count_fast_reads(conn, fast_reads)
+        return start
 
-    def _fast_path_nodes_and_ops(
-        self, conn: Connection
-    ) -> tuple[dict[str, Znode], frozenset[int]]:
-        """Return the nodes and the request types that may take the fast path."""
-        if self.settings.auth.enforced_schemes and not self._logins.may_forward(conn):
-            return {}, frozenset()  # `_request` checks who must log in first
-        rules = self.state.read_only or conn.session in self.state.local
-        return self.state.tree.nodes, frozenset() if rules else WRITE_OPS
+    def _count_received(self, conn: Connection, count: int, xid: int, op: int) -> None:
+        """Keep the session alive, and count requests; `xid` and `op` are the latest."""
+        self.state.touched[conn.session] = conn.timeout_ms
+        self.state.recved += count
+        conn.recved += count
+        conn.last_op = op
+        if xid >= 0:  # a ping's is negative
+            conn.last_cxid = xid
 
-    def _count(self, conn: Connection, answered: int, others: int, now_ms: int) -> None:
-        """Update the counters, once per chunk."""
+    def _count_fast_reads(self, conn: Connection, count: int) -> None:
+        """Count replies that took no time, and have the port write them."""
         state = self.state
-        state.touched[conn.session] = conn.timeout_ms
-        conn.recved += answered + others
-        state.recved += answered + others
-        if answered:
-            conn.sent += answered
-            state.sent += answered
-            conn.latency.add(0, answered)
-            state.latency.add(0, answered)
-            state.read_latency.add(0, answered)
-            conn.last_zxid = state.tree.processed_zxid
-            conn.last_response_ms = now_ms
-            state.dirty[conn] = None
+        state.sent += count
+        conn.sent += count
+        conn.latency.add(0, count)
+        state.latency.add(0, count)
+        state.read_latency.add(0, count)
+        conn.last_zxid = state.tree.processed_zxid
+        conn.last_response_ms = state.now_ms
+        state.dirty[conn] = None
 
     def _buffer_partial_frame(self, conn: Connection, rest: bytes) -> None:
         """Buffer an incomplete frame once its length has been validated.
@@ -344,7 +308,7 @@ class Service:
         conn.bytes_needed = INT.size
         if len(rest) >= INT.size and conn.state != CONNECTING:
             (length,) = INT.unpack_from(rest)
-            min_length = REQUEST_HEADER_BYTES if conn.state == OPEN else 0
+            min_length = REQUEST_MIN_BYTES if conn.state == OPEN else 0
             conn.bytes_needed = INT.size + length
             if not min_length <= length <= limits.buffer_max:
                 self.state.close(

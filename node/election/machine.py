@@ -69,6 +69,9 @@ class Elected(NamedTuple):
     state: PeerState
     vote: Vote
 
+    def __repr__(self) -> str:
+        return f"Elected(state={self.state.name}, vote={self.vote})"
+
 
 class ElectionTimeouts(NamedTuple):
     """The election timeouts, in milliseconds."""
@@ -258,27 +261,19 @@ class Election:
             return []  # one of us lost its history (ZOOKEEPER-261): it may not vote
         if notification.round < self.round:
             if self.sid in self.candidates:
-                # It lags; show it the newer round.
+                # The sender lags: its vote does not count, and we show it our round.
                 return [self._send_vote(received.sender)]
+            # A server that cannot win has no round of its own, and joins an older one
+            # too. But only once: with two live rounds it would alternate forever.
             if self.joined_older_round:
-                return []  # with two live rounds we would alternate forever
+                return []
             self.joined_older_round = True
         their_vote = Vote(
             notification.leader, notification.zxid, notification.peer_epoch
         )
         effects: list[Effect] = []
-        # A server that cannot win has no round of its own.
         if notification.round != self.round:
-            effects.append(
-                note(RoundJoined(self.round, notification.round, received.sender))
-            )
-            self.round = notification.round
-            self.ballots = {}
-            winner = (
-                their_vote if rules.vote_beats(their_vote, self.ballot) else self.ballot
-            )
-            effects += self._adopt_vote(winner, received)
-            effects += self._broadcast_vote()
+            effects += self._join_round(their_vote, received)
         elif rules.vote_beats(their_vote, self.vote):
             effects += self._adopt_vote(their_vote, received)
             effects += self._broadcast_vote()
@@ -289,26 +284,27 @@ class Election:
         self.ballots[received.sender] = received
         return effects + self._count()
 
+    def _join_round(self, their_vote: Vote, received: VoteReceived) -> list[Effect]:
+        """Move to the sender's round, normally a newer one, and vote afresh.
+
+        Votes count only in their own round. So we drop the ballots that we have
+        collected, and compare the sender's vote with our initial one, not with a vote
+        that we adopted in the old round.
+        """
+        new_round = received.notification.round
+        joined = note(RoundJoined(self.round, new_round, received.sender))
+        self.round = new_round
+        self.ballots = {}
+        vote = their_vote if rules.vote_beats(their_vote, self.ballot) else self.ballot
+        return [joined, *self._adopt_vote(vote, received), *self._broadcast_vote()]
+
     def _adopt_vote(self, vote: Vote, received: VoteReceived) -> list[Effect]:
-        old, self.vote = self.vote, vote
-        if old == vote:
+        """Make this vote ours."""
+        if vote == self.vote:
             return []
-        self.agreed = False  # any quorum was for the previous vote
-        reason = "newer round"
-        if rules.vote_beats(vote, old):
-            reason = reason_for_win(vote, old)
-        changed = VoteChanged(
-            self.round,
-            old.leader,
-            vote.leader,
-            reason,
-            received.sender,
-            old.zxid,
-            vote.zxid,
-            old.peer_epoch,
-            vote.peer_epoch,
-        )
-        return [note(changed, received.id)]
+        old, self.vote = self.vote, vote
+        self.agreed = False  # any quorum was for the old vote
+        return [note(self._changed_event(old, received), received.id)]
 
     def _count(self) -> list[Effect]:
         """Start the final wait when a quorum agrees; stop it if the quorum is lost."""
@@ -412,6 +408,24 @@ class Election:
             self.round,
             self.vote.peer_epoch,
             config=self.membership.committed.config,
+        )
+
+    # --- events for the narration -----------------------------------------
+
+    def _changed_event(self, old: Vote, received: VoteReceived) -> VoteChanged:
+        reason = "newer round"
+        if rules.vote_beats(self.vote, old):
+            reason = reason_for_win(self.vote, old)
+        return VoteChanged(
+            self.round,
+            old.leader,
+            self.vote.leader,
+            reason,
+            received.sender,
+            old.zxid,
+            self.vote.zxid,
+            old.peer_epoch,
+            self.vote.peer_epoch,
         )
 
     def _received_event(self, received: VoteReceived) -> NotificationReceived:

@@ -7,12 +7,10 @@ whole tree is faster.  After ZKDatabase.getProposalsFromTxnLog.
 from node.storage.disk import Disk, StorageError
 from node.storage.snapshot import snapshot_names
 from node.storage.txnlog import TxnLog
-from node.wire.txn import shorten_close_session
+from node.wire.txn import Proposal, shorten_close_session
 
 SNAPSHOT_SIZE_FACTOR = 0.33  # snapshotSizeFactor
 DIFF_BYTES_MAX = 8 << 20  # regardless of the tree's size: a DIFF is sent in one go
-
-Txns = list[tuple[int, bytes]]
 
 
 class LogReader:
@@ -29,21 +27,21 @@ class LogReader:
         # another tree's history: Java leaves such files behind.
         self.since = 0
 
-    def read(self, first: int, last: int) -> Txns:
+    def read(self, first: int, last: int) -> list[Proposal]:
         """Return the durable transactions from `first` to `last`.
 
         The result is empty if `first` is not in the log or too much follows it.
         """
         if first < self.since:
             return []
-        txns: Txns = []
+        txns: list[Proposal] = []
         try:
             bytes_left = self._bytes_max()
             for zxid, entry in TxnLog(self.log_disk).read(first - 1, last):
                 bytes_left -= len(entry)
                 if bytes_left < 0 or (not txns and zxid != first):
                     return []
-                txns.append((zxid, shorten_close_session(entry)))
+                txns.append(Proposal(zxid, shorten_close_session(entry)))
         except (StorageError, OSError):  # a gap, or purged meanwhile
             return []
         return txns

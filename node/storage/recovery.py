@@ -15,7 +15,7 @@ from node.tree.apply import apply
 from node.tree.znodes import Tree
 from node.wire import limits
 from node.wire.jute import MalformedRecord
-from node.wire.txn import shorten_close_session
+from node.wire.txn import Proposal, shorten_close_session
 
 SNAPSHOTS_TRIED_MAX = 100
 
@@ -27,7 +27,7 @@ class Recovery(NamedTuple):
     last_zxid: int  # of snapshot and log together
     snapshot_zxid: int  # -1: there was none
     replayed: int  # transactions taken from the log
-    recent: list[tuple[int, bytes]]  # the last of them, oldest first
+    recent: list[Proposal]  # the last of them, oldest first
     torn: bool  # a partial record was dropped
     lost: bool = False  # nothing was found, although a database was expected
 
@@ -51,7 +51,7 @@ def recover(snap_disk: Disk, log_disk: Disk, *, trust_log: bool = False) -> Reco
     if empty_logs is not None:
         log_disk.remove(empty_logs)
     log = TxnLog(log_disk)
-    recent: deque[tuple[int, bytes]] = deque()
+    recent: deque[Proposal] = deque()
     replayed = recent_bytes = 0
     recorded_zxid, recorded_digest = tree.digest.recorded
     if 0 < recorded_zxid == snapshot_zxid:  # nothing changed while it was written
@@ -63,12 +63,12 @@ def recover(snap_disk: Disk, log_disk: Disk, *, trust_log: bool = False) -> Reco
             raise StorageError(f"log, zxid 0x{zxid:x}: {error}") from error
         if zxid == recorded_zxid:
             tree.digest.compare(zxid, recorded_digest)
-        recent.append((zxid, shorten_close_session(entry)))
-        recent_bytes += len(recent[-1][1])
+        recent.append(Proposal(zxid, shorten_close_session(entry)))
+        recent_bytes += len(recent[-1].entry)
         while (
             len(recent) > limits.COMMIT_LOG_COUNT or recent_bytes > limits.WINDOW_BYTES
         ):
-            recent_bytes -= len(recent.popleft()[1])
+            recent_bytes -= len(recent.popleft().entry)
         replayed += 1
     last_zxid = tree.processed_zxid
     return Recovery(tree, last_zxid, snapshot_zxid, replayed, list(recent), log.torn)

@@ -19,7 +19,7 @@ from node.storage.disk import Disk, StorageError
 from node.storage.names import zxid_after_prefix
 from node.wire import limits
 from node.wire.txn import HEADER_BYTES, zxid_of
-from node.zxid import is_next_zxid
+from node.zxid import hex_repr, is_next_zxid
 
 PREFIX = "log."
 HEADER = struct.pack(">4siq", b"ZKLG", 2, 0)
@@ -33,6 +33,7 @@ READ_CHUNK_BYTES = 1 << 20
 _RECORD_HEADER = struct.Struct(">qi")  # checksum of the entry, its length
 
 
+@hex_repr
 class LogBatch(NamedTuple):
     """The entries that one `write` makes durable; None in `items` rolls the log."""
 

@@ -51,12 +51,14 @@ from node.wire.txn import (
     MultiTxn,
     digest_in,
 )
+from node.zxid import show
 
 Trigger = tuple[int, str, int]  # event type, path, number of the node's ACL
 
 _EPHEMERAL_AND_CVERSION = struct.Struct(
     ">?i"
 )  # after the ACL of a plain node: ephemeral, cversion
+_DIGEST_VERSION_BYTES = slice(-DIGEST.size, -LONG.size)  # if an entry ends with one
 _PLAIN_CREATE_OPS = frozenset((Op.CREATE, Op.CREATE2))
 
 _unpack_header = HEADER.unpack_from
@@ -98,6 +100,9 @@ class TxnResult:
         self.body = b""  # in a multi: the reply's body, packed after this operation
         self.stat = b""  # in a multi: a created node's Stat, for a create2
 
+    def __repr__(self) -> str:
+        return f"<TxnResult {show(self.zxid)}: path={self.path!r}, err={self.err}>"
+
 
 def apply(tree: Tree, entry: bytes) -> TxnResult:
     """Apply one transaction to the tree and return the result.
@@ -120,7 +125,8 @@ def apply(tree: Tree, entry: bytes) -> TxnResult:
     # Last, so that a snapshot begun inside a multi cannot claim the whole of it.
     if zxid > tree.processed_zxid:  # noqa: PLR1730 (faster than max)
         tree.processed_zxid = zxid
-    if entry[-12:-8] == DIGEST_PREFIX or not zxid % HISTORY_INTERVAL:
+    may_have_digest = entry[_DIGEST_VERSION_BYTES] == DIGEST_PREFIX
+    if may_have_digest or not zxid % HISTORY_INTERVAL:
         _check_digest(tree, zxid, entry)
     return applied
 

@@ -391,6 +391,8 @@ def multi_error(err: int) -> bytes:
     return INT.pack(Op.ERROR) + b"\0" + INT.pack(err) + INT.pack(err)
 
 
+# length of what follows, xid, type: the head of every request
+REQUEST_HEADER = struct.Struct(">iii")
 # length of what follows, xid, zxid, err: the head of every reply
 REPLY_HEADER = struct.Struct(">iiqi")
 REPLY_HEAD_BYTES = 16  # xid, zxid and err, without the length

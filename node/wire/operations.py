@@ -1,6 +1,9 @@
-"""Short names for client requests, by which a lab selects and reports them."""
+"""Short names for client requests, for a lab's faults and reports, and debuggers."""
+
+from contextlib import suppress
 
 from node.wire.client import Op
+from node.wire.jute import MalformedRecord, read_buffer
 
 WRITE_OP_NAMES = {
     Op.CREATE: "create",
@@ -28,3 +31,20 @@ OP_SELECTORS = (
     "any",
     *dict.fromkeys([*WRITE_OP_NAMES.values(), *READ_OP_NAMES.values()]),
 )
+
+_NAMES = {
+    **{op: name.lower() for name, op in vars(Op).items() if name.isupper()},
+    **WRITE_OP_NAMES,
+    **READ_OP_NAMES,
+}
+_OPS_WITH_PATH = {*WRITE_OP_NAMES, *READ_OP_NAMES, Op.DELETE_CONTAINER} - {Op.MULTI}
+
+
+def show_operation(op: int, record: bytes) -> str:
+    """Return the operation and path of a request or transaction: `create /a`."""
+    name = _NAMES.get(op, f"op {op}")
+    if op in _OPS_WITH_PATH:
+        with suppress(MalformedRecord):
+            path, _ = read_buffer(record, 0)
+            return f"{name} {(path or b'').decode('utf-8', 'replace')}"
+    return name

@@ -9,16 +9,18 @@ link one chunk holds dozens.
 
 import struct
 from collections.abc import Iterable, Sequence
+from contextlib import suppress
 from enum import IntEnum
-from functools import lru_cache
+from functools import lru_cache, partial
 from itertools import zip_longest
 from typing import Any, NamedTuple
 
 from node.wire import limits
 from node.wire.client import Id
 from node.wire.errors import ProtocolViolation
-from node.wire.txn import shorten_close_session
-from node.zxid import show_value
+from node.wire.operations import show_operation
+from node.wire.txn import Proposal, shorten_close_session
+from node.zxid import show, show_value
 
 PROTOCOL_VERSION = 0x10000
 AUTHINFO_MAX = 1024  # ids
@@ -68,8 +70,7 @@ class Batch(NamedTuple):
     """Consecutive packets of one type, handled as a batch.
 
     Most batches are a single packet, with a `zxid` and `data`.  Broadcast packets
-    arrive in hundreds, so they are stored as plain (zxid, data) tuples, which are five
-    times faster to build.  A PROPOSAL's tuple is used directly as the transaction.
+    arrive in hundreds, so each is stored as a plain (zxid, data) tuple.
     """
 
     type: int
@@ -98,8 +99,17 @@ class Batch(NamedTuple):
         """The zxid of the last packet."""
         return self.pairs[-1][0]
 
+    def proposals(self) -> list[Proposal]:
+        """Return the transactions that PROPOSAL or INFORM packets carry."""
+        return list(map(_new_proposal, self.pairs))
+
     def __repr__(self) -> str:
         name = next((t.name for t in PacketType if t == self.type), self.type)
+        if self.type in _TXN_TYPES:
+            return f"Batch({name}, {self.proposals()})"
+        if self.type == PacketType.REQUEST:
+            with suppress(ProtocolViolation):
+                return f"Batch({name}, {[unpack_request(d) for _, d in self.pairs]})"
         zxids = ", ".join(show_value("zxid", zxid) for zxid, _ in self.pairs)
         return f"Batch({name}, zxids=[{zxids}])"
 
@@ -121,12 +131,20 @@ class ForwardedRequest(NamedTuple):
     body: bytes
     ids: tuple[Id, ...] = ()  # the client's identities: the packet's authinfo
 
+    def __repr__(self) -> str:
+        operation = show_operation(self.op, self.body)
+        session = show(self.session)
+        return f"ForwardedRequest({operation}, session={session}, cxid={self.cxid})"
+
 
 _PACKET_HEADER = struct.Struct(">iqi")  # type, zxid, length of data
 _INT = struct.Struct(">i")
 _NO_AUTHINFO = b"\xff\xff\xff\xff"  # null, as jute has it
 _NO_DATA_OR_AUTHINFO = 2 * _NO_AUTHINFO  # neither data nor authinfo
 _EMPTY_PACKET = struct.Struct(">iqii")  # a packet with neither data nor authinfo
+_HEADER_BYTES = _PACKET_HEADER.size
+_PACKET_MIN_BYTES = _EMPTY_PACKET.size
+_DATA_LENGTH_OFFSET = _HEADER_BYTES - _INT.size
 _LEARNER_INFO = struct.Struct(">qiq")
 _REQUEST_HEADER = struct.Struct(">qii")
 _SESSION_TOUCH = struct.Struct(">qi")
@@ -137,6 +155,7 @@ _unpack_head, _pack_empty, _pack_head = (
     _PACKET_HEADER.pack,
 )
 _new_tuple = tuple.__new__  # makes a NamedTuple in half the time
+_new_proposal = partial(_new_tuple, Proposal)
 _SNAP = int(PacketType.SNAP)
 _TXN_TYPES = (PacketType.PROPOSAL, PacketType.INFORM)
 
@@ -193,9 +212,8 @@ def unpack_packets(buffer: bytes, at: int = 0) -> tuple[list[Batch], int]:
     a tree rather than a packet.
     """
     batches: list[Batch] = []
-    while len(buffer) - at >= _EMPTY_PACKET.size:
-        bare = buffer.startswith(_NO_DATA_OR_AUTHINFO, at + 12)
-        if bare:
+    while len(buffer) - at >= _PACKET_MIN_BYTES:
+        if buffer.startswith(_NO_DATA_OR_AUTHINFO, at + _DATA_LENGTH_OFFSET):
             batch, at = _unpack_empty_packets(buffer, at)
         else:
             batch, at = _unpack_batch(buffer, at)
@@ -211,14 +229,15 @@ def _unpack_empty_packets(buffer: bytes, at: int) -> tuple[Batch, int]:
     """Read packets with neither data nor authinfo, as ACK and COMMIT are."""
     kind = _unpack_head(buffer, at)[0]
     pairs = []
-    end = len(buffer) - (len(buffer) - at) % 20 if kind in BROADCAST_TYPES else at + 20
-    for next_kind, zxid, length, ids in _EMPTY_PACKET.iter_unpack(
-        memoryview(buffer)[at:end]
-    ):
+    count_max = (
+        (len(buffer) - at) // _PACKET_MIN_BYTES if kind in BROADCAST_TYPES else 1
+    )
+    packets = memoryview(buffer)[at : at + count_max * _PACKET_MIN_BYTES]
+    for next_kind, zxid, length, ids in _EMPTY_PACKET.iter_unpack(packets):
         if next_kind != kind or length != -1 or ids != -1:
             break
         pairs.append((zxid, None))
-    return _new_tuple(Batch, (kind, pairs, ())), at + 20 * len(pairs)
+    return _new_tuple(Batch, (kind, pairs, ())), at + _PACKET_MIN_BYTES * len(pairs)
 
 
 def _unpack_batch(buffer: bytes, at: int) -> tuple[Batch, int]:
@@ -229,13 +248,14 @@ def _unpack_batch(buffer: bytes, at: int) -> tuple[Batch, int]:
     pairs: list[tuple[int, Any]] = []
     authinfos: list[tuple[Id, ...] | None] = []
     raw_authinfo, authinfo = _NO_AUTHINFO, None  # the latest, encoded and decoded
-    while end - at >= 20:
+    while end - at >= _PACKET_MIN_BYTES:
         next_kind, zxid, length = _unpack_head(buffer, at)
-        stop = at + 16 + length
+        start = at + _HEADER_BYTES
+        stop = start + length
         if next_kind != kind:
             break
         if 0 <= length <= data_max and buffer.startswith(raw_authinfo, stop):
-            pairs.append((zxid, buffer[at + 16 : stop]))
+            pairs.append((zxid, buffer[start:stop]))
             at = stop + len(raw_authinfo)
         else:
             packet, next_offset = unpack_packet(buffer, at)
@@ -243,7 +263,7 @@ def _unpack_batch(buffer: bytes, at: int) -> tuple[Batch, int]:
                 break
             pairs += packet.pairs
             authinfo = packet.authinfos[0] if packet.authinfos else None
-            stop = max(stop, at + 16)
+            stop = max(stop, start)
             raw_authinfo = buffer[stop:next_offset]
             at = next_offset
             if authinfo is not None:  # fill in for earlier packets without one
@@ -260,7 +280,7 @@ def unpack_packet(buffer: bytes, at: int) -> tuple[Batch | None, int]:
     if len(buffer) - at < _EMPTY_PACKET.size:
         return None, at
     kind, zxid, length = _PACKET_HEADER.unpack_from(buffer, at)
-    start = at + 16
+    start = at + _HEADER_BYTES
     is_oversized = length > limits.packet_max()
     if is_oversized and (kind not in _TXN_TYPES or length > limits.proposal_max()):
         raise _too_long_error(kind, length)
@@ -337,8 +357,8 @@ def unpack_request(
     if data is None or len(data) < _REQUEST_HEADER.size:
         raise ProtocolViolation("REQUEST without a session")
     session, cxid, op = _REQUEST_HEADER.unpack_from(data)
-    request = (session, cxid, op, data[_REQUEST_HEADER.size :], authinfo or ())
-    return _new_tuple(ForwardedRequest, request)
+    body = data[_REQUEST_HEADER.size :]
+    return _new_tuple(ForwardedRequest, (session, cxid, op, body, authinfo or ()))
 
 
 def pack_touches(timeout_by_session: dict[int, int]) -> bytes:

@@ -24,6 +24,8 @@ from node.wire.jute import (
     read,
     ustring_bytes,
 )
+from node.wire.operations import show_operation
+from node.zxid import show
 
 # clientId, cxid, zxid, time, type
 HEADER = struct.Struct(">qiqqi")
@@ -44,6 +46,23 @@ class TxnHeader(NamedTuple):
     zxid: Long
     time_ms: Long  # the leader's wall clock
     type: Int  # an Op
+
+
+class Proposal(NamedTuple):
+    """A transaction on its way through the ensemble."""
+
+    zxid: int
+    entry: bytes  # the transaction, as it is sent and logged
+
+    def __repr__(self) -> str:
+        return f"Proposal({show(self.zxid)}, {show_entry(self.entry)})"
+
+
+def show_entry(entry: bytes | None) -> str:
+    """Return an entry's operation and path, for a debugger: `create /a`."""
+    if entry is None or len(entry) < HEADER_BYTES:
+        return f"malformed: {entry!r}"
+    return show_operation(header_of(entry).type, entry[HEADER_BYTES:])
 
 
 def zxid_of(entry: bytes) -> int:

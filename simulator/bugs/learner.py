@@ -1,9 +1,10 @@
 """Bugs in how a learner accepts an epoch and adopts the leader's history."""
 
 from node.broadcast import effects as do
-from node.broadcast.history import History, Proposal
+from node.broadcast.history import History
 from node.broadcast.learner import Learner
 from node.wire.quorum import Batch
+from node.wire.txn import Proposal
 from node.zxid import epoch_of
 from simulator.bugs.bug import Bugs
 

@@ -170,7 +170,7 @@ test:
   "node/election/machine.py Election._finalize: self.agreed = False → pass": *machine
   "node/election/machine.py Election._finalize: self.agreed = False → self.agreed = True": *machine
   "node/election/machine.py Election._on_vote: return effects → return []": *machine
-  "node/election/machine.py Election._compare_vote: self.ballots = {} → pass": *machine
+  "node/election/machine.py Election._join_round: self.ballots = {} → pass": *machine
   "node/election/machine.py Election._finalize: now_ms = max((self.started_ms, *arrivals_ms)) → now_ms = min((self.started_ms, *arrivals_ms))": *machine
   "node/election/machine.py Election._finalize: now_ms - self.started_ms + self.timeouts.finalize_ms → now_ms - self.started_ms - self.timeouts.finalize_ms": *machine
   "node/election/machine.py constant: ROUNDS_AHEAD_MAX = 1 << 32 → ROUNDS_AHEAD_MAX = 1 << 33": *machine

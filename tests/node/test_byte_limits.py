@@ -30,6 +30,7 @@ from node.wire.client import (
 )
 from node.wire.errors import ProtocolViolation
 from node.wire.quorum import PacketType
+from node.wire.txn import Proposal
 from tests.node.broadcast.following import LearnerHarness, z
 from tests.node.clients.preparing import READ_ONLY_ACL, Leader, err_of
 from tests.node.storage.stores import StoreHarness, create, wide_tree
@@ -77,7 +78,7 @@ def test_a_learner_that_lacks_too_many_bytes_gets_a_snap() -> None:
     history = History()
     entry = bytes(2 * MIB)
     for zxid in range(1, 301):
-        history.committed([(zxid, entry)])
+        history.committed([Proposal(zxid, entry)])
     assert history.window == (269, 300)
     assert plan_sync(268, history).mode == "SNAP"
     assert len(plan_sync(269, history).missing) == 31

@@ -22,6 +22,7 @@ from node.wire.client import ACL, CreateRequest, DeleteRequest, Id, Op, SetDataR
 from node.wire.errors import ProtocolViolation
 from node.wire.jute import pack
 from node.wire.quorum import Batch, PacketType
+from node.wire.txn import Proposal
 from node.zxid import COUNTER_MAX, make_zxid
 
 OPEN = ACL(31, Id("world", "anyone"))
@@ -116,7 +117,7 @@ def test_observer_log_is_synced_although_no_ack_waits_for_it(
     server = server_of(world, tmp_path, lines + "server.3=h:31:32:observer\n", 3)
     server.boot()
     entry = b"\0" * 28 + b"\xff\xff\xff\xf6" + b"\0\0\x10\0"
-    server.perform([do.Append([(1, entry)]), do.Fsync()])
+    server.perform([do.Append([Proposal(1, entry)]), do.Fsync()])
     assert world.store.appended == [1]
     assert len(world.store.on_durable) == 1
 
@@ -196,9 +197,9 @@ def test_applying_an_uncommitted_tail_cancels_a_running_snapshot(
         return deliver(*what)
 
     monkeypatch.setattr(standalone.service, "deliver", recording_deliver)
-    standalone.perform([do.Deliver([(1, entry)])])
+    standalone.perform([do.Deliver([Proposal(1, entry)])])
     assert callbacks == ["delivered"]
-    standalone.perform([do.ApplyTail([(2, entry)])])
+    standalone.perform([do.ApplyTail([Proposal(2, entry)])])
     assert callbacks == ["delivered", "dropped", "delivered"]
 
 

@@ -34,8 +34,8 @@ steps:
     - everyone
     bug:
       name: diff-never-logged
-      correct: '"write": self._write_history(),'
-      planted: '"write": without_append(self._write_history()),'
+      correct: write=self._write_history(),
+      planted: write=without_append(self._write_history()),
     wrong:
     - - labctl start 3
       - labctl kill 3

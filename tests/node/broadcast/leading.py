@@ -11,6 +11,7 @@ from node.effects import TimerFired
 from node.membership import Membership
 from node.quorum import Ensemble, Majority
 from node.wire.quorum import Batch, LearnerInfo, PacketType, pack_learner_info
+from node.wire.txn import Proposal
 from node.zxid import make_zxid
 from tests.support.effects import of
 
@@ -100,7 +101,7 @@ class LeaderHarness:
 
     def propose_one(self) -> list[do.Effect]:
         """Propose one transaction, and return the effects."""
-        return self.leader.handle(on.Propose([(self.leader.next_zxid, ENTRY)]))
+        return self.leader.handle(on.Propose([Proposal(self.leader.next_zxid, ENTRY)]))
 
     def advance_half_ticks(self, count: int, *alive: int) -> list[do.Effect]:
         """Advance by half ticks, with the given learners answering each PING."""

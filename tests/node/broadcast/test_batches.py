@@ -64,7 +64,7 @@ def test_sync_is_answered_after_earlier_commits_and_before_later_ones() -> None:
     first, second = harness.propose(2)
     harness.leader.handle(on.SyncRequested())
     (third_zxid,) = harness.propose()
-    harness.leader.handle(on.OwnAck(third_zxid))
+    harness.leader.handle(do.OwnAck(third_zxid))
     effects = harness.ack(2, third_zxid)
     assert sent(effects) == [("COMMIT", zxid) for zxid in (first, second, third_zxid)]
     kinds = [type(effect) for effect in effects]
@@ -89,7 +89,7 @@ def test_proposal_ack_may_share_a_batch_with_the_newleader_ack() -> None:
     (zxid,) = harness.propose()
     harness.add_learner(3)
     harness.ack_epoch(3)
-    harness.leader.handle(on.OwnAck(zxid))
+    harness.leader.handle(do.OwnAck(zxid))
     acks = batch_without_data(PacketType.ACK, z(1, 0), zxid)
     assert sent(harness.leader.handle(on.Received(3, acks)), 3) == [
         ("COMMIT", zxid),
@@ -100,7 +100,7 @@ def test_proposal_ack_may_share_a_batch_with_the_newleader_ack() -> None:
 def test_batch_of_acks_commits_up_to_its_last_zxid() -> None:
     harness = LeaderHarness().serve(2)
     zxids = harness.propose(3)
-    harness.leader.handle(on.OwnAck(zxids[-1]))
+    harness.leader.handle(do.OwnAck(zxids[-1]))
     effects = harness.leader.handle(
         on.Received(2, batch_without_data(PacketType.ACK, *zxids))
     )

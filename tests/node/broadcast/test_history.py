@@ -2,12 +2,13 @@
 
 from node.broadcast.history import History
 from node.wire.limits import COMMIT_LOG_COUNT
+from node.wire.txn import Proposal
 
 ENTRY = b"x"
 
 
 def history(*zxids: int) -> History:
-    return History(zxids[-1], 1, 1, [(zxid, ENTRY) for zxid in zxids])
+    return History(zxids[-1], 1, 1, [Proposal(zxid, ENTRY) for zxid in zxids])
 
 
 def test_recovery_takes_the_whole_log_as_committed() -> None:
@@ -20,7 +21,7 @@ def test_recovery_takes_the_whole_log_as_committed() -> None:
 def test_commit_window_keeps_500_transactions() -> None:
     history = History()
     for zxid in range(1, 503):
-        history.committed([(zxid, ENTRY)])
+        history.committed([Proposal(zxid, ENTRY)])
     assert COMMIT_LOG_COUNT == 500
     assert history.window == (3, 502)
 
@@ -28,7 +29,7 @@ def test_commit_window_keeps_500_transactions() -> None:
 def test_commit_window_size_is_configurable() -> None:
     history = History(window=2)
     for zxid in range(1, 6):
-        history.committed([(zxid, ENTRY)])
+        history.committed([Proposal(zxid, ENTRY)])
     assert history.window == (4, 5)
 
 

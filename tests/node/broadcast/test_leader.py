@@ -21,6 +21,7 @@ from node.events import (
 )
 from node.wire.errors import ProtocolViolation
 from node.wire.quorum import Batch, PacketType
+from node.wire.txn import Proposal
 from node.zxid import EPOCH_MAX, make_zxid
 from tests.node.broadcast.leading import (
     ENTRY,
@@ -220,7 +221,7 @@ def test_newleader_is_sent_only_after_the_snapshot_transfer():
         harness.add_learner(sid)
         assert sent(harness.ack_epoch(sid)) == [("SNAP", 0)]
     assert sent(harness.propose_one(), 3, 4) == []
-    harness.leader.handle(on.OwnAck(first + 1))
+    harness.leader.handle(do.OwnAck(first + 1))
     committed = harness.ack(2, first)
     assert sent(committed, 3) == [("PROPOSAL", first), ("COMMIT", first)]
     assert sent(committed, 4) == [("INFORM", first)]
@@ -234,7 +235,7 @@ def test_newleader_is_sent_only_after_the_snapshot_transfer():
 
 
 def test_sync_decision_is_reported_as_an_event() -> None:
-    recent = [(make_zxid(1, n), ENTRY) for n in (4, 5, 6)]
+    recent = [Proposal(make_zxid(1, n), ENTRY) for n in (4, 5, 6)]
     harness = LeaderHarness(history=History(make_zxid(1, 6), 1, 1, recent))
     harness.add_learner(2)
     effects = harness.ack_epoch(2, current=1, last=make_zxid(1, 4))
@@ -253,7 +254,7 @@ def test_newleader_ack_also_acks_the_synced_transactions() -> None:
     """An ACK of NEWLEADER means the learner has logged all earlier transactions."""
     harness = LeaderHarness(voters=3).serve(2)
     zxids = harness.propose(2)
-    harness.leader.handle(on.OwnAck(zxids[1]))
+    harness.leader.handle(do.OwnAck(zxids[1]))
     harness.ack(2, zxids[1])
     harness.add_learner(3)
     harness.ack_epoch(3, last=0)
@@ -267,7 +268,7 @@ def test_proposal_ack_before_the_newleader_ack_is_counted_later() -> None:
     """A Java learner acks the transactions of a DIFF as soon as they are on disk."""
     harness = LeaderHarness().serve(2)
     (zxid,) = harness.propose()
-    harness.leader.handle(on.OwnAck(zxid))
+    harness.leader.handle(do.OwnAck(zxid))
     harness.add_learner(3)
     harness.ack_epoch(3)
     assert harness.ack(3, zxid) == []
@@ -283,7 +284,7 @@ def test_epoch_ack_does_not_mask_a_proposal_ack_in_the_same_batch(
     """NEWLEADER and UPTODATE are acked with a zxid below the epoch's proposals."""
     harness = LeaderHarness().serve(2)
     (zxid,) = harness.propose()
-    harness.leader.handle(on.OwnAck(zxid))
+    harness.leader.handle(do.OwnAck(zxid))
     harness.add_learner(3)
     harness.ack_epoch(3)
     if synced:

@@ -13,6 +13,7 @@ from node.wire.quorum import (
     pack_request,
     pack_touches,
 )
+from node.wire.txn import Proposal
 from node.zxid import make_zxid
 from tests.node.broadcast.leading import ENTRY, LeaderHarness, sent, step_down_reasons
 from tests.support.effects import of
@@ -31,7 +32,7 @@ def test_proposals_commit_in_order_once_a_majority_acks() -> None:
     harness = LeaderHarness(observers=1).serve(2, 3, 4)
     first, second = harness.propose(2)
     assert harness.leader.tail[0][0] == first
-    assert harness.leader.handle(on.OwnAck(second)) == []
+    assert harness.leader.handle(do.OwnAck(second)) == []
     effects = harness.ack(2, first)
     assert sent(effects, 2) == sent(effects, 3) == [("COMMIT", first)]
     assert sent(effects, 4) == [("INFORM", first)]
@@ -44,8 +45,8 @@ def test_proposals_commit_in_order_once_a_majority_acks() -> None:
 def test_leader_own_ack_never_moves_backwards() -> None:
     harness = LeaderHarness().serve(2)
     first, second = harness.propose(2)
-    harness.leader.handle(on.OwnAck(second))
-    harness.leader.handle(on.OwnAck(first))
+    harness.leader.handle(do.OwnAck(second))
+    harness.leader.handle(do.OwnAck(first))
     (delivered,) = of(do.Deliver, harness.ack(2, second))
     assert [zxid for zxid, _ in delivered.proposals] == [first, second]
 
@@ -53,7 +54,7 @@ def test_leader_own_ack_never_moves_backwards() -> None:
 def test_an_observers_ack_commits_nothing() -> None:
     harness = LeaderHarness(observers=1).serve(2, 4)
     (zxid,) = harness.propose()
-    harness.leader.handle(on.OwnAck(zxid))
+    harness.leader.handle(do.OwnAck(zxid))
     assert harness.ack(4, zxid) == []
 
 
@@ -66,7 +67,7 @@ def test_sync_waits_for_all_earlier_proposals_to_commit() -> None:
     first, second = harness.propose(2)
     assert harness.leader.handle(on.SyncRequested()) == []
     assert send_sync(harness, 2) == []
-    harness.leader.handle(on.OwnAck(second))
+    harness.leader.handle(do.OwnAck(second))
     assert of(do.SyncDone, harness.ack(2, first)) == []
     effects = harness.ack(2, second)
     assert of(do.SyncDone, effects) == [do.SyncDone()]
@@ -81,7 +82,7 @@ def test_earlier_sync_request_completes_without_waiting_for_a_later_one() -> Non
     harness.leader.handle(on.SyncRequested())
     (second,) = harness.propose()
     send_sync(harness, 2)
-    harness.leader.handle(on.OwnAck(second))
+    harness.leader.handle(do.OwnAck(second))
     effects = harness.ack(2, first)
     assert of(do.SyncDone, effects) == [do.SyncDone()]
     assert sent(effects) == [("COMMIT", first)]
@@ -128,8 +129,10 @@ def test_unexpected_packet_from_a_learner_is_rejected() -> None:
 def test_leader_steps_down_before_the_zxid_counter_overflows() -> None:
     harness = LeaderHarness().serve(2)
     harness.leader.agreement.last_zxid = make_zxid(1, 0xFFFFFFFD)
-    harness.leader.handle(on.Propose([(make_zxid(1, 0xFFFFFFFE), ENTRY)]))
-    effects = harness.leader.handle(on.Propose([(make_zxid(1, 0xFFFFFFFF), ENTRY)]))
+    harness.leader.handle(on.Propose([Proposal(make_zxid(1, 0xFFFFFFFE), ENTRY)]))
+    effects = harness.leader.handle(
+        on.Propose([Proposal(make_zxid(1, 0xFFFFFFFF), ENTRY)])
+    )
     assert step_down_reasons(effects) == ["rollover"]
     assert of(do.Append, effects) == []
 
@@ -137,4 +140,4 @@ def test_leader_steps_down_before_the_zxid_counter_overflows() -> None:
 def test_proposing_a_zxid_out_of_order_fails_an_assertion() -> None:
     harness = LeaderHarness().serve(2)
     with pytest.raises(AssertionError):
-        harness.leader.handle(on.Propose([(make_zxid(1, 2), ENTRY)]))
+        harness.leader.handle(on.Propose([Proposal(make_zxid(1, 2), ENTRY)]))

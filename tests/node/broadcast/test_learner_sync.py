@@ -14,6 +14,7 @@ from node.events import (
 )
 from node.wire.errors import ProtocolViolation
 from node.wire.quorum import Batch, PacketType
+from node.wire.txn import Proposal
 from tests.node.broadcast.following import LearnerHarness, z
 from tests.node.broadcast.leading import ENTRY, sent
 from tests.support.effects import events, of
@@ -37,8 +38,8 @@ def test_learner_logs_history_then_saves_the_epoch_then_acks_newleader() -> None
         "Append",
         "BlockingFsync",
         "SaveEpoch",
-        "Deliver",
         "Send",
+        "Deliver",
     ]
     assert of(do.SaveEpoch, effects) == [do.SaveEpoch("currentEpoch", 2)]
     assert sent(effects) == [("ACK", z(2, 0)), ("ACK", z(1, 4))]
@@ -94,7 +95,9 @@ def test_syncing_learner_ignores_packets_meant_for_a_serving_one(kind: str) -> N
 
 
 def test_snapshot_is_adopted_only_at_newleader() -> None:
-    harness = LearnerHarness(History(z(1, 2), 1, 1, [(z(1, 2), ENTRY)])).syncing(2)
+    harness = LearnerHarness(
+        History(z(1, 2), 1, 1, [Proposal(z(1, 2), ENTRY)])
+    ).syncing(2)
     harness.receive(PacketType.SNAP, z(1, 8))
     assert harness.learner.handle(on.TreeReceived(z(1, 8))) == []
     assert harness.history.last_zxid == z(1, 2)
@@ -123,7 +126,7 @@ def test_proposals_already_in_the_snapshot_are_skipped() -> None:
 
 
 def test_trunc_truncates_the_log_to_the_given_zxid() -> None:
-    recent_txns = [(z(1, n), ENTRY) for n in (1, 2, 3)]
+    recent_txns = [Proposal(z(1, n), ENTRY) for n in (1, 2, 3)]
     harness = LearnerHarness(History(z(1, 3), 1, 1, recent_txns)).syncing(2)
     effects = harness.receive(PacketType.TRUNC, z(1, 1))
     assert events(SyncReceived, effects) == [SyncReceived("TRUNC", z(1, 1), z(1, 3))]
@@ -133,7 +136,7 @@ def test_trunc_truncates_the_log_to_the_given_zxid() -> None:
 
 
 def test_failed_truncation_keeps_the_history_and_requests_a_snapshot() -> None:
-    recent_txns = [(z(1, n), ENTRY) for n in (1, 2, 3)]
+    recent_txns = [Proposal(z(1, n), ENTRY) for n in (1, 2, 3)]
     harness = LearnerHarness(History(z(1, 3), 1, 1, recent_txns)).syncing(2)
     harness.receive(PacketType.TRUNC, z(1, 1))
     effects = harness.learner.handle(on.CannotTruncate(z(1, 1)))

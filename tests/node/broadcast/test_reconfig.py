@@ -12,6 +12,7 @@ from node.membership import Membership
 from node.quorum import Ensemble
 from node.wire.errors import ProtocolViolation
 from node.wire.quorum import Batch, LearnerInfo, PacketType, pack_learner_info
+from node.wire.txn import Proposal
 from node.zxid import make_zxid
 from tests.node.broadcast.following import UPSTREAM
 from tests.node.broadcast.leading import LIMITS, LeaderHarness, packets, sent
@@ -32,7 +33,7 @@ class ReconfigLeader(LeaderHarness):
     def change(self, *voters: int, observers: tuple[int, ...] = ()) -> list[do.Effect]:
         zxid = self.leader.next_zxid
         entry = reconfig(ensemble(*voters, observers=observers, version=zxid), zxid)
-        return self.leader.handle(on.Propose([(zxid, entry)]))
+        return self.leader.handle(on.Propose([Proposal(zxid, entry)]))
 
 
 def test_static_config_takes_its_version_from_newleader() -> None:
@@ -56,7 +57,7 @@ def test_reconfig_is_saved_first_and_needs_old_and_new_majorities() -> None:
     assert isinstance(effects[0], do.Configure)
     assert effects[0].last_seen.quorum.voters == {3, 4, 5}
     zxid = make_zxid(1, 1)
-    harness.leader.handle(on.OwnAck(zxid))
+    harness.leader.handle(do.OwnAck(zxid))
     assert not harness.ack(2, zxid)  # a majority of the old ones alone
     assert not harness.ack(3, zxid)
     commit_effects = harness.ack(4, zxid)
@@ -70,7 +71,7 @@ def test_leader_stays_after_a_reconfig_that_keeps_its_vote_and_address() -> None
     harness.serve(2, 3, 4)
     harness.change(1, 2, 3, 4)
     zxid = make_zxid(1, 1)
-    harness.leader.handle(on.OwnAck(zxid))
+    harness.leader.handle(do.OwnAck(zxid))
     harness.ack(2, zxid)
     commit_effects = harness.ack(3, zxid)
     assert [e.leader for e in events(LeaderDesignated, commit_effects)] == [1]

@@ -7,12 +7,13 @@ from hypothesis import strategies as st
 from node.broadcast.history import History
 from node.broadcast.sync import plan_sync
 from node.wire.limits import COMMIT_LOG_COUNT
+from node.wire.txn import Proposal
 from tests.node.broadcast.following import z
 
 
 def history(*zxids: int) -> History:
     """Return a leader's history of these committed transactions."""
-    return History(zxids[-1], recent=[(zxid, b"x") for zxid in zxids])
+    return History(zxids[-1], recent=[Proposal(zxid, b"x") for zxid in zxids])
 
 
 LEADER_HISTORY = history(z(1, 5), z(1, 6), z(1, 7), z(2, 1), z(2, 2))
@@ -68,7 +69,9 @@ def test_applying_the_sync_plan_reproduces_the_leader_log(
     shared_zxids = [z(1, n) for n in range(1, shared + 1)]
     leader = shared_zxids + [z(2, n) for n in range(1, ours + 1)]
     learner = shared_zxids + [z(1, shared + n) for n in range(1, theirs + 1)]
-    known = History(leader[-1] if leader else 0, recent=[(x, b"") for x in leader])
+    known = History(
+        leader[-1] if leader else 0, recent=[Proposal(x, b"") for x in leader]
+    )
     plan = plan_sync(learner[-1] if learner else 0, known)
     if plan.mode == "SNAP":
         return  # a whole tree is always right
@@ -81,7 +84,7 @@ def test_applying_the_sync_plan_reproduces_the_leader_log(
 def test_commit_window_drops_the_oldest_transactions() -> None:
     long_history = History()
     for n in range(1, COMMIT_LOG_COUNT + 3):
-        long_history.committed([(z(1, n), b"")])
+        long_history.committed([Proposal(z(1, n), b"")])
     assert long_history.window == (z(1, 3), z(1, COMMIT_LOG_COUNT + 2))
     assert [zxid for zxid, _ in long_history.after(z(1, COMMIT_LOG_COUNT))] == [
         z(1, COMMIT_LOG_COUNT + 1),

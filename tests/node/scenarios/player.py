@@ -66,6 +66,7 @@ from node.wire.quorum import (
     pack_revalidation,
     pack_touches,
 )
+from node.wire.txn import Proposal
 from node.zxid import COUNTER_MAX, epoch_of
 from tests.node.scenarios.notation import entry, show, vote, wire, zxid
 from tests.node.scenarios.stage import Stage
@@ -110,14 +111,14 @@ class ScenarioPlayer:
 
     def do_disk(self, sid: str, *txns: str) -> None:
         disk = self._server(sid).disk
-        disk.log = [(zxid(txn), entry(txn)) for txn in txns]
+        disk.log = [Proposal(zxid(txn), entry(txn)) for txn in txns]
         disk.sync()
         disk.epochs.setdefault("acceptedEpoch", epoch_of(disk.log[-1][0]))
         disk.epochs.setdefault("currentEpoch", epoch_of(disk.log[-1][0]))
 
     def do_snapshot(self, sid: str, *txns: str) -> None:
         disk = self._server(sid).disk
-        disk.snapshot = tuple((zxid(txn), entry(txn)) for txn in txns)
+        disk.snapshot = tuple(Proposal(zxid(txn), entry(txn)) for txn in txns)
 
     def do_window(self, sid: str, txns: str) -> None:
         history = self._server(sid).peer.history
@@ -294,12 +295,12 @@ class ScenarioPlayer:
         server = self._server(sid)
         role: Any = server.peer.role
         next_zxid = role.next_zxid
-        proposal = next_zxid, entry(show(next_zxid))
+        proposal = Proposal(next_zxid, entry(show(next_zxid)))
         self.stage.send_event(server, on.Propose([proposal]))
 
     def do_restore(self, sid: str, *txns: str) -> None:
         server = self._server(sid)
-        server.incoming_tree = tuple((zxid(txn), entry(txn)) for txn in txns)
+        server.incoming_tree = tuple(Proposal(zxid(txn), entry(txn)) for txn in txns)
         last = server.peer.history.current_epoch << 32 | COUNTER_MAX
         self.stage.send_event(server, on.TreeReceived(last))
 

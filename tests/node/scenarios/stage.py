@@ -179,8 +179,8 @@ class Stage:
                 server.tree += proposals
                 for zxid, _ in proposals:
                     print_line(f"n{sid} applies {show(zxid)}")
-            case do.AckSelf(zxid):
-                self.send_event(server, on.OwnAck(zxid))
+            case do.OwnAck():
+                self.send_event(server, effect)
             case _:
                 self._perform_link(server, effect)
 

@@ -18,6 +18,7 @@ from node.membership import Membership
 from node.peer import Boot, Member, Peer
 from node.quorum import Ensemble, Majority
 from node.wire.quorum import Batch
+from node.wire.txn import Proposal
 
 SIDS = (1, 2, 3)
 # Fields that never change here, or that only say when a timer fires.
@@ -43,8 +44,8 @@ class Output:
         self.crash_points: list[tuple[Disk, int]] = []  # and how much was sent by then
 
 
-def txn(zxid: int) -> tuple[int, bytes]:
-    return zxid, b"%32d" % zxid
+def txn(zxid: int) -> Proposal:
+    return Proposal(zxid, b"%32d" % zxid)
 
 
 def fingerprint(value):
@@ -186,8 +187,8 @@ class Server:
                 if state == "LEADING":
                     output.sent.append(("leads", 0, tuple(self.tree), epoch))
                 output.sent.append(("shows", 0, tuple(self.tree)))
-            case do.AckSelf(zxid):
-                self._handle(on.OwnAck(zxid), output)
+            case do.OwnAck():
+                self._handle(effect, output)
             case SetTimer("finalize") | StopTimer("finalize"):
                 self.finalizing = isinstance(effect, SetTimer)
 
