@@ -1,4 +1,4 @@
-"""Finds the source line for a `--break` value: a function or FILE:LINE, and @NODE."""
+"""Finds the source line for a breakpoint: a function or FILE:LINE, and @NODE."""
 
 import dis
 import inspect
@@ -8,6 +8,7 @@ from pathlib import Path
 from types import CodeType
 from typing import NamedTuple
 
+from labctl.debugger.java_names import our_function
 from labctl.errors import USAGE, LabError
 from labctl.system.server_source import SOURCE_DIR, short_path
 from labctl.usercode.rules import RULES
@@ -27,7 +28,7 @@ class Location(NamedTuple):
 
 
 def locate(spec: str) -> Location:
-    """Return the location that a `--break` value names; LabError if there is none."""
+    """Return the location that `--break` or `b` names; LabError if there is none."""
     match = _SPEC.fullmatch(spec)
     assert match is not None
     sid = int(match["sid"]) if match["sid"] else None
@@ -37,7 +38,7 @@ def locate(spec: str) -> Location:
 
 
 def _find_function(name: str) -> CodeType:
-    """Find `vote_beats`, `Leader.start` or `rules.vote_beats`."""
+    """Find `vote_beats`, `Leader.start`, `rules.vote_beats` or a Java method."""
     suffix = f".rules.{name}" if name in RULES else f".{name}"
     definition = f"def {name.rpartition('.')[2]}("
     matches = []
@@ -49,6 +50,8 @@ def _find_function(name: str) -> CodeType:
             full_name = f".{module}.{code.co_qualname}"
             if full_name.endswith(suffix):
                 matches.append(code)
+    if not matches and (counterpart := our_function(name)):
+        return _find_function(counterpart)
     if not matches:
         raise LabError.of("break.unknown", USAGE, name=name, names=tuple(RULES))
     if len(matches) > 1:

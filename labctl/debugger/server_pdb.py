@@ -12,13 +12,13 @@ from types import FrameType
 from typing import Any
 
 from labctl.console.console import Console
-from labctl.debugger.describe import describe_arguments, describe_stop, shorten
-from labctl.debugger.locations import Location
-from labctl.errors import INTERRUPTED
+from labctl.debugger.bookkeeping import bookkeeping_in
+from labctl.debugger.describe import describe_arguments, describe_stop, show
+from labctl.debugger.locations import Location, locate
+from labctl.errors import INTERRUPTED, LabError
 from labctl.i18n.text import Text
 from labctl.system import clock
 from labctl.system.server_source import short_path
-from node.zxid import show_value
 from simulator.lab.calls import ServerCall, is_server_code, server_call
 
 
@@ -32,6 +32,7 @@ class ServerPdb(pdb.Pdb):
         self._locations: dict[bdb.Breakpoint, Location] = {}
         self._entered: dict[Location, FrameType] = {}  # the last call of a function
         self._described: FrameType | None = None  # the outermost frame of the last stop
+        self._bookkeeping: set[str] = set()  # that the last stop was in
         self._outer_trace = sys.gettrace()
         self.reset()
         self.botframe = sys._getframe()  # noqa: SLF001  (any frame outside the servers)
@@ -39,16 +40,23 @@ class ServerPdb(pdb.Pdb):
     def start(self, locations: Sequence[Location]) -> None:
         """Set these breakpoints, and run until one is reached."""
         for location in locations:
-            self.set_break(location.path, location.line)
-            added = self.get_breaks(location.path, location.line)[-1]
-            self._locations[added] = location
+            self._add(location)
         self.set_continue()
         sys.settrace(self.trace_dispatch)
+
+    def _add(
+        self, location: Location, condition: str = "", *, temporary: bool = False
+    ) -> bdb.Breakpoint:
+        self.set_break(location.path, location.line, temporary, condition or None)
+        added = self.get_breaks(location.path, location.line)[-1]
+        self._locations[added] = location
+        return added
 
     def stop_after(self, frame: FrameType) -> None:
         """Stop at the line after a `breakpoint()`, if a server has called it."""
         if not self.quitting and server_call(frame):
             self._described = None
+            self._bookkeeping = bookkeeping_in(frame)
             frame.f_trace = self.trace_dispatch
             self.set_step()
             sys.settrace(self.trace_dispatch)
@@ -84,8 +92,10 @@ class ServerPdb(pdb.Pdb):
         return trace
 
     def stop_here(self, frame: FrameType) -> bool:
-        """Return whether a step ends here; it passes through the simulator's frames."""
-        return is_server_code(frame) and super().stop_here(frame)
+        """Return whether a step ends here; it passes the simulator and bookkeeping."""
+        if not is_server_code(frame) or not super().stop_here(frame):
+            return False
+        return frame is self.stopframe or bookkeeping_in(frame) <= self._bookkeeping
 
     def break_here(self, frame: FrameType) -> bool:
         """Return whether a breakpoint applies to this line on this server."""
@@ -97,9 +107,7 @@ class ServerPdb(pdb.Pdb):
         return False
 
     def _applies(self, point: bdb.Breakpoint, frame: FrameType) -> bool:
-        location = self._locations.get(point)
-        if location is None:  # it was set at the prompt
-            return point.enabled
+        location = self._locations[point]
         call = server_call(frame)
         if not point.enabled or call is None or location.sid not in (None, call.sid):
             return False
@@ -125,6 +133,7 @@ class ServerPdb(pdb.Pdb):
         if call.frames[0] is not self._described:
             self._describe(call)
         self.has_stopped = True
+        self._bookkeeping = bookkeeping_in(call.frames[-1])
         super().interaction(frame, traceback)
         if self.quitting:
             sys.exit(INTERRUPTED)  # an asyncio task would swallow BdbQuit
@@ -155,19 +164,56 @@ class ServerPdb(pdb.Pdb):
     def format_stack_entry(
         self, frame_lineno: tuple[FrameType, int], lprefix: str = ": "
     ) -> str:
-        """Format a frame as pdb does, with a short path and a returned zxid in hex."""
+        """Format a frame as pdb does, with a short path and a legible return value."""
         frame, line = frame_lineno
         code = frame.f_code
         text = f"{short_path(code.co_filename)}({line}){code.co_name}()"
         if frame is self.frame_returning:
-            returned = show_value(code.co_name, frame.f_locals.get("__return__"))
-            text += f"->{shorten(returned)}"
+            text += "->" + show(code.co_name, frame.f_locals.get("__return__"))
         return text + lprefix + linecache.getline(code.co_filename, line or 0).strip()
 
     def do_p(self, arg: str) -> None:
         """Print the value of an expression, with zxids in hex: `p EXPRESSION`."""
         with suppress(Exception):  # `_getval` has printed it
-            self.message(show_value(arg, self._getval(arg)))
+            self.message(show(arg, self._getval(arg), in_full=True))
+
+    def displayhook(self, obj: object) -> None:
+        """Print the value of an expression that was typed without `p`."""
+        if obj is not None:
+            self.message(show(self.lastcmd, obj, in_full=True))
+
+    def do_break(self, arg: str, temporary: int = 0) -> None:
+        """Set a breakpoint: `b PLACE[, CONDITION]`; `b` alone lists them.
+
+        PLACE is as for --break, or `self.METHOD`, or a line of the current file.
+        """
+        place, _, condition = (part.strip() for part in arg.partition(","))
+        if not place:
+            super().do_break("")
+            return
+        try:
+            compile(condition or "True", "<condition>", "eval")
+            location = locate(self._qualify(place))
+        except SyntaxError as error:
+            self.error(f"SyntaxError: {error.msg}: {condition}")
+        except LabError as error:
+            self.console.fail(error)
+        else:
+            number = self._add(location, condition, temporary=bool(temporary)).number
+            path = short_path(location.path)
+            self.message(f"Breakpoint {number} at {path}:{location.line}")
+
+    do_b = do_break
+
+    def _qualify(self, place: str) -> str:
+        """Complete a place that is relative to the current frame."""
+        assert self.curframe is not None
+        if place[0].isdigit():
+            return f"{self.curframe.f_code.co_filename}:{place}"
+        if place.startswith("self."):
+            class_name, _, _ = self.curframe.f_code.co_qualname.partition(".")
+            return class_name + place.removeprefix("self")
+        return place
 
     def do_run(self, arg: str) -> None:
         """To start again, quit and repeat the command."""

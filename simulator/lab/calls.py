@@ -34,15 +34,16 @@ class ServerCall(NamedTuple):
         return int(self.process.folder.name.removeprefix("n"))
 
     def handled(self) -> Handled | None:
-        """Return the input of the server's state machine; None outside of it."""
+        """Return the input that the server handles, or whose effects it performs."""
         for frame in reversed(self.frames):
-            if frame.f_code.co_qualname != "Peer.handle":
+            if frame.f_code.co_qualname not in ("Peer.handle", "Server.handle"):
                 continue
             match frame.f_locals["event"]:
                 case VoteReceived(sender, notification):
                     return Handled(notification, sender)
                 case Received(link, batch):
-                    return Handled(batch, _sid_on_link(frame.f_locals["self"], link))
+                    assert self.process.node is not None
+                    return Handled(batch, _sid_on_link(self.process.node.peer, link))
                 case event:
                     return Handled(event)
         return None

@@ -15,7 +15,12 @@ import yaml
 from tools.harness import pages
 
 EXAMPLE_PLAN = yaml.safe_load(Path(__file__).with_suffix(".yaml").read_text("utf-8"))
-_DEVELOPER_PAGES = ["labctl/README.md", "labctl/frontend/README.md", "node/README.md"]
+_DEVELOPER_PAGES = [
+    "labctl/README.md",
+    "labctl/frontend/README.md",
+    "node/README.md",
+    "node/README.zh.md",
+]
 PAGES = [*pages.PAGES, "CONTRIBUTING.md", *_DEVELOPER_PAGES]
 
 _CODE_BLOCK_PATTERN = re.compile(r"^ *```(\w*)\n(.*?)^ *```$", re.MULTILINE | re.DOTALL)

@@ -5,6 +5,7 @@ import re
 
 import pytest
 
+from labctl.debugger.java_names import OUR_FUNCTIONS
 from labctl.debugger.locations import locate
 from labctl.errors import LabError
 from labctl.system.server_source import short_path
@@ -53,7 +54,7 @@ def test_unknown_name_lists_the_nine_rules():
     names = re.findall(r"(?m)^def (\w+)", pages.read("node/rules.py"))
     assert len(names) == 9
     with pytest.raises(LabError, match=", ".join(names)):
-        locate("totalOrderPredicate")
+        locate("beats")
 
 
 @pytest.mark.slow
@@ -61,7 +62,22 @@ def test_unknown_name_lists_the_nine_rules():
 def test_functions_in_the_table_of_java_names_exist(page):
     table = pages.read(f"docs/course/{page}").partition("| Apache ZooKeeper |")[2]
     rows = [re.findall(r"`(.+?)`", row) for row in table.splitlines()[2:]]
-    assert rows
-    for _java, function, file in rows:
+    assert [java for java, _, _ in rows] == list(OUR_FUNCTIONS)
+    for java, function, file in rows:
         module = file.removesuffix(".py").replace("/", ".")
-        assert short_path(locate(f"{module}.{function}").path) == file
+        location = locate(f"{module}.{function}")
+        assert short_path(location.path) == file
+        assert locate(java) == location
+
+
+def test_java_method_is_found_without_its_class():
+    assert locate("lookForLeader@1") == locate("Election.handle@1")
+
+
+def test_guides_in_both_languages_lead_through_the_same_files():
+    def links(page, first_heading):
+        sections = pages.read(page).partition(first_heading)[2].split("\n## ")[:2]
+        return re.findall(r"\]\((\S+?\.py)\)", "".join(sections))
+
+    english = links("node/README.md", "## Reading order")
+    assert english == links("node/README.zh.md", "## 阅读顺序") != []
