@@ -2,6 +2,7 @@
 
 Time alone is not enough: a node reports writes in batches, up to 20 ms late, so a
 learner's "logged" event may have an earlier time than its leader's "proposed" event.
+It also reports "logged" only after its ACK has left, so the commit may look earlier.
 Records further apart than that stay in time order.
 """
 
@@ -90,7 +91,7 @@ class ReorderBuffer:
 def _cause_indices(by_time: Sequence[Record]) -> list[set[int]]:
     """Return, for each record, the indices of the records that must precede it."""
     index_by_id = {record.id: index for index, record in enumerate(by_time)}
-    published, leaders = _index_batches(by_time)
+    batches = _Batches(by_time)
     last_index: dict[tuple[int, str], int] = {}
     all_causes = []
     for index, record in enumerate(by_time):
@@ -100,52 +101,71 @@ def _cause_indices(by_time: Sequence[Record]) -> list[set[int]]:
             causes.add(last_index[incarnation])
         last_index[incarnation] = index
         if isinstance(record.event, _WRITE_EVENTS):
-            causes |= _write_causes(record, published, leaders)
+            causes |= batches.causes_of(index)
         near_causes = {c for c in causes if by_time[c].at_ms - record.at_ms <= LATE_MS}
         all_causes.append(near_causes - {index})
     return all_causes
 
 
-BatchKey = tuple[type, int | None]  # which kind of batch, and whose
-BatchIndex = dict[BatchKey, list[tuple[int, int, int]]]  # first zxid, last zxid, index
+class _Batches:
+    """The write events of a recording, by kind, node and zxid."""
 
+    def __init__(self, by_time: Sequence[Record]) -> None:
+        self.by_time = by_time
+        # By kind and node: the first zxid, last zxid and index of each batch.
+        self.published: dict[tuple[type, int], list[tuple[int, int, int]]] = {}
+        self.leaders: dict[int, int] = {}  # by epoch
+        self.needs: dict[int, int] = {}  # by epoch
+        observers = set()
+        for index, record in enumerate(by_time):
+            event = record.event
+            if isinstance(event, _WRITE_EVENTS):
+                batches = self.published.setdefault((type(event), record.node), [])
+                if not batches or event.first >= batches[-1][0]:  # a restart recounts
+                    batches.append((event.first, event.last, index))
+                if isinstance(event, events.TxnsProposed):
+                    self.leaders[epoch_of(event.first)] = record.node
+            elif isinstance(event, events.LeaderEstablished):
+                self.needs[event.epoch] = event.need
+            elif isinstance(event, events.NodeStarted) and event.role == "observer":
+                observers.add(record.node)
+        self.voters = {sid for _, sid in self.published} - observers
 
-def _index_batches(by_time: Sequence[Record]) -> tuple[BatchIndex, dict[int, int]]:
-    """Return the write batches by type and node, and the leader of each epoch."""
-    published: BatchIndex = {}
-    leaders: dict[int, int] = {}
-    for index, record in enumerate(by_time):
+    def causes_of(self, index: int) -> set[int]:
+        """Return the indices of the records that must precede a write event.
+
+        The leader's event precedes a learner's; a majority's disks precede a commit.
+        """
+        record = self.by_time[index]
         event = record.event
-        if not isinstance(event, _WRITE_EVENTS):
-            continue
-        batches = published.setdefault((type(event), record.node), [])
-        if not batches or event.first >= batches[-1][0]:  # a restart counts again
-            batches.append((event.first, event.last, index))
-        if isinstance(event, events.TxnsProposed):
-            leaders[epoch_of(event.first)] = record.node
-    return published, leaders
+        leader = self.leaders.get(epoch_of(event.first), record.node)
+        if isinstance(event, events.TxnsCommitted):
+            for commit in self._find(events.TxnsCommitted, leader, event.first):
+                # A longer batch of the leader may wait for this learner's next ACK.
+                if commit != index and self.by_time[commit].event.last <= event.last:
+                    return {commit, *self._first_disks(index)}
+            return set(self._first_disks(index))
+        if isinstance(event, events.TxnsLogged) and leader != record.node:
+            return set(self._find(events.TxnsProposed, leader, event.first))
+        return set()
 
+    def _first_disks(self, commit: int) -> list[int]:
+        """Return the first quorum of records that log a commit's last transaction."""
+        record = self.by_time[commit]
+        zxid = record.event.last
+        logged = [
+            index
+            for sid in self.voters
+            for index in self._find(events.TxnsLogged, sid, zxid)
+            if sid != record.node or index < commit
+        ]
+        need = self.needs.get(epoch_of(zxid), len(self.voters) // 2 + 1)
+        return sorted(logged)[:need]
 
-def _write_causes(
-    record: Record, published: BatchIndex, leaders: dict[int, int]
-) -> set[int]:
-    """Return the indices of the records that must precede a write event.
-
-    The leader's event precedes a learner's; a learner's log entry precedes the commit.
-    """
-    event = record.event
-    node = record.node
-    leader = leaders.get(epoch_of(event.first))
-    committed = isinstance(event, events.TxnsCommitted)
-    keys: list[BatchKey] = []
-    if leader not in (None, node) and not isinstance(event, events.TxnsProposed):
-        keys = [(events.TxnsCommitted if committed else events.TxnsProposed, leader)]
-    elif committed:
-        keys = [(events.TxnsLogged, sid) for _, sid in published if sid != node]
-    indices = []
-    for key in {*keys} & published.keys():
-        if position := bisect_right(published[key], (event.first, inf)):
-            _, last, index = published[key][position - 1]
-            if event.first <= last:
-                indices.append(index)
-    return {min(indices)} if indices else set()
+    def _find(self, kind: type, sid: int, zxid: int) -> list[int]:
+        """Return the index of the node's batch that contains the zxid, if any."""
+        batches = self.published.get((kind, sid), [])
+        position = bisect_right(batches, (zxid, inf))
+        if position and zxid <= batches[position - 1][1]:
+            return [batches[position - 1][2]]
+        return []

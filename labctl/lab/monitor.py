@@ -42,6 +42,7 @@ from node.events import (
     NodeStopped,
     PeerLost,
     Record,
+    TxnsCommitted,
 )
 from node.service_events import ExceptionRaised
 
@@ -49,6 +50,7 @@ _REORDER_WINDOW_MS = 60.0  # a slower stream may still deliver earlier events
 _POLL_S = 0.02
 _LIVENESS_CHECK_S = 0.25
 _CAUSE_WAIT_MS = 3000.0  # an engine reports an exit later than the peers notice it
+_DISKS_WAIT_MS = 250.0  # a server flushes its events about writes every 200 ms
 
 Tails = dict[int, LineTail]  # of each node
 ShowLine = Callable[[Line, Record | None], None]  # None: the lab's own line
@@ -241,7 +243,7 @@ class EventMonitor:
         return [*self.start.tails.values(), *filter(None, [self.start.lab_tail])]
 
     def _unexplained_since_ms(self) -> float:
-        """Return the time of the first event whose cause the detector has yet to find.
+        """Return the time of the first event whose cause may be yet to come.
 
         Only a watcher waits for that; a command knows what it has done.
         """
@@ -256,6 +258,9 @@ class EventMonitor:
                 with suppress(LabError, OSError):
                     self.hooks.detector.record()
                 return record.at_ms  # until its findings are read
+            is_commit = isinstance(record.event, TxnsCommitted)
+            if is_commit and record.at_ms > clock.now_ms() - _DISKS_WAIT_MS:
+                return record.at_ms
             if record.at_ms > oldest_ms and _contradicts(cluster, record):
                 return record.at_ms
             cluster = advance(cluster, record)

@@ -47,9 +47,26 @@ def test_proposal_sorts_first_even_if_the_leader_reports_it_late() -> None:
         (21.0, 1, LOGGED(E1 + 2, E1 + 3, 2)),
     )
     assert kinds(causal_order(records)) == [
-        *((2, PROPOSED), (1, LOGGED), (2, LOGGED), (2, COMMITTED)),
-        *((1, COMMITTED), (1, LOGGED)),
+        *((2, PROPOSED), (1, LOGGED), (2, LOGGED), (1, COMMITTED)),
+        *((1, LOGGED), (2, COMMITTED)),
     ]
+
+
+@pytest.mark.parametrize(("need", "disks_before_commit"), [(2, [1, 3]), (3, [1, 3, 2])])
+def test_commit_follows_the_first_quorum_of_disks(need, disks_before_commit) -> None:
+    write = (E1 + 1, E1 + 1, 1)
+    records = records_at(
+        (0.0, 2, events.LeaderEstablished(1, (1, 2, 3), need, 2 * need - 1)),
+        (1.0, 2, PROPOSED(*write)),
+        (2.0, 1, LOGGED(*write)),
+        *([(3.3, 2, LOGGED(*write))] if need == 3 else []),
+        (3.4, 2, COMMITTED(*write)),
+        (3.5, 3, LOGGED(*write)),  # published after its ACK has left
+        (9.0, 4, LOGGED(*write)),
+    )
+    order = kinds(causal_order(records))
+    before = order[: order.index((2, COMMITTED))]
+    assert {sid for sid, kind in before if kind is LOGGED} == {*disks_before_commit}
 
 
 def test_much_later_events_are_not_reordered() -> None:
