@@ -80,7 +80,7 @@ def _explain_why(
         targets = answer.servers_in(question)
         if not targets or not (run or ctx.has_lab):
             return answer.explain(question, ctx)
-    timeline = ctx.timeline(run)
+    timeline = ctx.timeline(run, condensed=ctx.console.summarizes and not event)
     if event > len(timeline):
         raise LabError.of("why.no-event", NO_MATCH, number=event, last=len(timeline))
     explanations = reasons(timeline, targets or [], event)

@@ -2,12 +2,17 @@
 
 from collections.abc import Iterable
 from functools import lru_cache
+from itertools import groupby
 from typing import NamedTuple
 
 from labctl.events.cluster_state import ClusterState
 from labctl.events.lab_events import LAB_EVENTS, LabOpened, NodeAdded, is_lab_event
 from labctl.events.order import causal_order
-from node.events import Record, decode
+from node.events import Record, decode, encode
+from node.zxid import epoch_of
+
+_WRITE_KINDS = ('"TxnsProposed"', '"TxnsLogged"', '"TxnsCommitted"')
+_RECENT_WRITE_LINES = 30  # of a condensed run of writes, these stay as they are
 
 
 class Recording(NamedTuple):
@@ -51,6 +56,42 @@ class Parser:
             self._recording = _build_recording(name, map(self._decoded.get, lines))
             self._lines = lines
         return self._recording._replace(name=name)
+
+
+class CondensingParser(Parser):
+    """Merges each long run of a node's writes, so that most need no decoding.
+
+    The final state is the same, but events do not keep their numbers.
+    """
+
+    def parse(self, name: str, lines: list[str]) -> Recording:
+        """Parse a recording whose lines are grouped by node."""
+        condensed = []
+        for is_write, group in groupby(lines, key=lambda line: '"event":"Txns' in line):
+            run = list(group)
+            if is_write and len(run) > 2 * _RECENT_WRITE_LINES:
+                run[:-_RECENT_WRITE_LINES] = _merge_writes(run[:-_RECENT_WRITE_LINES])
+            condensed += run
+        return parse(name, condensed)
+
+
+def _merge_writes(lines: list[str]) -> list[str]:
+    """Return one line for each kind, unless the writes are of several epochs."""
+    merged = []
+    for kind in _WRITE_KINDS:
+        marker = f'"event":{kind}'
+        of_kind = [line for line in lines if marker in line]
+        if not of_kind:
+            continue
+        head, tail = decode_line(of_kind[0]), decode_line(of_kind[-1])
+        if head is None or tail is None:
+            return lines
+        first, last = head.event.first, tail.event.last
+        if epoch_of(first) != epoch_of(last):
+            return lines
+        event = type(tail.event)(first, last, last - first + 1)
+        merged.append(encode(tail._replace(event=event)))
+    return merged
 
 
 def _build_recording(name: str, decoded_records: Iterable[Record | None]) -> Recording:

@@ -124,14 +124,16 @@ class Context:
             lab.settles = self.caller.settles
             yield lab
 
-    def timeline(self, run: str = "") -> "Timeline":
-        """Return the timeline of a recording, or of the lab."""
+    def timeline(self, run: str = "", *, condensed: bool = False) -> "Timeline":
+        """Return the timeline of a recording, or of the lab; see `CondensingParser`."""
+        from labctl.events.recording import CondensingParser
         from labctl.lab.runs import find
         from labctl.narration.timeline import Timeline
 
         if self.caller.sandbox and not run:
             return self.caller.sandbox.timeline(self.lab, self.console)
-        return Timeline(find(run, self.lab, self.console))
+        parser = CondensingParser() if condensed else None
+        return Timeline(find(run, self.lab, self.console, parser))
 
     def render(self, result: "Result | int | None") -> int:
         """Print a handler's result, and return its exit code."""
