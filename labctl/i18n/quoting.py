@@ -1,5 +1,6 @@
 """Quote commands so that bash, PowerShell and cmd all parse them alike."""
 
+import os
 import re
 import shlex
 from collections.abc import Iterable
@@ -23,8 +24,9 @@ def requote(line: str) -> str:
 
 
 def lab_option(name: str) -> str:
-    """Return the `--lab` option that selects this lab."""
-    return "" if name == "default" else f" --lab {_quote(name)}"
+    """Return the `--lab` option that selects this lab, if a command needs one."""
+    implied_name = os.environ.get("LABCTL_LAB") or "default"
+    return "" if name == implied_name else f" --lab {_quote(name)}"
 
 
 def _quote(arg: str) -> str:
