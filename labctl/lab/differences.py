@@ -5,7 +5,18 @@ of the node is checked for its start, its pauses, its network and its end. labct
 its own actions before their effects, so the evidence of those changes nothing.
 
 An event gets the engine's time if the engine remembers it. Otherwise it is placed just
-before its first effect, or at the time of the observation.
+before its first effect, or at the time of the observation. For example, with a
+syncLimit of 10 s, and no engine that remembers:
+
+    100 s   n2 publishes its last event
+    130 s   somebody sends it SIGSTOP, which nothing records
+    140 s   n1 reports that n2 has been silent for 10 s
+    170 s   `labctl status` finds n2 paused, and records NodePaused at 140 - 10 = 130 s
+    200 s   somebody sends it SIGCONT, and n2 publishes LeadershipLost
+    230 s   `labctl why` finds n2 running, and records NodeResumed just before 200 s
+
+Had `status` run at 135 s, before any timeout, the pause would be dated 135 s. Both
+events are marked "estimated".
 """
 
 from collections.abc import Iterator, Sequence
