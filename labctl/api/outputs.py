@@ -45,7 +45,8 @@ def explanation_of(output: Output, report: WhyReport, lang: str) -> Explanation:
     """Add the parts of the answer to the output of `why`."""
     sentences = []
     for reason in report.reasons:
-        sentences += [reason.state, reason.tally, *reason.rules, *reason.failures]
+        sentences += [reason.state, reason.waiting, reason.tally]
+        sentences += [*reason.rules, *reason.failures]
     sentences += report.remarks
     reasons = [text(sentence, lang).strip() for sentence in sentences if sentence]
     # The chains of several nodes share their first steps.

@@ -15,7 +15,8 @@ from labctl.errors import NO_MATCH, TIMED_OUT, USAGE, LabError
 from labctl.events.lab_events import ClientDid
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
-from labctl.lab.status import candidates, verdict_text
+from labctl.lab.status import candidates, verdict
+from labctl.narration.verdict import headline
 from labctl.runtimes.base import DOWN
 from labctl.runtimes.exits import exception_hint
 from labctl.system import clock
@@ -45,7 +46,7 @@ def select_nodes(lab: OpenLab, target: str | None) -> tuple[int, ...]:
         return select([target], candidates(views))
     serving = tuple(view.node.sid for view in views if view.serving)
     if not serving:
-        now = verdict_text(views, lab.changed_rule())
+        now = headline(verdict(views, lab.changed_rule()))
         if refusal := lab.runtime.refusal("start", lab.nodes(DOWN)):
             raise LabError(Text("data.nobody", {"now": now}), refusal.hint, NO_MATCH)
         hint = "data.nobody.hint" if lab.nodes(DOWN) else "data.nobody.why"

@@ -19,6 +19,7 @@ LEDGER_FILE = "faults.json"
 TOKEN_FILE = "token"  # noqa: S105  (a file's name)
 STEPPING_MARKER = "stepping"  # this file exists while step mode is on
 TRACING_MARKER = "tracing"  # this file exists while clients are traced
+LINK_FAULTS = "link-faults"
 CLIENT_FAULTS = "client-faults"  # every node gets the same commands of this kind
 CONTAINER_FAULTS = "impairments"  # commands for a node's container rather than the node
 
@@ -28,7 +29,7 @@ CommandsByKind = dict[str, list[dict[str, Any]]]
 FORMAT_VERSION = 3  # version 2 had no `needs_lifting`
 # Entry fields and command kinds that had other names in version 1.
 _V1_FIELDS = {"orders": "commands", "frozen": "paused"}
-_V1_KINDS = {"gates": "link-faults", "ills": "node-faults"}
+_V1_KINDS = {"gates": LINK_FAULTS, "ills": "node-faults"}
 
 TAP_DURATION_MS = 3000  # how long a tap stays open after each request
 
@@ -55,6 +56,20 @@ class Entry(NamedTuple):
         if self.client_commands:
             return {CLIENT_FAULTS: self.client_commands}
         return self.commands.get(sid, {})
+
+    def links(self, sids: Collection[int]) -> set[tuple[int, int]]:
+        """Return the links that the fault still applies to, as sender and receiver."""
+        links = set()
+        for sid, kinds in self.commands.items():
+            for command in kinds.get(LINK_FAULTS) or kinds.get(CONTAINER_FAULTS, []):
+                action, peer = command.get("action"), command.get("to")
+                if action == "unplug":
+                    others = [other for other in sids if other != sid]
+                    links |= {(sid, other) for other in others}
+                    links |= {(other, sid) for other in others}
+                elif action != "limit" and peer is not None:
+                    links.add((peer, sid) if action == "ignore" else (sid, peer))
+        return links
 
     @property
     def has_expired(self) -> bool:

@@ -90,6 +90,7 @@ class Status(Result):
     stepping: bool
     nodes: dict[int, NodeStatus]
     faults: list[str] = field(default_factory=list)  # ids, for `heal`
+    can_commit: bool = False  # unlike `quorum`, False at once after a silent fault
 
     def document(self, console: "Console") -> Json:
         """Return the fields that `up`, `status` and `ls` have in common."""

@@ -4,6 +4,7 @@
 uses the state to give reasons, and commands to see that the lab has settled.
 """
 
+import re
 from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 
@@ -20,10 +21,12 @@ from labctl.events.log_comparison import (
 )
 from labctl.events.quorum import Quorum
 from labctl.events.states import LEADING, LOOKING
+from labctl.events.verdict import Server, Verdict, decide
 from node import events, fault_events, service_events
 from node.groups import Groups, parse_groups
 
 _SERVING_EVENTS = (events.UpToDate, events.ServingClients)
+_HEALED_LINK_PATTERN = re.compile(r"(\d+)(->?)(\d+)")
 _NO_SIDS: frozenset[int] = frozenset()
 _FAULT_CLEARED_EVENTS = (fault_events.LinkFaultCleared, fault_events.ClientFaultCleared)
 
@@ -75,6 +78,7 @@ class ClusterState(NamedTuple):
     reconfiguring: bool = False  # two sets of voters may both have to agree
     bug_hidden: bool = False  # an exercise asks the student to find the bug
     rule: lab_events.QuorumRuleChanged | None = None  # as recorded at the start
+    sync_limit_s: float = 10.0  # syncLimit * tickTime of the last server to start
 
     @property
     def voters(self) -> tuple[int, ...]:
@@ -113,13 +117,30 @@ class ClusterState(NamedTuple):
         """Return all nodes that serve as leader, sorted by id."""
         return [p for p in self.alive() if p.state == LEADING and p.serving]
 
+    def verdict(self) -> Verdict:
+        """Return whether the ensemble can commit, and why not."""
+        servers = map(_as_server, self.peers.values())
+        quorum = Quorum(self.voters, self.groups)
+        return decide(servers, quorum, self.faults.values(), self.rule)
+
     def quorum_leader(self) -> NodeState | None:
-        """Return the leader that a quorum of running nodes follows, if any."""
-        for leader in sorted(self.leaders(), key=lambda peer: -peer.epoch):
-            followers = [p.sid for p in self.alive() if p.leader == leader.sid]
-            if self.agree([leader.sid, *followers]):
-                return leader
-        return None
+        """Return the leader that a majority serves under, if any."""
+        sid = self.verdict().leader
+        return None if sid is None else self.peers[sid]
+
+
+def _as_server(peer: NodeState) -> Server:
+    vote = peer.ballots.vote
+    return Server(
+        sid=peer.sid,
+        up=peer.up,
+        paused=peer.paused,
+        state=peer.state,
+        serving=peer.serving,
+        leader=peer.leader,
+        epoch=peer.epoch,
+        vote=vote.candidate if vote else None,
+    )
 
 
 def initial_state(voters: Iterable[int], observers: Iterable[int]) -> ClusterState:
@@ -164,6 +185,8 @@ def advance(cluster: ClusterState, record: events.Record) -> ClusterState:
     if isinstance(event, events.NodeStopped):
         return with_node_down(cluster, record.node)
     if isinstance(event, events.NodeStarted):
+        if limit_ms := event.sync_limit * event.tick_ms:
+            cluster = cluster._replace(sync_limit_s=limit_ms / 1000)
         return with_peer(cluster, _stopped(peer)._replace(up=True, ballots=Ballots()))
     if isinstance(event, _FAULT_CLEARED_EVENTS) and event.why != "asked":
         cluster = _without_fault(cluster, event.fault.partition(">")[0])
@@ -271,8 +294,22 @@ def _apply_lab_event(cluster: ClusterState, event: object) -> ClusterState:
             return cluster._replace(faults={**cluster.faults, fault: event})
         case lab_events.FaultHealed(fault=fault):
             return _without_fault(cluster, fault)
+        case lab_events.VerbGiven(verb="heal", words=words):
+            return _without_links(cluster, " ".join(words))
         case _:
             return cluster
+
+
+def _without_links(cluster: ClusterState, argument: str) -> ClusterState:
+    """Apply `heal 1-2`. A fault that loses all its links ends with its own event."""
+    healed = set()
+    for a, arrow, b in _HEALED_LINK_PATTERN.findall(argument):
+        healed |= {f"{a}>{b}", f"{b}>{a}"} if arrow == "-" else {f"{a}>{b}"}
+    faults = dict(cluster.faults)
+    for name, fault in faults.items():
+        if links := tuple(link for link in fault.links if link not in healed):
+            faults[name] = fault._replace(links=links)
+    return cluster._replace(faults=faults)
 
 
 def _without_fault(cluster: ClusterState, fault: str) -> ClusterState:

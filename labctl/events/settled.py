@@ -8,6 +8,7 @@ from collections.abc import Iterable
 
 from labctl.events.cluster_state import ClusterState, NodeState
 from labctl.events.states import LOOKING
+from labctl.events.verdict import links_of
 
 LinkSet = frozenset[tuple[int, int]]  # one-way links: (sender, receiver)
 NO_BLOCKED_LINKS: LinkSet = frozenset()
@@ -39,8 +40,7 @@ def blocked_links(cluster: ClusterState) -> LinkSet:
     """Return the one-way links that the active faults block."""
     kinds = ("cut", "partition", "unplug")
     cuts = [fault for fault in cluster.faults.values() if fault.kind in kinds]
-    links = [link.split(">") for fault in cuts for link in fault.links]
-    return frozenset((int(source), int(target)) for source, target in links)
+    return frozenset(link for fault in cuts for link in links_of(fault))
 
 
 def connected_groups(
@@ -63,7 +63,7 @@ def connected_groups(
 def leader_of(cluster: ClusterState, group: Iterable[int]) -> NodeState | None:
     """Return the node that serves as leader among these, if one does."""
     leader = cluster._replace(peers={sid: cluster.peers[sid] for sid in group}).leader()
-    return leader if leader and _has_quorum(cluster, leader) else None
+    return leader if leader and leader.sid == cluster.verdict().leader else None
 
 
 def fingerprint(cluster: ClusterState) -> object:
@@ -102,15 +102,8 @@ def _is_steady(cluster: ClusterState) -> bool:
     leaders = cluster.leaders()
     if not leaders:
         return not serving(cluster)
-    if len(leaders) > 1 or not _has_quorum(cluster, leaders[0]):
+    if len(leaders) > 1 or not cluster.verdict().quorum:
         return False
     return all(
         peer.leader == leaders[0].sid for peer in cluster.alive() if peer.serving
-    )
-
-
-def _has_quorum(cluster: ClusterState, leader: NodeState) -> bool:
-    """Return whether enough voters serve under a leader, itself included."""
-    return cluster.agree(
-        p.sid for p in cluster.alive() if p.serving and p.leader == leader.sid
     )

@@ -70,6 +70,12 @@ def text(message: Text, lang: str, lab: str = "") -> str:
         raise KeyError(f"{key_location(key)}: {key} is given no {value}") from value
 
 
+def translations(message: Text) -> list[str]:
+    """Return a text in both languages, or once if they are equal."""
+    texts = [text(message, lang) for lang in LANGUAGES]
+    return texts[:1] if texts[0] == texts[1] else texts
+
+
 @cache
 def _render_without_params(key: str, lang: str, lab: str) -> str:
     return _template(key, lang).format_map({"lab": lab})

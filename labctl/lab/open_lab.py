@@ -15,6 +15,7 @@ from labctl.console.line import STORY, WIRE
 from labctl.console.progress import print_progress
 from labctl.errors import NO_MATCH, LabError
 from labctl.events.lab_events import LabOpened, QuorumRuleChanged, network_fault
+from labctl.events.verdict import Verdict
 from labctl.i18n.quoting import lab_option
 from labctl.i18n.text import Text
 from labctl.lab.admin import AdminClient, admin_client
@@ -28,8 +29,8 @@ from labctl.lab.status import (
     look,
     mixed_code_text,
     verdict,
-    verdict_text,
 )
+from labctl.narration.verdict import headline, repair_commands, wait_text
 from labctl.runtimes.base import PAUSED, UP, Runtime
 from labctl.runtimes.files import FileTail
 from labctl.runtimes.registry import make_runtime
@@ -240,26 +241,28 @@ class OpenLab:
     def conclude(self) -> list[NodeView]:
         """Print the quorum status and a next step; return the nodes' status."""
         views = self.look()
-        self.console.print(verdict_text(views, self.changed_rule()))
-        if self.console.summarizes and (spare := self._spare_voters(views)):
+        status = verdict(views, self.changed_rule())
+        self.console.print(headline(status))
+        if waiting := wait_text(status, self.topology.sync_limit_s):
+            self.console.print(waiting)
+        if self.console.summarizes and (spare := self._spare_voters(views, status)):
             self.console.print(spare)
         if mixed := mixed_code_text(self.topology, views):
             self.console.print(mixed)
         if disk_message := self.full_disk(views):
             self.console.print(disk_message)
-        self.console.print(self._next_step_hint(views))
+        self.console.print(self._next_step_hint(views, status))
         return views
 
-    def _spare_voters(self, views: Sequence[NodeView]) -> Text | None:
+    def _spare_voters(self, views: Sequence[NodeView], status: Verdict) -> Text | None:
         """Say how many voters may fail; None unless a plain count decides that."""
-        status = verdict(views)
         all_serving = all(view.serving for view in views if view.up)
         has_oracle = "oraclePath" in self.topology.settings
         if not status.quorum or not all_serving or has_oracle or groups_of(views):
             return None
         if Ledger(self.folder).active():
             return None
-        spare = len(status.serving) - status.need
+        spare = len(status.backers) - status.need
         return Text("short.spare" if spare else "short.spare.none", {"spare": spare})
 
     def full_disk(self, views: Sequence[NodeView]) -> Text | None:
@@ -283,10 +286,12 @@ class OpenLab:
     screen = property(lambda self: self.console)
     changed = property(lambda self: self.unlock)
 
-    def _next_step_hint(self, views: list[NodeView]) -> Text:
+    def _next_step_hint(self, views: list[NodeView], status: Verdict) -> Text:
+        repair = status.repair
+        if repair.heal or (repair.resume and repair.start):
+            return Text("next.repair", {"commands": repair_commands(status)})
         down_sids = [view.node.sid for view in views if not view.up]
         paused = [v.node.sid for v in views if v.run.condition == PAUSED]
-        status = verdict(views)
         params = {
             "lab": self.suffix,
             "down": ",".join(map(str, down_sids)),
@@ -310,7 +315,7 @@ class OpenLab:
                 return Text("next.heal", {**params, "fault": fault})
         if active:
             return Text("next.heal", {**params, "fault": active[-1].id})
-        if self.changed_rule() and not status.quorum:
+        if status.rule and not status.quorum:
             return Text("next.why", params)
         if status.quorum and not self.runtime.owns_servers:
             return Text("next.break.compose", params)

@@ -35,6 +35,7 @@ class NodeAnswer(NamedTuple):
     seq: int = 0  # of the last event it published before it answered
     stepping: bool = False  # its messages wait for somebody to deliver them
     groups: str = ""  # the lines group.N and weight.N, if votes count by groups
+    vote: int | None = None
 
 
 def query_admin(node: Node, exchange: Exchange = over_tcp) -> NodeAnswer | None:
@@ -92,4 +93,5 @@ def _parse(document: dict[str, Any]) -> NodeAnswer:
         seq=int(document.get("seq") or 0),
         stepping=bool(document.get("stepping")),
         groups=str(document.get("groups") or ""),
+        vote=int(document["vote"]["leader"]) if document.get("vote") else None,
     )

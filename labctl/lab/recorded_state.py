@@ -29,4 +29,5 @@ def recorded_answer(runtime: Runtime, sid: int) -> NodeAnswer | None:
         zxid=max([peer.log.base, *(last for _, last in peer.log.committed)]),
         serving=peer.serving,
         seq=own[-1].seq,
+        vote=peer.ballots.vote.candidate if peer.ballots.vote else None,
     )

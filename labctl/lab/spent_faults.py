@@ -7,10 +7,8 @@ would be injected again when a node starts, and offered for healing.
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from labctl.config.fault_ledger import CLIENT_FAULTS, Entry, Ledger
+from labctl.config.fault_ledger import CLIENT_FAULTS, LINK_FAULTS, Entry, Ledger
 from labctl.lab.admin import AdminClient
-
-_LINK_FAULTS = "link-faults"
 
 
 def remaining_faults(ledger: Ledger, admin: AdminClient) -> list[Entry]:
@@ -50,9 +48,9 @@ def _is_used_up(entry: Entry, admin: AdminClient) -> bool:
         return False
     for sid, kinds in entry.commands.items():
         active = admin.active_faults(sid)
-        ids = {command["id"] for command in kinds.get(_LINK_FAULTS, [])}
+        ids = {command["id"] for command in kinds.get(LINK_FAULTS, [])}
         if active is None or ids & {
-            fault.get("id") for fault in active.get(_LINK_FAULTS, [])
+            fault.get("id") for fault in active.get(LINK_FAULTS, [])
         }:
             return False
     return True

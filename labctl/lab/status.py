@@ -3,12 +3,14 @@
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
+from labctl.config.fault_ledger import Ledger
 from labctl.config.selectors import SelectableNode, select
 from labctl.config.topology import Node, Topology, traits
 from labctl.console.results import NodeStatus, Status
-from labctl.events.lab_events import QuorumRuleChanged
-from labctl.events.quorum import Quorum, rule_text
+from labctl.events.lab_events import FaultSet, QuorumRuleChanged, network_fault
+from labctl.events.quorum import Quorum
 from labctl.events.states import FOLLOWING, LEADING, LOOKING, OBSERVING
+from labctl.events.verdict import Server, Verdict, decide
 from labctl.i18n.text import Text
 from labctl.lab import probe
 from labctl.lab.admin import TIMEOUT_S, transport_of
@@ -28,6 +30,7 @@ class NodeView(NamedTuple):
     answer: probe.NodeAnswer | None  # None: it does not answer, or is not ours
     stranger: bool = False  # another program holds its client port
     is_silent: bool = False  # it does not answer, so `answer` is made of its events
+    faults: tuple[FaultSet, ...] = ()  # those that are in force in this node
 
     @property
     def up(self) -> bool:
@@ -47,30 +50,19 @@ class NodeView(NamedTuple):
         return self.answer.state if self.answer else "STARTING"
 
 
-class LabVerdict(NamedTuple):
-    """Whether the lab has a quorum, and which node leads it."""
-
-    serving: tuple[int, ...]  # voters that serve
-    voters: tuple[int, ...]
-    need: int
-    leader: int | None = None  # None: no leader has a majority
-    epoch: int = 0
-
-    @property
-    def quorum(self) -> bool:
-        """Whether a majority serves under one leader."""
-        return self.leader is not None
-
-
 def look(topology: Topology, runtime: Runtime) -> list[NodeView]:
     """Query the status of every node."""
     views = [_query_node(topology, node, runtime) for node in topology.nodes]
     if traits(topology.runtime).has_ports:
         views = [_with_recorded_state(view, runtime) for view in views]
+    ledger = Ledger(runtime.folder)
+    views = [_with_faults(view, ledger, topology.sids) for view in views]
     leaders = [
         (v.answer.epoch, v.node.sid) for v in views if v.answer and v.state == LEADING
     ]
-    return [_with_leader(view, *max(leaders)) for view in views] if leaders else views
+    if leaders:
+        return [_with_leader(view, *max(leaders)) for view in views]
+    return [_with_recorded_leader(view, runtime) for view in views]
 
 
 def _query_node(topology: Topology, node: Node, runtime: Runtime) -> NodeView:
@@ -121,61 +113,59 @@ def _with_leader(view: NodeView, epoch: int, leader: int) -> NodeView:
     return view._replace(answer=full_answer)
 
 
+def _with_recorded_leader(view: NodeView, runtime: Runtime) -> NodeView:
+    """Find a silent leader in the events of a follower that does not report it."""
+    answer = view.answer
+    if answer is None or answer.lab or answer.state != FOLLOWING:
+        return view
+    from labctl.lab.recorded_state import recorded_answer
+
+    recorded = recorded_answer(runtime, view.node.sid)
+    leader = recorded.leader if recorded else None
+    return view._replace(answer=answer._replace(leader=leader))
+
+
+def _with_faults(view: NodeView, ledger: Ledger, sids: tuple[int, ...]) -> NodeView:
+    sid = view.node.sid
+    faults = []
+    for entry in ledger.active():
+        if entry.applied and sid in entry.commands:
+            links = tuple(f"{a}>{b}" for a, b in sorted(entry.links(sids)))
+            nodes = tuple(entry.commands)
+            faults.append(FaultSet(entry.id, entry.kind, nodes, links, entry.detail, 0))
+    if view.run.is_disconnected:
+        faults.append(network_fault(sid, tuple(peer for peer in sids if peer != sid)))
+    return view._replace(faults=tuple(faults))
+
+
 def groups_of(views: Iterable[NodeView]) -> Groups | None:
     """Return the groups of a hierarchical quorum; None for a simple majority."""
     reported_groups = (v.answer.groups for v in views if v.answer is not None)
     return parse_groups(next(filter(None, reported_groups), ""))
 
 
-def verdict(views: Sequence[NodeView]) -> LabVerdict:
-    """Decide whether a majority of the voters is serving under one leader."""
-    voters = tuple(view.node.sid for view in views if view.node.voter)
-    majority = Quorum(voters, groups_of(views))
-    answers = {v.node.sid: v.answer for v in views if v.answer and v.serving}
-    leaders = [answer for answer in answers.values() if answer.state == LEADING]
-    largest_group: tuple[int, ...] = ()
-    for leader in sorted(leaders, key=lambda answer: -answer.epoch):
-        follower_sids = [sid for sid in answers if answers[sid].leader == leader.node]
-        serving = tuple(sid for sid in follower_sids if sid in voters)
-        if majority.agree(serving):
-            return LabVerdict(serving, voters, majority.need, leader.node, leader.epoch)
-        largest_group = max(largest_group, serving, key=len)
-    return LabVerdict(largest_group, voters, majority.need)
-
-
-def verdict_text(
+def verdict(
     views: Sequence[NodeView], rule: QuorumRuleChanged | None = None
-) -> Text:
-    """Describe the quorum in one line, with how to restore it if it is lost."""
-    status = verdict(views)
-    stopped = tuple(view.node.sid for view in views if view.node.voter and not view.up)
-    params = {
-        "have": len(status.serving),
-        "voters": len(status.voters),
-        "need": status.need,
-        "leader": status.leader,
-        "epoch": status.epoch,
-        "down": stopped,
-        "short": (shortfall := status.need - len(status.voters) + len(stopped)),
-    }
-    key = "verdict.start" if shortfall > 0 else "verdict.no"
-    quorum = Text("verdict.yes" if status.quorum else key, params)
-    rule = Quorum(status.voters, groups_of(views)).active_rule(rule)
-    if rule and not status.quorum:  # a planted bug changed the quorum rule
-        serving = sum(view.serving for view in views if view.node.voter)
-        shortfall = rule.need - len(status.voters) + len(stopped)
-        if shortfall > 0:
-            key = "verdict.start.changed-rule"
-        elif serving > len(status.serving):
-            key = "verdict.split.changed-rule"
-        else:
-            key = "verdict.no.changed-rule"
-        counts = {"have": serving, "most": len(status.serving), "short": shortfall}
-        quorum = Text(key, {**params, **counts, "rule": rule_text(rule)})
-    leaders = tuple(v.node.sid for v in views if v.serving and v.state == LEADING)
-    if len(leaders) > 1:
-        return Text("verdict.leaders", {"quorum": quorum, "leaders": leaders})
-    return quorum
+) -> Verdict:
+    """Return the verdict on the ensemble, from what its nodes report."""
+    voters = tuple(view.node.sid for view in views if view.node.voter)
+    faults = sorted({fault for view in views for fault in view.faults})
+    quorum = Quorum(voters, groups_of(views))
+    return decide(map(_as_server, views), quorum, faults, rule)
+
+
+def _as_server(view: NodeView) -> Server:
+    server = Server(view.node.sid, view.up, paused=view.run.condition == PAUSED)
+    if view.answer is None:
+        return server
+    return server._replace(
+        state=view.answer.state,
+        serving=view.answer.serving,
+        leader=view.answer.leader,
+        epoch=view.answer.epoch,
+        vote=view.answer.vote,
+        answers=not view.is_silent,
+    )
 
 
 def connect_text(topology: Topology) -> Text:
@@ -203,13 +193,18 @@ def select_sids(selectors: Sequence[str], views: Iterable[NodeView]) -> tuple[in
     return select(selectors, candidates(views))
 
 
-def status_of(topology: Topology, views: Sequence[NodeView]) -> Status:
+def status_of(
+    topology: Topology,
+    views: Sequence[NodeView],
+    rule: QuorumRuleChanged | None = None,
+) -> Status:
     """Return the lab's status, without its faults."""
-    status = verdict(views)
+    status = verdict(views, rule)
     return Status(
         lab=topology.lab,
         runtime=topology.runtime,
         quorum=status.quorum,
+        can_commit=status.can_commit,
         leader=status.leader,
         epoch=status.epoch or None,
         connection=topology.connection,

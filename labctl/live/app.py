@@ -10,6 +10,7 @@ from labctl.live.feed import Feed, entry_number
 from labctl.live.guard import Guard, split_target
 from labctl.live.http import HttpRequest, Response, Stream, text_response
 from labctl.pictures.page import page
+from labctl.system import clock
 
 BATCH_WINDOW_S = 0.05  # entries within this time are sent together
 HEARTBEAT_S = 15.0  # between heartbeats, which detect a disconnected client
@@ -68,6 +69,7 @@ class Site:
             "lang": self.lang,
             "boot": feed.boot,
             "controls": self.commands is not None,
+            "now": None if clock.current_virtual() else clock.now_ms(),
             "suffix": lab_option(feed.name),
         }
         return page("live", document, title)

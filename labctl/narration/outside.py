@@ -9,12 +9,11 @@ from labctl.events.lab_events import (
     NodePaused,
     NodeResumed,
     NodeStartedOutside,
-    VerbGiven,
     is_outside,
     subject_of,
 )
 from labctl.i18n.text import Text
-from node.events import Record
+from node.events import NodeStarted, Record
 
 _CHANGES = (
     NodeEnded,
@@ -46,8 +45,8 @@ def _latest(records: Sequence[Record], sid: int) -> list[object]:
     latest: list[object] = []
     for record in records:
         event = record.event
-        if isinstance(event, VerbGiven) and event.verb in ("up", "start", "restart"):
-            if sid in event.nodes and latest and isinstance(latest[-1], NodeEnded):
+        if isinstance(event, NodeStarted) and record.node == sid:
+            if latest and isinstance(latest[-1], NodeEnded):
                 latest = []
         elif isinstance(event, _CHANGES) and subject_of(record) == sid:
             if isinstance(event, FaultHealed) and event.why == "node-gone":

@@ -26,6 +26,7 @@ _ROUTINE_REASONS = frozenset(
     SyncPlanned.same UpToDate.why UpToDate.observer.why
     """.split()
 )
+_OBVIOUS_REASONS = ("heal.why", "SessionOpened.resumed.why")
 _COMPARISONS = (
     "VoteChanged.newer-epoch",
     "VoteChanged.newer-zxid",
@@ -159,7 +160,7 @@ def _short_reason(line: Line, cluster: ClusterState) -> Text | None:
         return Text(_SIGNALS[line.what.key], {"role": role})
     if peer and line.what.key == "already":
         return Text(f"is.{peer.status}", {"sid": peer.sid})
-    if line.why is None or line.why.key == "heal.why":
+    if line.why is None or line.why.key in _OBVIOUS_REASONS:
         return None
     if peer and line.why.key in _COMPARISONS:
         # A server's earlier votes may be left out, so compare with its own data.

@@ -6,21 +6,17 @@ from labctl.console.glyphs import state_label
 from labctl.console.line import STORY, Line
 from labctl.events.ballots import Ballot
 from labctl.events.cluster_state import ClusterState
-from labctl.events.lab_events import NodeEnded, NodePaused, reporter_of
+from labctl.events.lab_events import FaultSet, NodeEnded, NodePaused, reporter_of
 from labctl.events.participants import participants
-from labctl.events.quorum import rule_text
 from labctl.events.states import LEADING, LOOKING
+from labctl.events.verdict import Backoff
 from labctl.i18n.text import Text
 from labctl.narration.counting import count_text
 from labctl.narration.deviations import deviation, with_deviation
-from labctl.narration.reach import (
-    absent_voters,
-    faulty_links,
-    minority_text,
-    obstacles,
-)
+from labctl.narration.reach import absent_voters, minority_text, obstacles
 from labctl.narration.summary import comparison
 from labctl.narration.timeline import Timeline
+from labctl.narration.verdict import explanation, repair_text, wait_text
 from node import events
 from node.events import Record
 
@@ -82,6 +78,7 @@ class Reason(NamedTuple):
     chain: tuple[ChainStep, ...] = ()
     repair: Text | None = None  # what would restore a lost quorum
     failures: tuple[Text, ...] = ()  # faults and failed connections in a node's way
+    waiting: Text | None = None  # what the ensemble waits for
 
 
 def explain_node(timeline: Timeline, sid: int) -> Reason:
@@ -90,7 +87,7 @@ def explain_node(timeline: Timeline, sid: int) -> Reason:
     state = describe_state(cluster, sid)
     number = _deciding_event(timeline, sid)
     if not number:
-        return Reason(sid, 0, state, repair=repair_advice(cluster))
+        return _with_verdict(Reason(sid, 0, state), cluster)
     reason = explain_event(timeline, number, sid)
     chain = (*reason.chain, *_consequences(timeline, sid, number))
     if _is_handover(timeline.recording.records[number - 1].event):
@@ -99,19 +96,27 @@ def explain_node(timeline: Timeline, sid: int) -> Reason:
         reason = reason._replace(
             votes=received_votes(cluster, sid), rules=vote_comparisons(cluster, sid)
         )
-    reason = reason._replace(state=state, chain=chain, repair=repair_advice(cluster))
-    return _with_reach(reason, timeline, sid)
+    reason = _with_verdict(reason._replace(state=state, chain=chain), cluster)
+    return _with_reach(reason, cluster, sid)
 
 
-def _with_reach(reason: Reason, timeline: Timeline, sid: int) -> Reason:
+def _with_verdict(reason: Reason, cluster: ClusterState) -> Reason:
+    """Add what the ensemble waits for, and what would repair it."""
+    verdict = cluster.verdict()
+    waiting = wait_text(verdict, cluster.sync_limit_s)
+    wait = verdict.wait
+    if isinstance(wait, Backoff) and reason.sid not in (None, *wait.servers):
+        waiting = None
+    return reason._replace(waiting=waiting, repair=repair_text(verdict))
+
+
+def _with_reach(reason: Reason, cluster: ClusterState, sid: int) -> Reason:
     """Add the faults on a running node's links; too few voters outweigh any vote."""
-    cluster = timeline.at(timeline.end)
     status = cluster.peers[sid].status
     if status in ("DOWN", "PAUSED"):
         return reason
-    links = faulty_links(cluster, timeline.recording.records[: timeline.end])
-    failures = obstacles(cluster, links, sid)
-    if status == LOOKING and (minority := minority_text(cluster, links, sid)):
+    failures = obstacles(cluster, sid)
+    if status == LOOKING and (minority := minority_text(cluster, sid)):
         reason = reason._replace(rules=(minority,))
         failures += absent_voters(cluster)
     return reason._replace(failures=tuple(failures))
@@ -141,20 +146,27 @@ def explain_event(timeline: Timeline, number: int, sid: int | None = None) -> Re
 def explain_lab(timeline: Timeline) -> Reason:
     """Explain why the leader leads, or why there is none."""
     cluster = timeline.at(timeline.end)
-    state = _quorum_text(cluster)
-    if leader := cluster.quorum_leader():
-        reason = explain_node(timeline, leader.sid)
-        return reason._replace(sid=None, state=state, failures=())
+    verdict = cluster.verdict()
+    if verdict.leader is not None and verdict.can_commit:
+        reason = explain_node(timeline, verdict.leader)._replace(failures=())
+    elif number := _outage_event(timeline):
+        reason = explain_event(timeline, number)
+    else:
+        reason = Reason(None, 0, explanation(verdict))
+    return _with_verdict(reason._replace(sid=None, state=explanation(verdict)), cluster)
+
+
+def _outage_event(timeline: Timeline) -> int:
+    """Return the number of the last event that cost the ensemble its leader, or 0."""
     for number in range(timeline.end, 0, -1):
         event = timeline.recording.records[number - 1].event
-        # Paused servers record nothing, and any loss before the pause was repaired.
-        ends_quorum = (
-            isinstance(event, NodePaused) and timeline.at(number - 1).quorum_leader()
-        )
-        if ends_quorum or isinstance(event, _LEADER_LOSS_EVENTS):
-            reason = explain_event(timeline, number)
-            return reason._replace(sid=None, state=state, repair=repair_advice(cluster))
-    return Reason(None, 0, state, repair=repair_advice(cluster))
+        if isinstance(event, _LEADER_LOSS_EVENTS):
+            return number
+        # No server reports a silent fault, and any loss before it was repaired.
+        is_silent = isinstance(event, NodePaused | FaultSet)
+        if is_silent and timeline.at(number - 1).verdict().can_commit:
+            return number
+    return 0
 
 
 def describe_state(cluster: ClusterState, sid: int) -> Text:
@@ -238,44 +250,6 @@ def _describe_tally(cluster: ClusterState, record: Record) -> Text | None:
     has_quorum = len(votes) >= event.need
     tally_text = Text("why.enough" if has_quorum else "why.few", params)
     return count_text(cluster, tally_text, votes)
-
-
-def repair_advice(cluster: ClusterState) -> Text | None:
-    """Return advice on restoring the quorum; None if there is a quorum."""
-    if cluster.quorum_leader():
-        return None
-    voters = [peer for peer in cluster.peers.values() if peer.voter]
-    stopped = tuple(peer.sid for peer in voters if not peer.up)
-    paused = tuple(peer.sid for peer in voters if peer.up and peer.paused)
-    missing = cluster.effective_quorum_size - (len(voters) - len(stopped) - len(paused))
-    params = {
-        "short": missing,
-        "pick": ",".join(map(str, (stopped or paused)[:missing])),
-        "faults": ", ".join(cluster.faults),
-    }
-    if missing > 0:
-        return Text("why.repair.start" if stopped else "why.repair.resume", params)
-    if cluster.changed_rule and cluster.leaders():
-        return None  # they have all the votes they ask for: no election is coming
-    return Text("why.repair.heal" if cluster.faults else "why.repair.wait", params)
-
-
-def _quorum_text(cluster: ClusterState) -> Text:
-    alive = [peer.sid for peer in cluster.alive() if peer.voter]
-    params: dict[str, object] = {"have": len(alive), "voters": len(cluster.voters)}
-    params["need"] = cluster.need
-    key = "why.no-leader" if cluster.agree(alive) else "why.no-quorum"
-    if leader := cluster.quorum_leader():
-        params |= {"leader": leader.sid, "epoch": leader.epoch}
-        key = "why.quorum"
-    if rule := cluster.changed_rule:
-        key = "why.quorum.changed-rule" if leader else "why.no-quorum.changed-rule"
-        params["rule"] = rule_text(rule)
-    quorum = Text(key, params)
-    leaders = tuple(peer.sid for peer in cluster.leaders())
-    if len(leaders) > 1:
-        return Text("verdict.leaders", {"quorum": quorum, "leaders": leaders})
-    return quorum
 
 
 def _deciding_event(timeline: Timeline, sid: int) -> int:

@@ -374,7 +374,7 @@ def _bring_up(
         status = verdict(views := lab.look())
         if not status.quorum:
             raise LabError.of(
-                "up.no-quorum", TIMED_OUT, have=len(status.serving), need=status.need
+                "up.no-quorum", TIMED_OUT, have=len(status.backers), need=status.need
             )
     except BaseException as error:
         if replaying:  # a rollback would remove the lab, with all its later commands

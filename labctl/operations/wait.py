@@ -10,7 +10,8 @@ from labctl.config.selectors import unknown_id_error
 from labctl.errors import TIMED_OUT, USAGE, LabError
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
-from labctl.lab.status import STATES, NodeView, verdict, verdict_text
+from labctl.lab.status import STATES, NodeView, verdict
+from labctl.narration.verdict import headline
 from labctl.system import clock
 from labctl.system.durations import parse_duration_ms
 
@@ -36,7 +37,7 @@ def wait(lab: OpenLab, condition: str, timeout_s: float) -> None:
     deadline = clock.monotonic() + timeout_s
     while not predicate(views := lab.look()):
         if clock.monotonic() > deadline:
-            now = verdict_text(views, lab.changed_rule())
+            now = headline(verdict(views, lab.changed_rule()))
             params = {"condition": condition, "limit": f"{timeout_s:g}", "now": now}
             raise LabError(Text("wait.no", params), None, TIMED_OUT)
         clock.sleep(_POLL_S)

@@ -14,7 +14,12 @@ from labctl.pictures.writes import Writes
 from node import events
 from node.events import Record
 
-_RULE_BY_REASON = {"higher id": "id", "newer zxid": "zxid", "newer epoch": "epoch"}
+_RULE_BY_REASON = {
+    "higher id": "id",
+    "newer zxid": "zxid",
+    "newer epoch": "epoch",
+    "changed rule": "changed",
+}
 _FAULT_EVENTS = (
     events.NodeStarted,
     lab_events.NodeEnded,
@@ -83,6 +88,10 @@ class ElectionCaptions:
         if len(self.state.peers) == 1:
             return None
         match event:
+            case events.ElectionStarted() | events.VoteChanged() if (
+                "caption.unheard" in self.reported
+            ):
+                return None  # the same election repeats until something changes
             case events.ElectionStarted() if self.state.peers[sid].voter:
                 return self._looking_caption(sid)
             case events.VoteChanged():
@@ -112,7 +121,7 @@ class ElectionCaptions:
         side = reachable_voters(state, sid)
         # A minority's votes matter only while servers are starting to join it.
         is_relevant = {sid, new} <= {*side} and (state.agree(side) or self.starting)
-        if not (is_relevant and rule and new != old):
+        if not (is_relevant and rule and new != old) or _is_outdated(state, event):
             return None
         # A server whose earlier change was shown must not seem to keep that vote.
         if not self._is_first_report(new) and ("voter", sid) not in self.reported:
@@ -127,7 +136,9 @@ class ElectionCaptions:
                     voter: writes.count_session_records(voter, state) for voter in side
                 }
         epochs = {"new_epoch": event.new_epoch, "old_epoch": event.old_epoch}
-        return caption(f"vote.{rule}", node=sid, new=new, old=old, **epochs)
+        result = caption(f"vote.{rule}", node=sid, new=new, old=old, **epochs)
+        is_secret = rule == "changed" and state.bug_hidden
+        return result._replace(why=None) if is_secret else result
 
     def _quorum_overlap_caption(self, leader: int, writes: Writes) -> Caption | None:
         """Explain why the new leader has the last committed write that others lack."""
@@ -177,6 +188,20 @@ class ElectionCaptions:
         first = subject not in self.reported
         self.reported |= {subject}
         return first
+
+
+def _is_outdated(state: ClusterState, event: events.VoteChanged) -> bool:
+    """Return whether a ballot no longer describes its candidate's epoch and log."""
+    ballots = (
+        (event.old_leader, event.old_epoch, event.old_zxid),
+        (event.new_leader, event.new_epoch, event.new_zxid),
+    )
+    for sid, epoch, zxid in ballots:
+        if peer := state.peers.get(sid):
+            has_written = peer.serving and peer.log.last > zxid
+            if has_written or peer.current_epoch > epoch:
+                return True
+    return False
 
 
 def _votes_for_another(peer: NodeState) -> bool:

@@ -12,7 +12,7 @@ from labctl.console.line import Line
 from labctl.events.causes import CauseTracker
 from labctl.events.cluster_state import ClusterState, advance
 from labctl.events.topics import topic_of
-from labctl.i18n.text import LANGUAGES, Text, text
+from labctl.i18n.text import translations
 from labctl.narration.narrator.narrate import narrate
 from labctl.pictures.alarms import Alarm, Alarms
 from labctl.pictures.captions import Captions
@@ -148,12 +148,6 @@ class Entries:
 def event_purpose(event: object) -> str:
     """Return the topic by which the page colours an event."""
     return _PURPOSE_BY_MESSAGE.get(topic_of(event), "sync")
-
-
-def translations(phrase: Text) -> list[str]:
-    """Return a text in both languages, or once if they are equal."""
-    texts = [text(phrase, lang) for lang in LANGUAGES]
-    return texts[:1] if texts[0] == texts[1] else texts
 
 
 def _alarm_to_json(alarm: Alarm) -> Entry:

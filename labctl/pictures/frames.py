@@ -12,8 +12,17 @@ from labctl.events.cluster_state import ClusterState, NodeState
 from labctl.events.lab_events import FaultSet
 from labctl.events.log_comparison import Spans, count, doomed, stored, subtract_spans
 from labctl.events.states import LEADING, LOOKING
+from labctl.events.verdict import SilentFollowers, SilentLeader, Verdict
+from labctl.i18n.text import translations
+from labctl.narration.verdict import wait_text
 from labctl.pictures.writes import Writes
-from node.events import LeaderEstablished, Record
+from node.events import (
+    LeaderEstablished,
+    Record,
+    TxnsCommitted,
+    TxnsLogged,
+    TxnsProposed,
+)
 from node.zxid import show
 
 Scene = dict[str, Any]
@@ -35,7 +44,12 @@ class Frames:
         """Advance to a new state; return the scene diff, with `extra_fields`."""
         if isinstance(record.event, LeaderEstablished):
             self.last_established = state.peers.get(record.node)
-        fields = _ensemble_fields(state) | extra_fields
+        fields = dict(extra_fields)
+        is_write = isinstance(record.event, TxnsProposed | TxnsLogged | TxnsCommitted)
+        if "quorum" not in self.scene or not (is_write or state is self.previous):
+            verdict = state.verdict()
+            fields |= _ensemble_fields(state, verdict)
+            fields["timers"] = self._timers(verdict, record.at_ms, state.sync_limit_s)
         changes = {
             name: value
             for name, value in fields.items()
@@ -50,6 +64,20 @@ class Frames:
         self.writes_version = writes.version
         self.scene = apply_changes(self.scene, changes)
         return changes
+
+    def _timers(self, verdict: Verdict, now_ms: float, limit_s: float) -> list[Scene]:
+        """Return the timeouts that a stalled ensemble waits for."""
+        match verdict.wait:
+            case SilentLeader(followers=sids):
+                pass
+            case SilentFollowers(leader=leader):
+                sids = (leader,)
+            case _:
+                return []
+        running = self.scene.get("timers", ())
+        since = running[0]["since"] if running else round(now_ms)
+        limit = round(limit_s * 1000)
+        return [{"node": sid, "since": since, "limit": limit} for sid in sids]
 
     def _per_server_fields(self, state: ClusterState, writes: Writes) -> Scene:
         """Recompute the per-server scene fields that may have changed."""
@@ -85,25 +113,18 @@ def apply_changes(scene: Scene, changes: Scene) -> Scene:
     return merged
 
 
-def _ensemble_fields(state: ClusterState) -> Scene:
-    leader = state.quorum_leader()
-    if state.changed_rule:  # with a planted bug, fewer servers may be serving clients
-        leader = leader or state.leader()
-    serving = [
-        peer
-        for peer in state.alive()
-        if leader and peer.voter and peer.serving and peer.leader == leader.sid
-    ]
-    quorum = leader is not None and state.agree(peer.sid for peer in serving)
-    if state.changed_rule:
-        quorum = len(serving) >= state.effective_quorum_size
+def _ensemble_fields(state: ClusterState, verdict: Verdict) -> Scene:
+    leader = verdict.leader if verdict.committer is None else verdict.committer
+    waiting = wait_text(verdict, state.sync_limit_s)
     return {
-        "quorum": quorum,
-        "voters": len(state.voters),
-        "need": state.need,
-        "have": len(serving) if quorum else 0,
-        "leader": leader.sid if leader and quorum else None,
-        "epoch": leader.epoch if leader and quorum else 0,
+        "quorum": verdict.can_commit,
+        "stalled": verdict.is_stalled,
+        "waiting": waiting and translations(waiting),
+        "voters": len(verdict.voters),
+        "need": verdict.need,
+        "have": len(verdict.in_contact),
+        "leader": leader,
+        "epoch": 0 if leader is None else state.peers[leader].epoch,
         "faults": [_fault_to_json(fault) for fault in state.faults.values()],
     }
 

@@ -3,6 +3,7 @@
 from labctl.events.cluster_state import ClusterState, NodeState
 from labctl.events.settled import blocked_links
 from labctl.events.states import LOOKING
+from labctl.events.verdict import UnheardVotes
 from labctl.narration.failures import failure_reason
 from labctl.pictures.frames import current_vote
 from labctl.pictures.write_captions import Caption, caption
@@ -19,6 +20,9 @@ def stuck_caption(state: ClusterState, sid: int, event: object) -> Caption | Non
                 return caption("chose-crashed", node=sid, leader=leader)
             if (leader, sid) in blocked_links(state):
                 return caption("chose-unreachable", node=sid, leader=leader)
+            wait = state.verdict().wait
+            if isinstance(wait, UnheardVotes) and wait.candidate == leader:
+                return caption("unheard", **wait._asdict())
             return None
         case events.LeaderLost(leader=leader, why=why):
             reason = failure_reason(why)

@@ -11,7 +11,7 @@ from labctl.config.topology import traits
 from labctl.console.console import Console, colour_line
 from labctl.console.glyphs import state_label
 from labctl.console.results import Json, Result, Status
-from labctl.events.lab_events import GuaranteeBroken
+from labctl.events.lab_events import GuaranteeBroken, network_fault
 from labctl.faults.active import Fault, faults
 from labctl.faults.matrix import print_faults
 from labctl.i18n.text import Text
@@ -22,9 +22,10 @@ from labctl.lab.status import (
     mixed_code_text,
     select_sids,
     status_of,
-    verdict_text,
+    verdict,
 )
 from labctl.narration.guarantees import guarantee_text, timed_verdicts
+from labctl.narration.verdict import verdict_lines
 from labctl.runtimes.base import UP
 from labctl.system import clock
 
@@ -44,19 +45,24 @@ class StatusReport(Result):
     @property
     def value(self) -> Status:
         """The status that `Lab.status` returns."""
-        status = status_of(self.lab.topology, self.views)
+        status = status_of(self.lab.topology, self.views, self.lab.changed_rule())
         nodes = {sid: node for sid, node in status.nodes.items() if sid in self.sids}
         return replace(status, nodes=nodes, faults=[fault.id for fault in self.active])
 
     def show(self, console: Console) -> None:
         """Print the quorum status and a row for each node."""
-        console.print(verdict_text(self.views, self.lab.changed_rule()))
+        status = verdict(self.views, self.lab.changed_rule())
+        for line in verdict_lines(status, self.lab.topology.sync_limit_s):
+            console.print(line)
         for after_s, event in self.broken:
             time_params = {"after": f"{after_s:.0f}", "verdict": guarantee_text(event)}
             console.print(Text("guarantee.earlier", time_params))
         shown_views = [view for view in self.views if view.node.sid in self.sids]
-        console.show(_table(self.lab, shown_views, self.active))
-        for remark in _remarks(self.lab, shown_views):
+        remarks = _remarks(self.lab, shown_views)
+        told = {remark.params.get("fault") for remark in remarks}
+        active = [fault for fault in self.active if fault.id not in told]
+        console.show(_table(self.lab, shown_views, active))
+        for remark in remarks:
             console.print(remark)
         if mixed := mixed_code_text(self.lab.topology, self.views):
             console.print(mixed)
@@ -69,8 +75,8 @@ class StatusReport(Result):
         for helper in running(self.lab.folder):
             params = {"what": helper.what, "pid": helper.pid, "detail": helper.detail}
             console.print(Text("data.clients" if helper.pid else "sim.clients", params))
-        if self.active:
-            print_faults(console, self.active)
+        if active:
+            print_faults(console, active)
 
     def document(self, console: Console) -> Json:
         """Return the status, with each fault in full."""
@@ -91,20 +97,38 @@ def status_report(lab: OpenLab, targets: Sequence[str] = ()) -> StatusReport:
 
 
 def _remarks(lab: OpenLab, views: Sequence[NodeView]) -> list[Text]:
-    """Explain the nodes that do not answer, unless labctl stopped them."""
+    """Explain the nodes that do not answer, unless labctl stopped them.
+
+    A remark with the parameter `fault` takes the place of that fault's line.
+    """
     sids = [v.node.sid for v in views if v.run.condition != UP or v.is_silent]
     if not sids or not lab.detector.is_active:
         return []
     from labctl.events.recorder import read_events  # these load all events
     from labctl.narration.outside import outside_outages
 
-    records = read_events(lab.folder, '"Node', '"Fault', '"VerbGiven"')
-    remarks = outside_outages(sorted(records, key=lambda r: r.at_ms), sids)
-    said = {text.params["sid"] for text in remarks if text.key == "outside.removed"}
-    if removed := {view.node.sid for view in views if view.run.is_removed} - said:
+    records = sorted(read_events(lab.folder, '"Node', '"Fault'), key=lambda r: r.at_ms)
+    remarks = []
+    removed = {view.node.sid for view in views if view.run.is_removed}
+    silent = {view.node.sid for view in views if view.is_silent}
+    for outage in outside_outages(records, sids):
+        sid = int(str(outage.params["sid"]))
+        if outage.key == "outside.FaultSet":
+            fault = network_fault(sid, ()).fault
+            remarks.append(
+                Text("status.disconnected", {"what": outage, "fault": fault})
+            )
+            silent.discard(sid)
+        elif outage.key == "outside.NodePaused":
+            remarks.append(Text(outage.key, {"sid": sid, "fault": f"pause-n{sid}"}))
+        elif sid not in silent:  # else it has started again since
+            remarks.append(outage)
+        if outage.key == "outside.removed":
+            removed.discard(sid)
+    if removed:
         remarks.append(Text("status.removed", {"nodes": tuple(sorted(removed))}))
-    if silent := tuple(view.node.sid for view in views if view.is_silent):
-        remarks.append(Text("status.silent", {"nodes": silent}))
+    if silent:
+        remarks.append(Text("status.silent", {"nodes": tuple(sorted(silent))}))
     return remarks
 
 

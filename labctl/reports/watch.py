@@ -15,10 +15,13 @@ from labctl.i18n.text import Text
 from labctl.lab.monitor import Hooks
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.runs import follow
+from labctl.narration.summary import Row, Summary
+from labctl.narration.verdict import verdict_lines
 from labctl.system import clock
 from node.events import Record
 
 _TIME_COLUMN_WIDTH = 9
+_VERDICT_STEADY_S = 1.0  # longer than an ordinary election, whose steps have their rows
 
 
 class Watch:
@@ -30,8 +33,12 @@ class Watch:
         self.topics = frozenset(topics)
         self.columns = columns
         brief = lab.console.level == STORY and not topics
-        _, self.monitor = follow(lab, Hooks(self._show), brief=brief)
+        self.summary = Summary(self._print_row)
+        hooks = Hooks(self._show, on_time=self.summary.advance)
+        _, self.monitor = follow(lab, hooks, brief=brief)
         self.header = ""
+        self.verdict = self.printed_verdict = self._verdict_lines()
+        self.verdict_since_s = 0.0
 
     def run(self) -> None:
         """Narrate until the output is closed or the lab is removed."""
@@ -41,14 +48,38 @@ class Watch:
             self._print_header()
         else:
             console.print(Text("watch.head", {"lab": self.lab.topology.lab}))
+        self._print_verdict()
         with closing(self.monitor):
-            self.monitor.until(self._has_ended, float("inf"))
+            self.monitor.until(self._poll, float("inf"))
         if not console.gone:
             console.print(Text("watch.over", {"lab": self.lab.topology.lab}))
 
-    def _has_ended(self, _cluster: ClusterState) -> bool:
+    def _poll(self, _cluster: ClusterState) -> bool:
+        """Print a new verdict once it is steady; return whether watching is over."""
+        verdict = self._verdict_lines()
+        if verdict != self.verdict:
+            self.verdict = verdict
+            self.verdict_since_s = clock.monotonic()
+        is_steady = clock.monotonic() - self.verdict_since_s >= _VERDICT_STEADY_S
+        if is_steady and verdict != self.printed_verdict:
+            self._print_verdict()
         self.lab.console.pipe.flush()
         return self.lab.console.gone or not (self.lab.folder / "lab.json").exists()
+
+    def _verdict_lines(self) -> list[Text]:
+        cluster = self.monitor.cluster
+        return verdict_lines(cluster.verdict(), cluster.sync_limit_s)
+
+    def _print_verdict(self) -> None:
+        self.printed_verdict = self.verdict
+        if not self.lab.console.prints_json and not self.topics:
+            self.summary.flush()
+            for line in self.verdict:
+                self.lab.console.print(line)
+
+    def _print_row(self, row: Row) -> None:
+        size = len(self.monitor.cluster.peers)
+        self.lab.console.narrate_row(row.line, row.nodes, size)
 
     def _show(self, line: Line, record: Record | None) -> None:
         if record is None or not self._is_selected(record, line):
@@ -66,6 +97,8 @@ class Watch:
             console.document(event)
         elif self.columns:
             self._print_in_column(line)
+        elif console.summarizes and not self.topics:
+            self.summary.add(line, self.monitor.cluster)
         else:
             console.narrate(line, tag=" " if self.topics else "")
 

@@ -150,10 +150,10 @@ class WhyReport(Result):
 
 def _show_summary(reason: Reason, timeline: Timeline, console: Console) -> None:
     """Print the answer and what to do about it, then the evidence."""
-    for line in (*answer_lines(reason, timeline), *reason.failures):
+    answer, *details = answer_lines(reason, timeline)
+    lines = (answer, reason.waiting, *details, *reason.failures, reason.repair)
+    for line in filter(None, lines):
         console.print(line)
-    if reason.repair is not None:
-        console.print(reason.repair)
     if any(rule.key == "why.against" for rule in reason.rules):
         console.show(_comparison_table(reason.votes, console))
         console.print(Text("short.why.order"))
@@ -173,6 +173,8 @@ def _show_summary(reason: Reason, timeline: Timeline, console: Console) -> None:
 
 def _show_reason(reason: Reason, console: Console) -> None:
     console.print(reason.state)
+    if reason.waiting is not None:
+        console.print(reason.waiting)
     if reason.votes:
         all_heard = all(row.heard for row in reason.votes)
         console.print(Text("why.votes" if all_heard else "why.votes.some-unheard"))
@@ -265,6 +267,7 @@ def document(reason: Reason, lang: str, lab: str = "") -> dict[str, Any]:
         "rules": [translate(rule) for rule in reason.rules],
         "chain": [_step_to_json(step, lang) for step in reason.chain],
         "failures": [translate(failure) for failure in reason.failures],
+        "waiting": translate(reason.waiting),
         "repair": translate(reason.repair),
         "mend": translate(reason.repair),  # its older name
     }

@@ -8,8 +8,7 @@ import shlex
 from collections.abc import Callable, Sequence
 from typing import Any, NamedTuple
 
-from labctl.i18n.text import Text
-from labctl.pictures.entries import translations
+from labctl.i18n.text import Text, translations
 from labctl.pictures.frames import Scene
 from labctl.site.link import SEED, Command, Link
 from labctl.site.recording import record

@@ -1,7 +1,9 @@
 """The live page of a real lab: display, rewinding, reconnecting and controls."""
 
 import json
+import os
 import re
+import signal
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -103,6 +105,29 @@ def test_clicking_kill_on_the_leader_shows_the_new_leader(page: Page, cli: Cli) 
     replay = cli.ok("replay", "latest", "--speed", "0")
     assert "$ labctl kill 2" in replay
     assert "$ labctl start 2" in replay
+
+
+@pytest.mark.parametrize("size", [(1366, 650), (390, 844)], ids=str)
+def test_timer_runs_while_the_followers_wait_for_a_silent_leader(
+    browser: Page, cli: Cli, tmp_path: Path, size: tuple[int, int]
+) -> None:
+    cli.ok("down", "--yes")
+    cli.up("--patient")
+    with live_server(cli) as web:
+        browser.open_fresh_tab()
+        browser.set_size(*size)
+        browser.open(web.link)
+        browser.until(IS_CONNECTED_JS)
+        leader = cli.status()["leader"]
+        os.kill(cli.status()["nodes"][leader - 1]["pid"], signal.SIGSTOP)
+        seconds_js = f"parseInt({text_content_js('#timers')})"
+        browser.until(f"{seconds_js} <= 3600")
+        browser.until(f"{seconds_js} < {browser.evaluate(seconds_js)}")
+        browser.until(f"{text_content_js('#verdict')}.includes('n{leader} is silent.')")
+        seen(browser, tmp_path, f"silence-{size[0]}")
+        cli.ok("resume", str(leader))
+        browser.until(f"{text_content_js('#timers')} === ''")
+        assert browser.console_errors == []
 
 
 def test_live_page_plays_new_events_up_to_the_latest(page: Page) -> None:

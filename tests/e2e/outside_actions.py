@@ -21,7 +21,9 @@ import psutil
 from kazoo.client import KazooClient
 from kazoo.handlers.threading import KazooTimeoutError
 
+from labctl.lab.runs import load
 from tests.docker.engine import base_image
+from tests.labctl.pictures.recorded_frames import check_frames
 from tools.harness.kazoos import connected
 from tools.harness.waiting import wait_for
 
@@ -155,14 +157,15 @@ def srvr_state(port):
 class Game:
     """A running lab, with what the test has done to it."""
 
-    def __init__(self, cli, cleanup: ExitStack, *, watching):
+    def __init__(self, cli, cleanup: ExitStack, *, watching, patient=False):
         self.cli = cli
         spec = cli.home.parent / "lab.yaml"
         spec.write_text(
             "apiVersion: labctl/v1\nkind: Lab\n"
             "settings: {tickTime: 500, syncLimit: 8, maxSessionTimeout: 60000}"
         )
-        cli.up("-f", str(spec))
+        cli.up(*(["--patient"] if patient else ["-f", str(spec)]))
+        self.cleanup = cleanup
         self.servers = (Containers if cli.runtime == "docker" else Processes)(
             cli, cleanup
         )
@@ -186,6 +189,57 @@ class Game:
             broken = [sid for sid in SIDS if self.conditions[sid] != "up"]
             sid = rng.choice([*SIDS, *broken])
             self.step(rng.choice(self._actions(sid))[0], sid)
+
+    def play_before_the_timeout(self, seed):
+        """Silence servers of a patient lab, ask at once, and follow the advice."""
+        rng = Random(seed)
+        first, second, third = rng.sample(SIDS, 3)
+        is_docker = self.cli.runtime == "docker"
+        pause = "pause" if is_docker else "SIGSTOP"
+        actions = {first: pause, second: rng.choice([pause, None])}
+        if rng.random() < 0.3:
+            self.step("kill" if is_docker else "SIGKILL", second)
+            del actions[second]
+        elif is_docker:
+            actions[first] = rng.choice([pause, "network disconnect"])
+        client = self.cleanup.enter_context(connected(f"127.0.0.1:{self._port(third)}"))
+        for sid, action in actions.items():
+            if action:
+                sys.stdout.write(f"{action} {sid}\n")
+                self.servers.act(action, sid)
+                wait_for(lambda sid=sid: self.servers.condition(sid) != "up", action)
+        write = client.create_async("/early")
+        if self._agreed_verdict():
+            assert write.get()
+            return
+        assert not (write.ready() and write.successful())
+        for command in re.findall(r"labctl (\w+ [-\w,]*\w)", self._why()["repair"]):
+            self.cli.ok(*command.split())
+        with connected(f"127.0.0.1:{self._port(third)}") as client:
+            assert client.create("/repaired")
+
+    def _agreed_verdict(self):
+        """Return whether a write can commit, which all views must say alike."""
+        can_commit = self.cli.status()["can_commit"]
+        headline = "quorum: yes" if can_commit else "quorum: stalled"
+        answer = self._why()
+        status = self.cli.ok("status")
+        assert status.strip().startswith(headline), status
+        assert answer["state"].startswith(headline), answer
+        assert (answer["waiting"] or "") in " ".join(status.split())
+        assert not re.search("pause-n|unplug|no answer", status), "it is said twice"
+        with self.cli.popen("watch") as watch:
+            try:
+                watch.stdout.readline()
+                assert watch.stdout.readline().strip() == status.splitlines()[0].strip()
+            finally:
+                watch.kill()
+        path = self.cli.home.parent / "run.jsonl"
+        self.cli.ok("export", "--format", "jsonl", "-o", str(path))
+        scene = check_frames(load(path))
+        assert scene["quorum"] == can_commit
+        assert bool(scene["timers"]) != can_commit
+        return can_commit
 
     def _actions(self, sid):
         condition = self.conditions[sid]
@@ -256,7 +310,7 @@ class Game:
     def _check_status(self, states):
         status = self.cli.status()
         assert status["leader"] == self._leader(states), status
-        assert status["quorum"] == (len(states) > 1), status
+        assert status["quorum"] == status["can_commit"] == (len(states) > 1), status
         allowed = {
             "down": ["DOWN"],
             "removed": ["DOWN"],
@@ -318,6 +372,7 @@ class Game:
         """The saved recording has each action once, in order, and no id twice."""
         self.cli.ok("down", "--yes")
         (path,) = (self.cli.home / "runs").iterdir()
+        check_frames(load(path))
         records = [
             json.loads(line) for line in gzip.decompress(path.read_bytes()).splitlines()
         ]

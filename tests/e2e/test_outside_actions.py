@@ -2,11 +2,14 @@
 
 import subprocess
 from contextlib import ExitStack
+from itertools import takewhile
 
 import pytest
 
+from labctl.lab.runs import load
 from tests.docs.examples import documented_command, documented_lines
 from tests.e2e.outside_actions import Game
+from tests.labctl.pictures.recorded_frames import check_frames
 from tools.harness.waiting import wait_for
 
 pytestmark = pytest.mark.e2e
@@ -44,6 +47,37 @@ def test_random_mix_of_actions_is_told_truly(cli, cleanup, runtime, seed):
     game = Game(cli, cleanup, watching=seed % 2 == 0)
     game.play(seed, steps=4)
     game.check_recording()
+
+
+@pytest.mark.full(but=["process-0", "docker-0"])
+@pytest.mark.parametrize("seed", range(12))
+@pytest.mark.parametrize("runtime", RUNTIMES)
+def test_views_agree_before_the_timeout_and_advice_works(cli, cleanup, runtime, seed):
+    cli.runtime = runtime
+    Game(cli, cleanup, watching=False, patient=True).play_before_the_timeout(seed)
+
+
+def test_watch_reports_each_verdict_and_a_stop_once(cli, cleanup):
+    cli.up()
+    watch = cleanup.enter_context(cli.popen("watch"))
+    cleanup.callback(watch.kill)
+
+    def lines_until(words):
+        return list(takewhile(lambda line: words not in line, watch.stdout))
+
+    assert len(lines_until("quorum: yes (3/3 voters)")) == 1
+    cli.ok("stop", "1")
+    lines = lines_until("quorum: yes (2/3 voters)")
+    assert sum("✕" in line for line in lines) == 1, lines
+
+
+def test_real_writes_are_drawn_on_a_majority_of_disks_before_their_commit(cli):
+    cli.up()
+    cli.ok("do", "create /x 0")
+    for sid in "1231":
+        cli.ok("do", "--node", sid, *(f"set /x {value}" for value in range(12)))
+    cli.ok("down", "--yes")
+    check_frames(load(*(cli.home / "runs").iterdir()))
 
 
 @pytest.fixture

@@ -57,8 +57,18 @@
 /** @typedef {Partial<Record<"committed" | "doomed" | "logged" | "cut", number[][]>> & {snapshot?: number}} Log */
 
 /**
+ * @typedef {object} Timer A timeout that a stalled ensemble waits for.
+ * @property {number} node The server that waits.
+ * @property {number} since Milliseconds since 1970.
+ * @property {number} limit syncLimit × tickTime, in milliseconds.
+ */
+
+/**
  * @typedef {object} Scene The cluster at one moment.
- * @property {boolean} quorum
+ * @property {boolean} quorum A write would commit.
+ * @property {boolean} [stalled] Servers accept writes that cannot commit. Released sites saved scenes without these three.
+ * @property {Translated | null} [waiting] What the ensemble waits for.
+ * @property {Timer[]} [timers]
  * @property {number} voters
  * @property {number} need
  * @property {number} have

@@ -154,10 +154,13 @@ stage.configure({
   transport: true,
   details: true,
   live: true,
+  explains: true,
   moves: data.controls ? standardMoves : undefined,
   onMove: (move) => run(move.args),
   fetchView: (view) => fetchJson(`${view}?lang=${language()}`),
 });
+const clockOffsetMs = data.now - Date.now(); // the reader's clock may be wrong
+stage.picture.clock = () => (data.now === null || stage.stepping.stepping ? null : Date.now() + clockOffsetMs);
 stage.load(data);
 connect();
 expose({ stage, player, run, limits });

@@ -10,10 +10,11 @@ import { ClientCard } from "./client-card.js";
 import { layoutOf } from "./layout.js";
 import { handleOf, linksOf, majoritiesOf, votesOf, wireOf } from "./links.js";
 import { drawMessages, markSaved } from "./messages.js";
-import { heartbeatsOf, timersOf } from "./silence.js";
+import { heartbeatsOf, runningTimersOf, timersOf } from "./silence.js";
 
 /** @typedef {{kind: "server", sid: number} | {kind: "link", a: number, b: number} | {kind: "client"}} Target */
 
+const TIMER_REDRAW_MS = 200;
 const reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
 
 /** @param {Target | null} target */
@@ -32,6 +33,8 @@ export class Picture {
   /** Recordings have no heartbeats, so they can be drawn only on a healthy ensemble at rest. */
   showsHeartbeats = false;
   isSimple = false;
+  /** @type {() => number | null} The lab's time, if it passes as the reader's does. */
+  clock = () => null;
   /** @type {Map<number, ServerCard>} */
   #servers = new Map();
   /** @type {Step | null} */
@@ -39,6 +42,8 @@ export class Picture {
   #drawnLook = "";
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #arrival;
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  #timerRedraw;
   #size = { width: 0, height: 0 };
 
   /**
@@ -53,7 +58,8 @@ export class Picture {
     this.cards = el("div");
     this.handles = el("div");
     this.messages = el("div", { "aria-hidden": true });
-    this.element = el("div", { id: "picture", tabindex: -1 }, this.wires, this.client.element, this.cards, this.handles, this.messages);
+    this.timers = el("div", { id: "timers", "aria-hidden": true });
+    this.element = el("div", { id: "picture", tabindex: -1 }, this.wires, this.client.element, this.cards, this.handles, this.messages, this.timers);
     new ResizeObserver(([{ contentRect }]) => {
       this.#size = { width: contentRect.width, height: contentRect.height };
       this.draw();
@@ -96,6 +102,24 @@ export class Picture {
     // Until the messages have arrived, the servers are as they were.
     if (this.#arrival) this.#drawScene(timeline.sceneAt(step.from), layout, false);
     else this.#drawScene(scene, layout, animated);
+    this.#drawTimers(layout);
+  }
+
+  /** Whether the picture shows the end of the timeline, or nothing worth a caption has happened since. */
+  get showsPresent() {
+    const { timeline } = this.player;
+    return timeline.stopAt(timeline.last, STORY) <= this.position;
+  }
+
+  /** @param {Layout} layout */
+  #drawTimers(layout) {
+    clearTimeout(this.#timerRedraw);
+    const nowMs = this.clock();
+    const { scene, caption } = this.player;
+    // A caption about a timeout brings its own timers.
+    const timers = nowMs !== null && this.showsPresent && !caption?.silence ? runningTimersOf(scene, layout, nowMs) : [];
+    this.timers.replaceChildren(...timers);
+    if (timers.length) this.#timerRedraw = setTimeout(() => this.#drawTimers(layout), TIMER_REDRAW_MS);
   }
 
   /** @param {Layout} layout */

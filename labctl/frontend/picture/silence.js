@@ -51,12 +51,41 @@ export function timersOf([first, peer], scene, layout, durationMs) {
     ({ kind, links }) => SILENCING_FAULTS.includes(kind) && links.some(([from, to]) => from === peer && to === sid));
   const others = followersOf(peer, scene).filter((sid) => sid !== first && isCutOff(sid));
   return [first, ...others].map((sid) => {
-    const box = layout.boxes.get(sid);
-    if (!box) return "";
     const elapsed = sid === first ? 1 : ALMOST;
-    const remaining = svg("circle", { cx: 2, cy: 2, r: 1, pathLength: 1, style: `stroke-dashoffset:${elapsed}` });
+    const remaining = ringAt(elapsed);
     if (durationMs) remaining.animate({ strokeDashoffset: [0, elapsed] }, durationMs);
-    return el("div", { class: "silence", style: `left:${box.x}px;top:${box.y + box.height / 2 - layout.em * 0.05}px` },
-      svg("svg", { viewBox: "0 0 4 4" }, remaining), t("silence", { peer }));
+    return timerOn(sid, layout, remaining, t("silence", { peer }));
   });
+}
+
+/**
+ * The timers that are running now, in a live lab.
+ * @param {Scene} scene
+ * @param {Layout} layout
+ * @param {number} nowMs On the lab's clock.
+ */
+export function runningTimersOf({ timers = [] }, layout, nowMs) {
+  return timers.map(({ node, since, limit }) => {
+    const elapsed = Math.max(0, Math.min(nowMs - since, limit));
+    const label = t("silence.running", { left: Math.ceil((limit - elapsed) / 1000) });
+    return timerOn(node, layout, ringAt(elapsed / limit), label);
+  });
+}
+
+/** @param {number} elapsed From 0 to 1. */
+function ringAt(elapsed) {
+  return svg("circle", { cx: 2, cy: 2, r: 1, pathLength: 1, style: `stroke-dashoffset:${elapsed}` });
+}
+
+/**
+ * @param {number} sid
+ * @param {Layout} layout
+ * @param {Element} ring
+ * @param {string} label
+ */
+function timerOn(sid, layout, ring, label) {
+  const box = layout.boxes.get(sid);
+  if (!box) return "";
+  return el("div", { class: "silence", style: `left:${box.x}px;top:${box.y + box.height / 2 - layout.em * 0.05}px` },
+    svg("svg", { viewBox: "0 0 4 4" }, ring), label);
 }

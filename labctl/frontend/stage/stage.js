@@ -28,6 +28,7 @@ import { Transport } from "./transport.js";
  * @property {boolean} [transport] Show the playback controls.
  * @property {boolean} [details] Offer the other depths and views.
  * @property {boolean} [live] The end of the timeline is the present, so the past is labelled.
+ * @property {boolean} [explains] Beside the verdict, say what the ensemble waits for.
  * @property {(view: "rows" | "diagram") => Promise<any>} [fetchView] Supplies the Logs and Messages views.
  * @property {() => string} [idleCaption] Shown before the first turning point.
  * @property {number} [start] The reader joins at this position, so the caption from before it is not shown.
@@ -196,10 +197,13 @@ export class Stage {
   #drawVerdict(scene) {
     const { timeline, depth } = this.player;
     const { alarm, quorum } = scene;
+    const phrase = scene.stalled ? "verdict.stalled" : `verdict.${depth === STORY ? "story" : "protocol"}.${quorum}`;
+    const waiting = this.options.explains && !this.player.playing && scene.waiting;
     this.#verdict.dataset.quorum = String(quorum);
     this.#verdict.dataset.alarm = alarm?.kind ?? "";
     if (alarm) fill(this.#verdict, el("b", { role: "alert" }, local(alarm.what)), " ", el("span", {}, local(alarm.why)));
-    else fill(this.#verdict, timeline.sids.length > 0 && t(`verdict.${depth === STORY ? "story" : "protocol"}.${quorum}`, scene));
+    else if (waiting && scene.stalled) fill(this.#verdict, el("span", {}, local(waiting)));
+    else fill(this.#verdict, timeline.sids.length > 0 && t(phrase, scene), waiting && el("span", {}, ` · ${local(waiting)}`));
   }
 
   /** @param {number} position */

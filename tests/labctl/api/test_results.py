@@ -56,7 +56,7 @@ def test_lost_quorum_has_no_leader_until_it_is_healed(results):
         assert (results[name].leader, results[name].epoch) == (None, None), name
     assert results["cut"].status.faults == ["f1"]
     assert results["cut"].events[0].kind == "FaultSet"
-    assert results["why not"].repair.startswith("enough voters are up")
+    assert results["why not"].repair == "labctl heal f1"
     assert results["heal"].events[0].kind == "FaultHealed"
     assert (results["heal"].leader, results["heal"].epoch) == (3, 3)
 

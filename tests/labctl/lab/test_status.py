@@ -19,8 +19,8 @@ from labctl.lab.status import (
     look,
     status_of,
     verdict,
-    verdict_text,
 )
+from labctl.narration.verdict import headline
 from labctl.runtimes.base import DOWN, PAUSED, UP, NodeRun
 
 ADMIN_RESPONSE: dict[str, Any] = {
@@ -85,6 +85,8 @@ def srvr_handler(reply: bytes) -> type[_SrvrHandler]:
 
 
 class _FakeRuntime:
+    folder = Path("no-such-lab")  # so it has no faults
+
     """A fake runtime that reports the same process for every node."""
 
     def __init__(self, run: NodeRun) -> None:
@@ -262,7 +264,7 @@ def test_status_summary_says_what_would_restore_a_quorum(
     tmp_path: Path, states: str, line: str
 ) -> None:
     views = views_of(tmp_path, states)
-    assert text(verdict_text(views), ENGLISH) == line
+    assert text(headline(verdict(views)), ENGLISH) == line
 
 
 def test_status_json_has_the_documented_keys(tmp_path: Path) -> None:

@@ -195,6 +195,11 @@ class CheckedGame:
         else:
             assert not self.scene["quorum"]
 
+    def is_silenced(self, sid, leader):
+        faults = [f for f in self.scene["faults"] if not f["detail"].startswith("from")]
+        links = [link for f in faults if f["kind"] != "delay" for link in f["links"]]
+        return [sid, leader] in links or [leader, sid] in links
+
     def check_service(self, leader, running):
         if self.scene["quorum"]:
             backers = [
@@ -202,6 +207,7 @@ class CheckedGame:
                 for sid, sample in running.items()
                 if (sample.leader, sample.phase) == (leader, "broadcast")
                 and self.processes[sid].backlog is None
+                and not self.is_silenced(sid, leader)
             ]
             assert (self.scene["leader"], self.scene["have"]) == (leader, len(backers))
         for receipt in self.scene["receipts"]:

@@ -688,7 +688,7 @@ def living_count_matches(c, available, voters):
 
 
 @claim(
-    ", but no majority agrees on a leader: nobody may serve",
+    ", but no majority serves under a leader",
     "enough voters are up",
 )
 def enough_running(c):
@@ -700,7 +700,35 @@ def rival_leaders(c, leaders):
     return leaders == c.facts.leaders()
 
 
-@claim(r"<#> more must run, for example: labctl \w+ [\d,]+")
+@claim(r"(?:repair +|(?<=example): )labctl \w+ [-\w,]+(?: then labctl start [\d,]+)?$")
+def is_advice(c):
+    """`test_verdict.py` follows such advice; here it only must not be needless."""
+    return not c.text.startswith("repair") or not c.facts.can_commit()
+
+
+@claim("quorum: stalled · no write can commit")
+def serves_but_cannot_commit(c):
+    is_serving = any(c.facts.nodes[sid].serving for sid in c.facts.running())
+    return is_serving and not c.facts.can_commit()
+
+
+@claim("<N> cannot win: it is cut off from <L>")
+def is_cut_off_from_its_voters(c, candidate, voters):
+    return not any(c.facts.can_exchange_votes(candidate, sid) for sid in voters)
+
+
+@claim("but it can count only <L>")
+def reaches_too_few(c, sids):
+    return sids <= c.facts.running() and len(sids) < c.facts.need
+
+
+@claim("This server follows a changed rule. By epoch, then log, then id, <N> would win")
+def vote_breaks_the_rule(c, sid):
+    old, new = old_and_new_vote(c.event)
+    return old > new and old.leader == sid
+
+
+@claim("<#> more must run, for example")
 def is_short_by(c, shortfall):
     return shortfall == c.facts.need - len(c.facts.running() & c.facts.voters)
 

@@ -24,7 +24,9 @@ def _led_before(c, leader, epoch=None):
 
 @claim(r"quorum: yes \(<#>/<#> voters\) · leader <N> · epoch <#>")
 def quorum_line(c, count, voters, leader, epoch):
-    serving = _serving_under(c, leader) & c.facts.voters
+    serving = c.facts.acknowledgers(leader)
+    if c.facts.need != c.facts.majority:
+        serving = _serving_under(c, leader) & c.facts.voters
     sizes_match = (count, voters) == (len(serving), len(c.facts.voters))
     return sizes_match and quorum(c, leader, epoch)
 
@@ -113,7 +115,7 @@ def voters_up(c, count, voters, need=None):
     return (count, voters, need or facts.need) == expected
 
 
-@claim(", but no majority agrees on one")
+@claim(", but none has established itself")
 def enough_are_up(c):
     return len(c.facts.running() & c.facts.voters) >= c.facts.majority
 
@@ -157,6 +159,6 @@ def are_outside(c, sids, leader):
     )
 
 
-@claim("among <L>, no majority agrees on one")
+@claim("none of <L> has established itself")
 def all_running_disagree(c, sids):
     return sids == c.facts.running() and no_quorum(c)

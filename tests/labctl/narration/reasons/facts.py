@@ -133,6 +133,26 @@ class Facts:
                 return False
         return True
 
+    def acknowledgers(self, leader):
+        """Return the voters that would get and acknowledge the leader's next write."""
+        blocked = set()
+        for fault in self.faults.values():
+            for link in fault.links:
+                message = "PROPOSAL" if link.startswith(f"{leader}>") else "ACK"
+                details = ("", "from PING", f"from {message}")
+                is_held = fault.kind == "hold" and fault.detail in details
+                if is_held or fault.kind in ("cut", "partition", "unplug"):
+                    blocked.add(link)
+        return {
+            sid
+            for sid in self.running() & self.voters
+            if self.nodes[sid].serving and self.nodes[sid].leader == leader
+            if not {f"{leader}>{sid}", f"{sid}>{leader}"} & blocked
+        }
+
+    def can_commit(self):
+        return any(len(self.acknowledgers(sid)) >= self.need for sid in self.leaders())
+
     def copy_count(self, zxid):
         holders = {
             sid for sid, first, last in self.logged_ranges if first <= zxid <= last

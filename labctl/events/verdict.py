@@ -1,0 +1,337 @@
+"""Decides whether an ensemble can commit, what it waits for, and what would repair it.
+
+`decide` is a pure function of what each server believes and of the faults between them.
+`status` and a command's closing lines take that from the servers' answers; `why`,
+`watch` and the page take it from their events.
+
+Belief and fact differ after a silent fault. Until a timeout, a majority still reports
+the same leader (`quorum`), although no write can pass between them (`can_commit`).
+"""
+
+from collections.abc import Collection, Iterable, Sequence
+from typing import NamedTuple
+
+from labctl.events.lab_events import FaultSet, QuorumRuleChanged
+from labctl.events.quorum import Quorum
+from labctl.events.states import FOLLOWING, LEADING, LOOKING
+
+Link = tuple[int, int]  # sender, receiver
+_CUTS = ("cut", "partition", "unplug")
+
+
+class Server(NamedTuple):
+    """What one server believes, and whether its process runs."""
+
+    sid: int
+    up: bool = False
+    paused: bool = False
+    state: str = ""
+    serving: bool = False
+    leader: int | None = None  # whom it follows
+    epoch: int = 0
+    vote: int | None = None
+    answers: bool = True  # False: clients cannot reach it
+
+
+class SilentLeader(NamedTuple):
+    """Followers wait for a leader that they no longer hear."""
+
+    leader: int
+    followers: tuple[int, ...]
+
+
+class SilentFollowers(NamedTuple):
+    """A leader waits for followers that it no longer hears."""
+
+    leader: int
+    followers: tuple[int, ...]
+
+
+class HeldWrites(NamedTuple):
+    """Heartbeats still pass, but the next write will be held back."""
+
+    leader: int
+    followers: tuple[int, ...]
+
+
+class UnheardVotes(NamedTuple):
+    """A candidate is cut off from voters that it needs."""
+
+    candidate: int
+    voters: tuple[int, ...]  # they vote for it
+    reached: tuple[int, ...]  # itself included
+
+
+class Backoff(NamedTuple):
+    """Servers look for a leader, and no fault is in their way."""
+
+    servers: tuple[int, ...]
+
+
+Stall = SilentLeader | SilentFollowers | HeldWrites
+Wait = Stall | UnheardVotes | Backoff
+
+
+class Repair(NamedTuple):
+    """Steps that together let a quorum run and reach each other."""
+
+    resume: tuple[int, ...] = ()
+    heal: tuple[str, ...] = ()
+    start: tuple[int, ...] = ()
+
+
+class Verdict(NamedTuple):
+    """The state of an ensemble as a whole. Its tuples hold only voters."""
+
+    voters: tuple[int, ...]
+    need: int
+    rule: QuorumRuleChanged | None  # a planted bug's, if it applies
+    stopped: tuple[int, ...]
+    running: tuple[int, ...]  # up, and not paused
+    enough_running: bool
+    serving: tuple[int, ...]  # under any leader
+    leaders: tuple[int, ...]  # each believes that it leads
+    backers: tuple[int, ...]  # the largest group that serves under one leader
+    leader: int | None  # None: no majority serves under one leader
+    epoch: int
+    committer: int | None  # the leader that can commit a write now
+    in_contact: tuple[int, ...]  # with the committer, itself included
+    obstacles: tuple[str, ...]  # the faults that keep a voter out
+    faults: tuple[str, ...]  # all that are active
+    wait: Wait | None
+    repair: Repair
+
+    @property
+    def quorum(self) -> bool:
+        """Whether a majority reports that it serves under one leader."""
+        return self.leader is not None
+
+    @property
+    def can_commit(self) -> bool:
+        """Whether a write would commit now."""
+        return self.committer is not None
+
+    @property
+    def is_stalled(self) -> bool:
+        """Whether servers still accept writes that cannot commit."""
+        return isinstance(self.wait, Stall)
+
+
+def decide(
+    servers: Iterable[Server],
+    quorum: Quorum,
+    faults: Collection[FaultSet] = (),
+    rule: QuorumRuleChanged | None = None,
+) -> Verdict:
+    """Return the verdict on these servers; observers among them are ignored."""
+    ensemble = _Ensemble(servers, quorum, faults, quorum.active_rule(rule))
+    voters = ensemble.voters.values()
+    groups = [(leader, ensemble.backers(leader.sid)) for leader in ensemble.leaders]
+    leader = next((leader for leader, sids in groups if quorum.agree(sids)), None)
+    largest_group = max((sids for _, sids in groups), key=len, default=())
+    committer = ensemble.committer()
+    if committer is None:
+        wait = ensemble.stall() or ensemble.unheard_votes() or ensemble.backoff()
+    else:
+        wait = ensemble.backoff()
+    return Verdict(
+        voters=quorum.voters,
+        need=quorum.need,
+        rule=ensemble.rule,
+        stopped=tuple(server.sid for server in voters if not server.up),
+        running=tuple(ensemble.running),
+        enough_running=ensemble.suffice(ensemble.running),
+        serving=tuple(server.sid for server in ensemble.serving),
+        leaders=tuple(sorted(server.sid for server in ensemble.leaders)),
+        backers=ensemble.backers(leader.sid) if leader else largest_group,
+        leader=leader.sid if leader else None,
+        epoch=leader.epoch if leader else 0,
+        committer=committer,
+        in_contact=() if committer is None else ensemble.in_contact(committer),
+        obstacles=ensemble.obstacles(quorum.voters),
+        faults=tuple(fault.fault for fault in faults if fault.kind != "pause"),
+        wait=wait,
+        repair=ensemble.repair(wait) if committer is None else Repair(),
+    )
+
+
+def links_of(fault: FaultSet) -> set[Link]:
+    """Return the one-way links that a fault applies to."""
+    ends = (link.partition(">") for link in fault.links)
+    return {(int(sender), int(receiver)) for sender, _, receiver in ends}
+
+
+def stops(fault: FaultSet, message: str) -> bool:
+    """Return whether a fault lets no message of this type through."""
+    if fault.kind == "hold":
+        return fault.detail in ("", f"from {message}")
+    return fault.kind in _CUTS
+
+
+class _Ensemble:
+    """The voters and the links between them."""
+
+    def __init__(
+        self,
+        servers: Iterable[Server],
+        quorum: Quorum,
+        faults: Collection[FaultSet],
+        rule: QuorumRuleChanged | None,
+    ) -> None:
+        self.quorum = quorum
+        self.faults = faults
+        self.rule = rule
+        self.voters = {s.sid: s for s in sorted(servers) if s.sid in quorum.voters}
+        self.running = {
+            sid: server
+            for sid, server in self.voters.items()
+            if server.up and not server.paused
+        }
+        self.serving = [s for s in self.running.values() if s.serving and s.answers]
+        leaders = [server for server in self.serving if server.state == LEADING]
+        self.leaders = sorted(leaders, key=lambda leader: -leader.epoch)
+        self.blocked = {
+            message: {
+                link
+                for fault in faults
+                if stops(fault, message)
+                for link in links_of(fault)
+            }
+            for message in ("PING", "PROPOSAL", "ACK", "NOTIFICATION")
+        }
+
+    def suffice(self, sids: Collection[int]) -> bool:
+        """Return whether the servers would count these voters as a quorum."""
+        return len(sids) >= self.rule.need if self.rule else self.quorum.agree(sids)
+
+    def backers(self, leader: int) -> tuple[int, ...]:
+        """Return the voters that serve under a leader, itself included."""
+        return tuple(s.sid for s in self.serving if leader in (s.sid, s.leader))
+
+    def in_contact(self, leader: int) -> tuple[int, ...]:
+        """Return the backers that would acknowledge the leader's next proposal."""
+        return tuple(
+            sid
+            for sid in self.backers(leader)
+            if self._can_exchange("PING", leader, sid)
+            and (leader, sid) not in self.blocked["PROPOSAL"]
+            and (sid, leader) not in self.blocked["ACK"]
+        )
+
+    def committer(self) -> int | None:
+        """Return the leader that is in contact with a quorum."""
+        sids = (leader.sid for leader in self.leaders)
+        return next((sid for sid in sids if self.suffice(self.in_contact(sid))), None)
+
+    def _can_exchange(self, message: str, one: int, other: int) -> bool:
+        return self.blocked[message].isdisjoint({(one, other), (other, one)})
+
+    def stall(self) -> Stall | None:
+        """Return who keeps a role that is of no use, unless the rest can elect."""
+        believers = [server for server in self.running.values() if server.serving]
+        for server in sorted(believers, key=lambda server: -server.epoch):
+            leader = server.sid if server.state == LEADING else server.leader
+            if leader not in self.voters:
+                continue
+            followers = [
+                s.sid for s in believers if s.state == FOLLOWING and s.leader == leader
+            ]
+            if self.suffice(self.running.keys() - {leader, *followers}):
+                continue
+            if stall := self._stall_under(self.voters[leader], followers):
+                return stall
+        return None
+
+    def _stall_under(self, leader: Server, followers: Sequence[int]) -> Stall | None:
+        sid = leader.sid
+        waiting = tuple(
+            f for f in followers if leader.paused or (sid, f) in self.blocked["PING"]
+        )
+        is_leading = sid in self.running and leader.state == LEADING and leader.serving
+        is_replaceable = self.suffice(self.running.keys() - {sid})
+        if waiting and (is_replaceable or not is_leading):
+            return SilentLeader(sid, waiting)
+        if not is_leading:
+            return None
+        heard = [f for f in followers if self._can_exchange("PING", sid, f)]
+        if self.suffice([sid, *heard]):
+            held = tuple(f for f in heard if f not in self.in_contact(sid))
+            return HeldWrites(sid, held) if held and leader.answers else None
+        paused = [server.sid for server in self.voters.values() if server.paused]
+        if self.suffice([sid, *followers, *paused]):
+            return SilentFollowers(sid, tuple(sorted({*followers, *paused} - {*heard})))
+        return None
+
+    def _reached_by(self, sid: int) -> tuple[int, ...]:
+        return tuple(
+            other
+            for other in self.running
+            if self._can_exchange("NOTIFICATION", sid, other)
+        )
+
+    def unheard_votes(self) -> UnheardVotes | None:
+        """Return a candidate whose votes cannot make it leader."""
+        if not self.suffice(self.running):
+            return None
+        electors = [server for server in self.running.values() if not server.serving]
+        for candidate in (s.sid for s in electors if s.vote == s.sid):
+            reached = self._reached_by(candidate)
+            unheard = tuple(
+                s.sid for s in electors if s.vote == candidate and s.sid not in reached
+            )
+            if unheard and not self.suffice(reached):
+                return UnheardVotes(candidate, unheard, reached)
+        return None
+
+    def backoff(self) -> Backoff | None:
+        """Return the servers that only have to ask again."""
+        looking = tuple(
+            sid
+            for sid, server in self.running.items()
+            if server.state == LOOKING and not self.obstacles(self.running, of=sid)
+        )
+        return Backoff(looking) if looking and self.suffice(self.running) else None
+
+    def obstacles(
+        self, sids: Collection[int], of: int | None = None
+    ) -> tuple[str, ...]:
+        """Return the faults that keep these servers apart, or from starting."""
+        return tuple(
+            fault.fault
+            for fault in self.faults
+            if self._separates(fault, sids, of) or self._prevents_start(fault, sids)
+        )
+
+    @staticmethod
+    def _separates(fault: FaultSet, sids: Collection[int], of: int | None) -> bool:
+        links = (link for link in links_of(fault) if of is None or of in link)
+        is_between = any(a in sids and b in sids for a, b in links)
+        return is_between and fault.kind in (*_CUTS, "hold")
+
+    def _prevents_start(self, fault: FaultSet, sids: Collection[int]) -> bool:
+        starting = {sid for sid in sids if not self.voters[sid].up}
+        return fault.detail.startswith("full") and not starting.isdisjoint(fault.nodes)
+
+    def repair(self, wait: Wait | None) -> Repair:
+        """Add voters to the running ones until they suffice, and connect them all."""
+        needed = set(self.running)
+        if isinstance(wait, Stall):  # nobody has given up on the paused ones yet
+            needed |= {sid for sid, server in self.voters.items() if server.paused}
+        awaited = {wait.leader} if isinstance(wait, SilentLeader) else set()
+
+        def effort(sid: int) -> tuple[int, bool, int]:
+            return len(self.obstacles({*needed, sid})), not self.voters[sid].up, sid
+
+        added = []
+        while not self.suffice(needed) and (absent := self.voters.keys() - needed):
+            added.append(min(absent, key=effort))
+            needed.add(added[-1])
+        for sid in added:  # with groups and weights, some add nothing
+            if self.suffice(needed - {sid}):
+                needed.remove(sid)
+        servers = [self.voters[sid] for sid in sorted(needed)]
+        return Repair(
+            resume=tuple(server.sid for server in servers if server.paused),
+            heal=self.obstacles(needed | awaited),
+            start=tuple(server.sid for server in servers if not server.up),
+        )

@@ -1,0 +1,120 @@
+"""Puts a verdict on the ensemble into words."""
+
+from labctl.events.quorum import rule_text
+from labctl.events.verdict import SilentFollowers, SilentLeader, Verdict
+from labctl.i18n.text import Text
+
+
+def verdict_lines(verdict: Verdict, sync_limit_s: float) -> list[Text]:
+    """Return the headline, what the ensemble waits for, and what would repair it."""
+    lines = [headline(verdict), wait_text(verdict, sync_limit_s)]
+    if any(verdict.repair) and not needs_only_starts(verdict):
+        lines.append(repair_text(verdict))
+    return [line for line in lines if line]
+
+
+def headline(verdict: Verdict) -> Text:
+    """Say in one line whether there is a quorum, and how many voters serve."""
+    params = _counts(verdict) | {
+        "have": len(verdict.backers),
+        "down": verdict.stopped,
+        "short": len(verdict.repair.start),
+    }
+    key = "verdict.start" if needs_only_starts(verdict) else "verdict.no"
+    if verdict.is_stalled:
+        key = "verdict.stalled"
+    elif verdict.quorum and verdict.can_commit:
+        key = "verdict.yes"
+        if not verdict.rule:  # else another leader may be the one that commits
+            params["have"] = len(verdict.in_contact)
+    elif verdict.rule:
+        key = "verdict.no.changed-rule"
+        if needs_only_starts(verdict):
+            key = "verdict.start.changed-rule"
+        elif len(verdict.serving) > len(verdict.backers):
+            key = "verdict.split.changed-rule"
+        params |= {"have": len(verdict.serving), "most": len(verdict.backers)}
+    return _with_rivals(verdict, Text(key, params))
+
+
+def explanation(verdict: Verdict) -> Text:
+    """Return the headline of `why`, which counts the voters that run."""
+    if verdict.is_stalled:
+        return headline(verdict)
+    if verdict.quorum and verdict.can_commit:
+        key = "why.quorum.changed-rule" if verdict.rule else "why.quorum"
+    elif verdict.rule:
+        key = "why.no-quorum.changed-rule"
+    else:
+        key = "why.no-leader" if verdict.enough_running else "why.no-quorum"
+    params = _counts(verdict) | {"have": len(verdict.running)}
+    return _with_rivals(verdict, Text(key, params))
+
+
+def needs_only_starts(verdict: Verdict) -> bool:
+    """Return whether servers are missing, and nothing else is wrong."""
+    has_paused = len(verdict.running) + len(verdict.stopped) < len(verdict.voters)
+    return bool(verdict.repair.start) and not has_paused and not verdict.obstacles
+
+
+def wait_text(verdict: Verdict, sync_limit_s: float) -> Text | None:
+    """Say what the servers are waiting for, if anything."""
+    wait = verdict.wait
+    if wait is None:
+        return None
+    key = f"waiting.{type(wait).__name__}"
+    if isinstance(wait, SilentLeader | SilentFollowers) and len(wait.followers) == 1:
+        key += ".one"
+    params = {**wait._asdict(), "limit": f"{sync_limit_s:g}", "need": verdict.need}
+    return Text(key, params)
+
+
+def repair_text(verdict: Verdict) -> Text | None:
+    """Return advice that restores the service; None if there is nothing to advise."""
+    repair = verdict.repair
+    if verdict.can_commit:
+        return None
+    if any(repair):
+        key = "why.repair.commands"
+        if not verdict.enough_running and not verdict.is_stalled:
+            key = "why.repair.more"
+        short = len(repair.start) + len(repair.resume)
+        return Text(key, {"short": short, "commands": repair_commands(verdict)})
+    if verdict.faults:
+        return Text("why.repair.heal", {"faults": verdict.faults})
+    return Text("why.repair.wait")
+
+
+def repair_commands(verdict: Verdict) -> Text:
+    """Return the commands of a repair, to be run in this order."""
+    repair = verdict.repair
+    commands = [Text("repair.heal", {"fault": fault}) for fault in repair.heal]
+    if repair.resume:
+        commands.append(Text("repair.resume", {"nodes": _argument(repair.resume)}))
+    if len(commands) > 1:  # each alone would wait for a timeout; this also resumes
+        commands = [Text("repair.heal", {"fault": "--all"})]
+    if repair.start:
+        commands.append(Text("repair.start", {"nodes": _argument(repair.start)}))
+    if len(commands) > 1:
+        return Text("repair.then", {"first": commands[0], "second": commands[1]})
+    return commands[0]
+
+
+def _argument(sids: tuple[int, ...]) -> str:
+    return ",".join(map(str, sids))
+
+
+def _counts(verdict: Verdict) -> dict[str, object]:
+    return {
+        "voters": len(verdict.voters),
+        "need": verdict.need,
+        "leader": verdict.leader,
+        "epoch": verdict.epoch,
+        "rule": rule_text(verdict.rule) if verdict.rule else "",
+    }
+
+
+def _with_rivals(verdict: Verdict, quorum: Text) -> Text:
+    if len(verdict.leaders) > 1:
+        return Text("verdict.leaders", {"quorum": quorum, "leaders": verdict.leaders})
+    return quorum

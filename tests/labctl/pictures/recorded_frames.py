@@ -1,0 +1,50 @@
+"""Checks that each frame of a recording is consistent, also one of real servers."""
+
+import re
+
+from labctl.narration.timeline import start_state
+from labctl.pictures.entries import Entries
+from node.events import LeaderEstablished, TxnsCommitted, TxnsLogged, TxnsProposed
+from node.zxid import epoch_of
+
+# For each reason of a vote: whether two cards, as (epoch, zxid), bear it out.
+VOTE_REASONS = {
+    r"n(\d+) and n(\d+) have the same log": lambda a, b: a == b,
+    r"n(\d+) has a newer log than n(\d+)": lambda a, b: a[0] == b[0] and a > b,
+    r"n(\d+) has reached epoch \d+, n(\d+) only": lambda a, b: a[0] > b[0],
+}
+
+
+def check_frames(recording, *, has_planted_bug=False):
+    """Check every frame, and return the last scene."""
+    entries = Entries(start_state(recording))
+    needs, proposed, logged = {}, set(), {}
+    for record in recording.records:
+        entry = entries.add(record)
+        scene = entries.frames.scene
+        if not has_planted_bug:
+            _check_vote_caption(entry.get("caption"), scene)
+        match record.event:
+            case LeaderEstablished(epoch=epoch, need=need):
+                needs[epoch] = min(need, scene["need"])
+            case TxnsProposed(last=last):
+                proposed.add(last)
+            case TxnsLogged(last=last):
+                logged[record.node] = last
+            case TxnsCommitted(last=last) if last in proposed and not has_planted_bug:
+                proposed.remove(last)
+                disks = [sid for sid, zxid in logged.items() if zxid >= last]
+                need = min(needs[epoch_of(last)], scene["need"])
+                assert len(disks) >= need, f"{last:#x} is committed, on disks {disks}"
+        if scene["quorum"]:
+            assert scene["servers"][scene["leader"]]["established"], entries.number
+    return entries.frames.scene
+
+
+def _check_vote_caption(caption, scene):
+    reason = caption["why"][0] if caption and caption["why"] else ""
+    for pattern, holds in VOTE_REASONS.items():
+        if match := re.match(pattern, reason):
+            cards = [scene["servers"][int(sid)] for sid in match.groups()]
+            logs = [(card["epoch"], int(card["zxid"], 16)) for card in cards]
+            assert holds(*logs), (reason, logs)

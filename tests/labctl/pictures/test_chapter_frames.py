@@ -1,0 +1,71 @@
+"""Checks the frames that the course's commands draw, and captions of odd elections."""
+
+import pytest
+
+from labctl.events.recording import parse
+from labctl.execution.sandbox import Sandbox
+from labctl.narration.timeline import start_state
+from labctl.pictures.entries import Entries
+from node.events import encode
+from tests.docs.running import run_in_process
+from tests.labctl.pictures.recorded_frames import check_frames
+from tools.harness import pages
+
+pytestmark = pytest.mark.slow
+
+CHAPTERS = [
+    page
+    for page in pages.SIMULATED_PAGES
+    if page.startswith("docs/course/") and not page.endswith(".zh.md")
+]
+
+
+def recording_of(box):
+    return parse("", map(encode, box.records()))
+
+
+@pytest.mark.full(but=["docs/course/04-*"])
+@pytest.mark.parametrize("page", CHAPTERS)
+def test_every_frame_of_a_chapter_is_consistent(page, tmp_path, monkeypatch):
+    recordings = {}  # the latest of each lab, by the id of its first record
+    run = Sandbox.run
+
+    def run_and_keep(box, *args, **options):
+        result = run(box, *args, **options)
+        for folder in box.home.glob("labs/*"):
+            paths = [*folder.glob("lab.jsonl"), *folder.glob("n*/events.jsonl")]
+            lines = [x for path in paths for x in path.read_text("utf-8").splitlines()]
+            if lines:
+                has_bug = "--bug" in page_text or "GuaranteeBroken" in "".join(lines)
+                recordings[folder, lines[0]] = lines, has_bug
+        return result
+
+    page_text = pages.read(page)
+    monkeypatch.setattr(Sandbox, "run", run_and_keep)
+    list(run_in_process(page, tmp_path))
+    for lines, has_bug in recordings.values():
+        check_frames(parse("", lines), has_planted_bug=has_bug)
+
+
+def captions_after(*lines):
+    with Sandbox(1) as box:
+        for line in lines:
+            box.run(line, mute=True)
+        recording = recording_of(box)
+    entries = Entries(start_state(recording))
+    captions = filter(None, (entries.add(r).get("caption") for r in recording.records))
+    return [
+        " ".join(c[part][0] for part in ("what", "why") if c[part]) for c in captions
+    ]
+
+
+def test_vote_that_a_broken_rule_decides_has_a_caption():
+    moves = ("start 1", "start 2", "kill 2", "start 3")
+    captions = " ".join(captions_after("ex start figure-eight", *moves))
+    assert "n1 changes its vote to n3. This server follows a changed rule." in captions
+
+
+def test_election_that_cannot_end_is_explained_in_the_last_caption():
+    moves = ("start 4", "start 5", "kill 3", "kill 5")
+    captions = captions_after("ex start runner-up", *moves)
+    assert captions[-1].startswith("n4 cannot win: it is cut off from n1.")
