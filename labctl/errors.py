@@ -4,6 +4,7 @@ import errno
 import os
 import sys
 from pathlib import Path
+from typing import Self
 
 from labctl.i18n.text import CATALOG, ENGLISH, Text, text
 
@@ -43,7 +44,7 @@ class LabError(Exception):
         self.code = code
 
     @classmethod
-    def of(cls, key: str, code: int, /, hint: str = "", **params: object) -> "LabError":
+    def of(cls, key: str, code: int, /, hint: str = "", **params: object) -> Self:
         """Build the error for a catalog key; the hint is `KEY.hint`, if that exists.
 
         `hint` names another key instead. Both texts get the same parameters.
@@ -64,6 +65,65 @@ class LabError(Exception):
         """Return the message and hint in English, for tracebacks."""
         parts = [part for part in (self.message, self.hint) if part is not None]
         return "; ".join(text(part, ENGLISH) for part in parts)
+
+
+# Code that treats one error specially catches its type, never its message.
+
+
+class UnknownCommand(LabError):
+    """There is no command of this name."""
+
+
+class BadTarget(LabError):
+    """A selector of nodes is invalid, or matches none."""
+
+
+class UnknownNode(BadTarget):
+    """The lab has no node with this id."""
+
+
+class LabLocked(LabError):
+    """Another command is changing the lab."""
+
+
+class NoReply(LabError):
+    """A client's request was not answered."""
+
+
+class ServerSilent(NoReply):
+    """The server did not answer in time."""
+
+
+class AdminUnheard(LabError):
+    """A node did not confirm a command that it may have carried out."""
+
+
+class NotSettled(LabError):
+    """The ensemble did not agree on one leader in time."""
+
+
+class EndlessSimulation(LabError):
+    """Simulated nodes kept working without letting time pass."""
+
+
+class PullFailed(LabError):
+    """An image could not be downloaded."""
+
+
+class SourceFailed(LabError):
+    """The server's source raised an exception after somebody edited it."""
+
+
+class CodeTooLarge(LabError):
+    """A student's program is past the size limit."""
+
+
+class UnknownExercise(LabError):
+    """There is no exercise of this name."""
+
+
+class InvalidFile(LabError):
+    """A YAML file breaks its schema."""
 
 
 def newer_format_error(what: object, actual: object, known: int) -> LabError:

@@ -12,7 +12,7 @@ from labctl.assignments.recipes.constants import SETUP_COMMAND
 from labctl.assignments.report import Failure, Report, Status
 from labctl.console.progress_bar import progress_bar
 from labctl.console.streams import redirected
-from labctl.errors import ASKED_FALSE, CONFLICT, DONE, USAGE, LabError
+from labctl.errors import ASKED_FALSE, CONFLICT, DONE, USAGE, CodeTooLarge, LabError
 from labctl.execution.context import Context
 from labctl.i18n.text import Text
 from labctl.runtimes.sim_script import Script, read_script, simulated
@@ -89,9 +89,9 @@ def _reread(path: Path, last: Source) -> Source:
     """Reread the file; return `last` if it is missing or empty during a save."""
     try:
         source = read_source(path)
-    except LabError as error:
-        if error.message.key == "code.too-large":
-            raise
+    except CodeTooLarge:
+        raise
+    except LabError:
         return last
     return source if source.text else last
 

@@ -12,7 +12,7 @@ from labctl.clients.node_reads import read
 from labctl.config.topology import LabSpec, free_base_port
 from labctl.console.console import Console
 from labctl.console.typed import plain_answer, yes_or_no
-from labctl.errors import TIMED_OUT, USAGE, LabError
+from labctl.errors import TIMED_OUT, USAGE, LabError, ServerSilent
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab, open_for_change, open_lab
 from labctl.lab.status import select_sids
@@ -96,7 +96,9 @@ def _write(lab: OpenLab, leader: int) -> None:
         return len(zxids) == len(sids) and len(set(zxids)) == 1
 
     if not wait_until(all_have_it, TIMEOUT_S, _POLL_S):
-        raise LabError.of("data.silent", TIMED_OUT, nodes=sids, limit=f"{TIMEOUT_S:g}")
+        raise ServerSilent.of(
+            "data.silent", TIMED_OUT, nodes=sids, limit=f"{TIMEOUT_S:g}"
+        )
     params = {"path": _PATH, "value": _VALUE, "nodes": sids}
     lab.console.print(Text("play.written", params))
 

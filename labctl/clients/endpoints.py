@@ -11,7 +11,7 @@ from labctl.clients.grammar import Command
 from labctl.clients.history import History
 from labctl.clients.steps import run_in_steps
 from labctl.config.selectors import select
-from labctl.errors import NO_MATCH, TIMED_OUT, USAGE, LabError
+from labctl.errors import NO_MATCH, TIMED_OUT, USAGE, LabError, NoReply, ServerSilent
 from labctl.events.lab_events import ClientDid
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
@@ -105,10 +105,9 @@ async def connect(lab: OpenLab, sids: Sequence[int], timeout_ms: int) -> Client:
     client = Client(0, addresses(lab, sids), History(), timeout_ms, exit_predicate(lab))
     try:
         await with_timeout(client.connect(), sids)
-    except LabError as error:
-        if error.message.key != "data.silent":
-            raise
-        raise LabError(error.message, _no_session_hint(lab, sids), error.code) from None
+    except ServerSilent as error:
+        error.hint = _no_session_hint(lab, sids)
+        raise
     return client
 
 
@@ -176,17 +175,26 @@ async def with_timeout(
         async with asyncio.timeout(limit_s):
             return await reply
     except TimeoutError:
-        raise no_reply_error("data.silent", writes=writes, **params) from None
+        raise silence_error(writes=writes, **params) from None
     except ConnectionLost:
-        raise no_reply_error("data.lost", writes=writes, **params) from None
+        raise lost_reply_error(writes=writes, **params) from None
     except AllServersDown:
         raise LabError.of("data.gone", TIMED_OUT, **params) from None
 
 
-def no_reply_error(key: str, *, writes: bool, **params: Any) -> LabError:
-    """Return the error for a missing reply; only a write leaves anything in doubt."""
-    hint = "data.silent.hint" if writes else "data.silent.read"
-    return LabError.of(key, TIMED_OUT, hint, **params)
+def silence_error(*, writes: bool, **params: Any) -> ServerSilent:
+    """Return the error for a reply that did not come in time."""
+    return ServerSilent.of("data.silent", TIMED_OUT, _doubt(writes=writes), **params)
+
+
+def lost_reply_error(*, writes: bool, **params: Any) -> NoReply:
+    """Return the error for a connection that ended before the reply."""
+    return NoReply.of("data.lost", TIMED_OUT, _doubt(writes=writes), **params)
+
+
+def _doubt(*, writes: bool) -> str:
+    """Return the hint for a missing reply; only a write leaves anything in doubt."""
+    return "data.silent.hint" if writes else "data.silent.read"
 
 
 def record_result(lab: OpenLab, result: CommandResult, client: str) -> None:

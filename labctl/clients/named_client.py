@@ -29,10 +29,11 @@ from labctl.clients.client import Client, ConnectionLost
 from labctl.clients.endpoints import (
     TIMEOUT_S,
     addresses,
-    no_reply_error,
+    lost_reply_error,
     nodes_by_port,
     record_result,
     record_unanswered,
+    silence_error,
 )
 from labctl.clients.execute import CommandResult, execute_command
 from labctl.clients.grammar import Command, parse_command
@@ -116,7 +117,7 @@ def request(
     result = json.loads(status["result"])
     if result is None:
         nodes = _awaited_nodes(path, spec)
-        raise no_reply_error("data.lost", writes=command.writes, nodes=nodes)
+        raise lost_reply_error(writes=command.writes, nodes=nodes)
     fields, node, took_ms = result
     call = Call(*fields)
     call = call._replace(
@@ -128,9 +129,7 @@ def request(
 def _wait_until_idle(path: Path, spec: ClientSpec, *, writes: bool) -> None:
     if not wait_until(lambda: stage_of(path) == _STAGE_IDLE, TIMEOUT_S, _POLL_S):
         nodes = _awaited_nodes(path, spec)
-        raise no_reply_error(
-            "data.silent", writes=writes, nodes=nodes, limit=f"{TIMEOUT_S:g}"
-        )
+        raise silence_error(writes=writes, nodes=nodes, limit=f"{TIMEOUT_S:g}")
 
 
 def _awaited_nodes(path: Path, spec: ClientSpec) -> tuple[int, ...]:

@@ -6,7 +6,7 @@ from typing import Annotated
 import typer
 
 from labctl.commands import completers
-from labctl.errors import USAGE, LabError
+from labctl.errors import USAGE, BadTarget, LabError
 from labctl.execution.context import Context
 from labctl.execution.params import Traits
 from labctl.i18n.text import Text
@@ -35,7 +35,7 @@ def format_of(ctx: Context, file: Path, formats: tuple[str, ...]) -> str:
 
 def no_targets() -> LabError:
     """Return the error for a command that names no nodes."""
-    return LabError.of("target.none", USAGE, hint="target.hint")
+    return BadTarget.of("target.none", USAGE, hint="target.hint")
 
 
 NODES = Traits(complete=completers.nodes, names_nodes=True, if_missing=no_targets)

@@ -11,7 +11,7 @@ import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import NamedTuple
 
-from labctl.errors import NO_MATCH, USAGE, LabError
+from labctl.errors import NO_MATCH, USAGE, BadTarget, LabError, UnknownNode
 from labctl.i18n.text import Text
 
 
@@ -52,7 +52,7 @@ def select(
     called if `follower` or `observer`, which read like one node, select several.
     """
     if not selectors:
-        raise LabError.of("target.none", USAGE, hint="target.hint")
+        raise BadTarget.of("target.none", USAGE, hint="target.hint")
     specific = [selector for selector in selectors if _SINGLE.fullmatch(selector)]
     terms = ",".join(selectors).split(",")
     for term in terms:
@@ -101,7 +101,7 @@ def _match_role(term: str, nodes: Sequence[SelectableNode]) -> set[int]:
     if matches is None or (colon and not position.isdecimal()):
         similar = tuple(difflib.get_close_matches(name, _ROLE_PREDICATES, n=1))
         key = "target.unknown.near" if similar else "target.unknown"
-        raise LabError.of(key, USAGE, hint="target.hint", term=term, names=similar)
+        raise BadTarget.of(key, USAGE, hint="target.hint", term=term, names=similar)
     sids = sorted(node.sid for node in nodes if matches(node))
     if colon:
         sids = sids[int(position) - 1 : int(position)] if int(position) else []
@@ -111,7 +111,7 @@ def _match_role(term: str, nodes: Sequence[SelectableNode]) -> set[int]:
 def unknown_id_error(term: int | str, sids: tuple[int, ...]) -> LabError:
     """Return the error for an id that is not among the lab's."""
     params = {"term": term, "nodes": sids}
-    return LabError.of("target.unknown-id", NO_MATCH, "target.hint", **params)
+    return UnknownNode.of("target.unknown-id", NO_MATCH, "target.hint", **params)
 
 
 def _no_match_error(
@@ -120,5 +120,5 @@ def _no_match_error(
     params = {"words": " ".join(selectors), "up": tuple(n.sid for n in nodes if n.up)}
     has_leader = any(_ROLE_PREDICATES["leader"](node) for node in nodes)
     if "leader" in selectors and not has_leader:
-        return LabError.of("target.no-leader", NO_MATCH, "target.hint", **params)
-    return LabError.of("target.empty", NO_MATCH, "target.hint", **params)
+        return BadTarget.of("target.no-leader", NO_MATCH, "target.hint", **params)
+    return BadTarget.of("target.empty", NO_MATCH, "target.hint", **params)

@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 from itertools import pairwise
 from typing import Any
 
-from labctl.errors import USAGE, LabError
+from labctl.errors import USAGE, LabError, UnknownCommand
 from labctl.execution.declaration import Command, all_commands, subcommands
 from labctl.execution.params import ANY_COUNT, Param
 from labctl.execution.shared_options import SHARED_PARAMS, SharedOptions
@@ -134,7 +134,7 @@ def find_command(name: str, other_names: Iterable[str] = ()) -> Command:
     candidates = [*(known.name for known in siblings), *other_names]
     similar = similar or _similar(name, dict.fromkeys(candidates))
     key = "usage.no-verb.near" if similar else "usage.no-verb"
-    raise LabError.of(key, USAGE, verb=name, names=similar)
+    raise UnknownCommand.of(key, USAGE, verb=name, names=similar)
 
 
 def _is_name(before: str, arg: str, invocation: Invocation) -> bool:

@@ -6,7 +6,7 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from labctl.console.console import Console
-from labctl.errors import CONFLICT, DONE, NO_SPACE_ERRNOS, USAGE, LabError
+from labctl.errors import CONFLICT, DONE, NO_SPACE_ERRNOS, USAGE, LabError, SourceFailed
 from labctl.execution.context import Caller, Context
 from labctl.execution.debugging import run_with_breakpoints
 from labctl.execution.declaration import Access
@@ -142,7 +142,7 @@ def simulation_of(ctx: Context) -> "Simulation":
         cause = error.__cause__ if error else None
         if isinstance(cause, OSError) and cause.errno in NO_SPACE_ERRNOS:
             raise cause  # the run did not play out differently
-        if error and error.message.key == "source.failed":
+        if isinstance(error, SourceFailed):
             raise SourceError(error)
         return code
 

@@ -10,7 +10,7 @@ from typing import Any, NamedTuple
 
 from labctl.config.fault_ledger import CONTAINER_FAULTS, Entry, Ledger
 from labctl.console.console import Console
-from labctl.errors import PARTLY, USAGE, LabError
+from labctl.errors import PARTLY, USAGE, AdminUnheard, LabError
 from labctl.events.lab_events import FaultHealed, FaultSet
 from labctl.faults.active import NETWORK, FaultRow, fault_rows
 from labctl.faults.grammar import Delay, Link
@@ -86,7 +86,7 @@ def inject(lab: OpenLab, fault: FaultSet, command: str, bodies: BodiesByNode) ->
             try:
                 lab.admin.send(sid, command, bodies[sid])
             except LabError as error:
-                if error.message.key != "admin.unheard":
+                if not isinstance(error, AdminUnheard):
                     reached_sids.remove(sid)
                 raise
         confirmed_sids.add(sid)

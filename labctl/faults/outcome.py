@@ -4,7 +4,7 @@ import math
 from collections.abc import Callable
 from typing import Any
 
-from labctl.errors import TIMED_OUT, LabError
+from labctl.errors import TIMED_OUT, LabError, NotSettled
 from labctl.events.cluster_state import ClusterState, with_pause
 from labctl.events.quorum import rule_text
 from labctl.events.settled import (
@@ -107,14 +107,15 @@ def settle(  # noqa: PLR0913  (the last three are optional keywords)
         return False
     lab.conclude()
     if hint := exception_hint(lab.runtime):
-        raise LabError(Text("settle.slow", {"limit": int(limit_s)}), hint, TIMED_OUT)
+        raise NotSettled(Text("settle.slow", {"limit": int(limit_s)}), hint, TIMED_OUT)
     if rule := monitor.cluster.changed_rule:
         leaders = tuple(peer.sid for peer in monitor.cluster.leaders())
         key = "settle.leaders" if leaders else "settle.no-leader"
         params = {"limit": int(limit_s), "leaders": leaders}
         message = Text(key, {**params, "rule": rule_text(rule)})
-        raise LabError(message, Text("settle.why", {"lab": lab.suffix}), TIMED_OUT)
-    raise LabError.of("settle.slow", TIMED_OUT, limit=int(limit_s), lab=lab.suffix)
+        kind = NotSettled if leaders else LabError
+        raise kind(message, Text("settle.why", {"lab": lab.suffix}), TIMED_OUT)
+    raise NotSettled.of("settle.slow", TIMED_OUT, limit=int(limit_s), lab=lab.suffix)
 
 
 def skips_settling(lab: OpenLab, monitor: EventMonitor) -> bool:

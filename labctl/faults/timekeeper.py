@@ -12,7 +12,7 @@ from pathlib import Path
 from labctl.config.fault_ledger import Ledger
 from labctl.config.topology import load
 from labctl.console.console import Console
-from labctl.errors import LabError
+from labctl.errors import LabError, LabLocked
 from labctl.faults.inject import expire_fault
 from labctl.lab.open_lab import OpenLab
 from labctl.system.lock import TIMEKEEPER_COMMAND, locked
@@ -51,7 +51,7 @@ def _lift(lab: OpenLab, fault: str) -> bool:
             if entry := Ledger(lab.folder).get(fault):
                 expire_fault(lab, entry)
     except LabError as error:
-        return error.message.key != "lab.locked"
+        return not isinstance(error, LabLocked)
     return True
 
 

@@ -10,7 +10,7 @@ import h11
 
 from labctl.config.fault_ledger import token
 from labctl.config.topology import Node, Topology
-from labctl.errors import CONFLICT, ENVIRONMENT, LabError
+from labctl.errors import CONFLICT, ENVIRONMENT, AdminUnheard, LabError
 from labctl.runtimes.admin_http import Exchange, NoAdminServerError, over_tcp
 from labctl.runtimes.base import UP, Runtime
 from labctl.system import clock
@@ -103,7 +103,7 @@ class AdminClient:
         except NoAdminServerError:
             raise LabError.of("admin.no-admin", ENVIRONMENT, sid=sid) from None
         except (OSError, h11.ProtocolError, ValueError) as error:
-            raise LabError.of(
+            raise AdminUnheard.of(
                 "admin.unheard", ENVIRONMENT, sid=sid, why=error
             ) from error
         reason = reply.decode("utf-8", "replace").strip() or status

@@ -8,7 +8,7 @@ highest id in the first majority leads: n2 of three.
 from collections.abc import Sequence
 
 from labctl.config.fault_ledger import Ledger
-from labctl.errors import ASKED_FALSE, TIMED_OUT, LabError
+from labctl.errors import ASKED_FALSE, TIMED_OUT, LabError, NotSettled
 from labctl.events.cluster_state import ClusterState
 from labctl.events.settled import has_started_voting, settled
 from labctl.faults.active import blocked_links
@@ -64,7 +64,7 @@ def _await_start(lab: OpenLab, monitor: EventMonitor, sids: Sequence[int]) -> No
     if not monitor.until(done, STEP_LIMIT_S) and not _stalled_by_bug():
         params = {"nodes": tuple(sids), "limit": int(STEP_LIMIT_S), "lab": lab.suffix}
         hint = exception_hint(lab.runtime) or Text("start.slow.hint", params)
-        raise LabError(Text("start.slow", params), hint, TIMED_OUT)
+        raise NotSettled(Text("start.slow", params), hint, TIMED_OUT)
     for sid in sids:
         if sid not in monitor.expected:
             run = lab.runtime.process_state(sid)

@@ -15,7 +15,7 @@ from labctl.config.topology import MAX_NODES_UNCONFIRMED, LabSpec, Topology, tra
 from labctl.console.console import Console
 from labctl.console.line import BRIEF
 from labctl.console.progress import print_progress
-from labctl.errors import CONFLICT, ENVIRONMENT, TIMED_OUT, USAGE, LabError
+from labctl.errors import CONFLICT, ENVIRONMENT, TIMED_OUT, USAGE, LabError, PullFailed
 from labctl.events.lab_events import LabOpened, NodeEnded
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab, find_topology, open_lab
@@ -199,7 +199,7 @@ def _choose_runtime(spec: LabSpec, console: Console) -> str:
         if spec.runtime in plans.CONTAINERS or error.code == USAGE:
             raise
         console.print(Text("up.processes", {"why": error.message}))
-        if error.message.key.startswith("pull."):
+        if isinstance(error, PullFailed):
             console.print(Text("pull.later", error.message.params))
         return "process"
     return spec.runtime or "docker"

@@ -21,7 +21,14 @@ from labctl.config import topology
 from labctl.config.rewrites import reporting_rewrites
 from labctl.console.console import Console
 from labctl.console.streams import redirected
-from labctl.errors import INTERRUPTED, NO_SPACE_ERRNOS, TIMED_OUT, USAGE, LabError
+from labctl.errors import (
+    INTERRUPTED,
+    NO_SPACE_ERRNOS,
+    TIMED_OUT,
+    USAGE,
+    EndlessSimulation,
+    LabError,
+)
 from labctl.events.recording import parse
 from labctl.i18n.text import Text
 from labctl.lab import runs
@@ -422,7 +429,7 @@ def _abort(error: LabError) -> NoReturn:
 
 
 def _unsettled_error(error: WorkLimitExceeded) -> LabError:
-    return LabError.of("sim.unsettled", TIMED_OUT, nodes=error.sids)
+    return EndlessSimulation.of("sim.unsettled", TIMED_OUT, nodes=error.sids)
 
 
 def with_planted_bug(bug: str | None) -> AbstractContextManager[object]:

@@ -14,7 +14,7 @@ from labctl.classroom.attempts.code_checks import record_check
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import Bilingual
 from labctl.console.console import Console
-from labctl.errors import USAGE, LabError
+from labctl.errors import USAGE, CodeTooLarge
 from labctl.execution.sandbox import Sandbox
 from labctl.i18n.text import ENGLISH, LANGUAGES, Text, text
 from labctl.shipped import SHIPPED
@@ -61,7 +61,9 @@ def _check(track: str, code: str, box: Sandbox) -> Json:
     source = Source(code, f"{track}.py")
     if len(code.encode(errors="replace")) > SIZE_MAX:
         limit_kb = SIZE_MAX // 1024
-        raise LabError.of("code.too-large", USAGE, path=source.filename, kb=limit_kb)
+        raise CodeTooLarge.of(
+            "code.too-large", USAGE, path=source.filename, kb=limit_kb
+        )
     report = check(source, _post_progress)
     with box.entered():
         record_check(source, report)

@@ -24,6 +24,7 @@ from labctl.classroom.levels.moves import (
 from labctl.classroom.levels.terminal import claim_reply
 from labctl.classroom.scoring.marking import replay_states
 from labctl.classroom.scoring.verdicts import StepState, judge
+from labctl.errors import NotSettled
 from labctl.events.lab_events import ClientDid
 from labctl.execution.sandbox import Sandbox
 from labctl.i18n.text import Text, text
@@ -31,9 +32,6 @@ from labctl.live.refusals import refusal_receipt
 from labctl.site.recording import record as record_commands
 
 Json = dict[str, Any]
-
-# A planted rule at work, or a server that keeps refusing its leader.
-_SHOWN_BY_THE_PICTURE = ("settle.leaders", "settle.slow", "start.slow")
 
 
 class PageAttempt(NamedTuple):
@@ -86,7 +84,7 @@ class Game:
             self.refusals += 1
             self.refusal = refusal_receipt(args, result.code)
             return text(_refusal(args), lang)
-        if result.error and result.error.message.key in _SHOWN_BY_THE_PICTURE:
+        if isinstance(result.error, NotSettled):  # the picture shows that
             return ""
         return result.err.partition("\n")[0]
 

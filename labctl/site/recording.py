@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from typing import Any
 
+from labctl.errors import NoReply, NotSettled
 from labctl.events.cluster_state import initial_state
 from labctl.events.lab_events import LabOpened
 from labctl.execution.sandbox import Sandbox
@@ -10,9 +11,6 @@ from labctl.pictures.entries import Entries, Entry
 from labctl.pictures.frames import Scene
 from labctl.site.link import SEED
 
-# A level may leave a write unanswered, a leader in office without a majority, or a
-# server that keeps refusing its leader.
-_EXPECTED_ERRORS = ("data.silent", "data.lost", "settle.leaders", "start.slow")
 _UNUSED_FIELDS = ("votes", "logs")  # only the protocol views show these
 
 
@@ -44,7 +42,9 @@ def record(
 def _run(box: Sandbox, lines: Sequence[str]) -> None:
     for line in lines:
         result = box.run(line, mute=True)
-        is_expected = result.error and result.error.message.key in _EXPECTED_ERRORS
+        # A level may leave a write unanswered, a leader in office without a majority,
+        # or a server that keeps refusing its leader.
+        is_expected = isinstance(result.error, NoReply | NotSettled)
         assert not result.err or is_expected, (line, result.err)
 
 

@@ -11,7 +11,7 @@ from typing import Any
 import fastjsonschema
 from fastjsonschema import JsonSchemaValueException, JsonSchemaValuesException
 
-from labctl.errors import USAGE, LabError
+from labctl.errors import USAGE, InvalidFile, LabError
 from labctl.i18n.decoding import decode_text
 from labctl.i18n.text import CATALOG, Text
 from labctl.system.yaml_lines import BYTES_MAX, Lines, YamlError, read
@@ -94,7 +94,7 @@ class CheckedYaml:
     def _error_at(self, line: int, field: str, why: Text) -> LabError:
         params: dict[str, object] = {"file": self.path, "line": line, "why": why}
         params["field"] = f" {field}:" if field else ""
-        return LabError(Text("ex.file", params), self.hint, USAGE)
+        return InvalidFile(Text("ex.file", params), self.hint, USAGE)
 
 
 @cache

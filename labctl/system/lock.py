@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import TextIO
 
-from labctl.errors import CONFLICT, LabError
+from labctl.errors import CONFLICT, LabError, LabLocked
 from labctl.system.atomic import naming_errors
 from node.system.folder_lock import LockHeldError, take
 from node.system.sharing import LOCKS_FILES, retry_while_in_use
@@ -152,7 +152,7 @@ def _acquire(path: Path, lab: str) -> TextIO:
             owner = _owner(path)
             may_wait = owner["verb"] in (TIMEKEEPER_COMMAND, "?")  # "?": not signed yet
             if not may_wait or time.monotonic() >= deadline:
-                raise LabError.of(
+                raise LabLocked.of(
                     "lab.locked", CONFLICT, "", lab=lab, **owner
                 ) from error
             time.sleep(_POLL_S)

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 import node
-from labctl.errors import USAGE, LabError
+from labctl.errors import USAGE, LabError, SourceFailed
 
 SOURCE_DIR = Path(node.__file__).parent
 _IMAGE_SOURCE_PARENT = "/opt/quorumlab/"
@@ -35,7 +35,7 @@ def source_error(error: BaseException) -> LabError | None:
         return None
     frame = frames[-1]
     detail = error.msg if isinstance(error, SyntaxError) else str(error)
-    return LabError.of(
+    return SourceFailed.of(
         "source.failed",
         USAGE,
         place=f"{short_path(frame.filename)}:{frame.lineno}",

@@ -8,7 +8,7 @@ from difflib import get_close_matches
 from pathlib import Path
 from typing import NamedTuple
 
-from labctl.errors import USAGE, LabError, root_cause_text
+from labctl.errors import USAGE, CodeTooLarge, LabError, root_cause_text
 from labctl.i18n.decoding import decode_text
 from labctl.i18n.text import Text
 
@@ -86,7 +86,9 @@ def read_source(path: Path) -> Source:
     except OSError as error:
         raise _unreadable_file_error(path, error) from None
     if len(data) > SIZE_MAX:
-        raise LabError.of("code.too-large", USAGE, path=str(path), kb=SIZE_MAX // 1024)
+        raise CodeTooLarge.of(
+            "code.too-large", USAGE, path=str(path), kb=SIZE_MAX // 1024
+        )
     return Source(decode_text(data), path.name)
 
 

@@ -7,7 +7,7 @@ from typing import Any, NamedTuple, cast
 
 from labctl.assignments.rules.scenarios import ROLES
 from labctl.console.console import Console
-from labctl.errors import BUG, DONE, INTERRUPTED, TIMED_OUT
+from labctl.errors import BUG, DONE, INTERRUPTED, TIMED_OUT, EndlessSimulation
 from labctl.execution.sandbox import Sandbox
 from labctl.i18n.text import ENGLISH
 from labctl.runtimes.sim_script import Script
@@ -151,7 +151,7 @@ class _TrialRunner:
         result = self.sandbox.run(command, mute=True)
         if result.code == INTERRUPTED:
             raise KeyboardInterrupt
-        if result.error and result.error.message.key == "sim.unsettled":
+        if isinstance(result.error, EndlessSimulation):
             sids = cast(tuple[int, ...], result.error.message.params["nodes"])
             raise _OutOfWork(Verdict(UNSETTLED, sids))
         lab_is_missing = self.sandbox.machine(self.sandbox.folder) is None

@@ -23,7 +23,9 @@ from labctl.errors import (
     NO_MATCH,
     PARTLY,
     USAGE,
+    BadTarget,
     LabError,
+    UnknownCommand,
 )
 from labctl.events.lab_events import FaultSet
 from labctl.events.recorder import LAB
@@ -116,8 +118,9 @@ class ScriptedLab(AbstractContextManager["ScriptedLab"]):
                 if re.fullmatch(r"f\d+", name) and name not in self._fault_ids():
                     raise LabError.of("stage.no-fault", NO_MATCH, fault=name)
         result = self.try_run(args)
-        key = result.error.message.key if result.error else ""
-        got_no_reply = invocation.name == "do" and not key.startswith("target.")
+        got_no_reply = invocation.name == "do" and not isinstance(
+            result.error, BadTarget
+        )
         if result.code not in _EXPECTED_EXIT_CODES and not got_no_reply:
             raise _refusal_error(args, result)
 
@@ -249,9 +252,9 @@ def parse_untrusted(args: Sequence[str]) -> Invocation:
     not_allowed_error = LabError.of("stage.no-verb", USAGE, command=shlex.join(args))
     try:
         invocation = parse(args)
+    except UnknownCommand:
+        raise not_allowed_error from None
     except LabError as error:
-        if error.message.key.startswith("usage.no-verb"):
-            raise not_allowed_error from None
         raise _refusal_error(args, Captured(error.code, "", "", error)) from None
     command = invocation.command
     if command is None or command.access in (Access.NONE, Access.REWIND):

@@ -18,7 +18,7 @@ from labctl.classroom.exercises.load import load
 from labctl.classroom.exercises.names import id_of, public_name
 from labctl.classroom.exercises.origin import Origin
 from labctl.classroom.exercises.scale import on_current_scale
-from labctl.errors import NO_MATCH, LabError
+from labctl.errors import NO_MATCH, LabError, UnknownExercise
 from labctl.i18n.text import Text
 from labctl.shipped import SHIPPED
 
@@ -106,10 +106,10 @@ def path_of(name: str) -> Path:
     if path := paths.get(name) or paths.get(id_of(name)):
         return path
     if Path(name).is_file():
-        raise LabError.of("ex.suffix", NO_MATCH, name=name)
+        raise UnknownExercise.of("ex.suffix", NO_MATCH, name=name)
     known = [*ids(), *map(public_name, ids()), *code_exercises]
     suggestions = difflib.get_close_matches(name, known, 1, 0.6)
     hint = Text("ex.none.hint")
     if suggestions:
         hint = Text("ex.none.near", {"name": public_name(suggestions[0])})
-    raise LabError(Text("ex.none", {"name": name}), hint, NO_MATCH)
+    raise UnknownExercise(Text("ex.none", {"name": name}), hint, NO_MATCH)

@@ -23,7 +23,7 @@ from labctl.classroom.scoring.mark import Mark
 from labctl.classroom.scoring.marking import Marks, mark
 from labctl.classroom.scoring.moments import Moment, moments, numbers
 from labctl.console.console import Console
-from labctl.errors import LabError
+from labctl.errors import InvalidFile, LabError, UnknownExercise
 from labctl.i18n.text import Text, text
 from node.events import Record
 
@@ -170,9 +170,9 @@ def grade(
 
 def _exercise_problem(error: LabError, exercise_id: str) -> Text:
     """Say why a submission's exercise could not be loaded."""
-    if error.message.key in ("ex.none", "ex.suffix"):
+    if isinstance(error, UnknownExercise):
         return Text("sub.no-exercise", {"name": exercise_id})
-    if error.message.key == "ex.file":
+    if isinstance(error, InvalidFile):
         return Text("sub.broken-exercise", {"why": error.message})
     return error.message
 

@@ -28,7 +28,7 @@ from labctl.classroom.levels.simulate import rerun_level
 from labctl.classroom.scoring.marking import Marks, mark, replay_states
 from labctl.classroom.scoring.states import NO_LAB
 from labctl.config.topology import TICK_MS
-from labctl.errors import LabError
+from labctl.errors import LabError, UnknownNode
 from labctl.events.cluster_state import ClusterState
 from labctl.events.lab_events import LabOpened
 from labctl.execution.declaration import all_commands
@@ -224,7 +224,7 @@ def _perform(
         began_ms = lab.now_ms
         words = _scale_durations(_retarget_command(entry, lab), scale)
         error = lab.try_run(words, entry.stdin or "").error
-        if error and error.message.key == "target.unknown-id":
+        if isinstance(error, UnknownNode):
             raise error
 
 

@@ -8,7 +8,7 @@ from contextlib import suppress
 
 from docker import DockerClient
 
-from labctl.errors import ENVIRONMENT, LabError
+from labctl.errors import ENVIRONMENT, LabError, PullFailed
 from labctl.i18n.text import Text
 from labctl.runtimes.docker.download import Download
 from labctl.runtimes.docker.engine import call, find
@@ -41,7 +41,9 @@ def pull_if_missing(
         return
     has_failed = _has_failed_recently(image)
     if is_optional and has_failed and not call(client.api.images, image):
-        raise LabError.of("pull.earlier", ENVIRONMENT, "pull.failed.hint", image=image)
+        raise PullFailed.of(
+            "pull.earlier", ENVIRONMENT, "pull.failed.hint", image=image
+        )
     yield Text("pull.started", {"image": image})
     failure = yield from _pull(client, image, is_optional=is_optional)
     if failure and not find(client.images.get, image):
@@ -90,7 +92,7 @@ def _record_failure(image: str, why: Text) -> LabError:
         home().mkdir(parents=True, exist_ok=True)
         failure = json.dumps({"image": image, "at": time.time()})
         write_atomically(home() / _FAILURE_FILE, failure.encode())
-    return LabError.of("pull.failed", ENVIRONMENT, image=image, why=why)
+    return PullFailed.of("pull.failed", ENVIRONMENT, image=image, why=why)
 
 
 def _has_failed_recently(image: str) -> bool:
