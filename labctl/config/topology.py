@@ -13,7 +13,7 @@ from labctl.system.ports import LOOPBACK, is_port_in_use
 
 # Increase this whenever `lab.json` changes. Older files get defaults for the fields
 # that they lack; newer files are refused.
-# 1: 3c1348b and eb8646a; the first knew nothing after `sync_limit_s`.
+# 1: the earliest files lack the fields after `sync_limit_s`.
 # 2: Java servers.  A lab that never had one is still written as 1.
 FORMAT_VERSION = 2
 PYTHON, JAVA = "python", "java"

@@ -95,7 +95,7 @@ def test_browser_lab_reports_whether_a_saved_lab_replays_differently(tab, change
     assert ask(tab, "do", line="kill 1")["differs"] is changed
 
 
-# A link of 7d925a5f has no digest of its events, so the page cannot notice a change.
+# The earliest links have no digest of their events, so the page cannot notice a change.
 # These are the digests that the release computed, command by command.
 RELEASED_DIGESTS = {
     "up": "bdbdce12a9f3f503",

@@ -43,7 +43,7 @@ def create_persistent_znodes(client: KazooClient) -> None:
         client, _CreateContainer("/container", b"", OPEN_ACL_UNSAFE, _CONTAINER_MODE)
     )
     client.create("/container/child")
-    with suppress(UnimplementedError):  # 3c1348b has no TTL nodes
+    with suppress(UnimplementedError):  # the first release has no TTL nodes
         _send_request(
             client, _CreateTtl("/short-lived", b"a day", OPEN_ACL_UNSAFE, _TTL_MODE)
         )
