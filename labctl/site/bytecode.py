@@ -16,17 +16,20 @@ from py_compile import PycInvalidationMode
 from zipfile import ZipFile
 
 _PYC_HEADER = MAGIC_NUMBER + (1).to_bytes(12, "little")  # a .pyc's header: PEP 552
+_NO_DOCSTRINGS_OR_ASSERTS = 2  # as `python -OO`
 
 
 def precompile(app: Path, libraries: list[str]) -> None:
     """Compile our code, its libraries, and the standard modules that it imports.
 
-    The page shows only our own source, so the others' bytecode replaces theirs.
+    The page reads the source of the server and the simulator; the bytecode of the rest
+    replaces its source.
     """
     mode = PycInvalidationMode.UNCHECKED_HASH
-    for name in libraries:
+    for name in ("labctl", *libraries):
+        optimize = 0 if name == "labctl" else _NO_DOCSTRINGS_OR_ASSERTS
         for path in list((app / name).rglob("*.py")):
-            bytecode = _bytecode(path.read_bytes(), str(path))
+            bytecode = _bytecode(path.read_bytes(), str(path), optimize)
             path.with_suffix(".pyc").write_bytes(bytecode)
             path.unlink()
     compileall.compile_dir(app, quiet=1, invalidation_mode=mode)
@@ -44,11 +47,14 @@ def precompile(app: Path, libraries: list[str]) -> None:
     with ZipFile(library, "w") as archive:  # stored: the bundle is compressed whole
         for name, source in sources.items():
             if name in loaded:
-                archive.writestr(f"{name}c", _bytecode(source, name))
+                archive.writestr(
+                    f"{name}c", _bytecode(source, name, _NO_DOCSTRINGS_OR_ASSERTS)
+                )
             else:
                 archive.writestr(name, source)
 
 
-def _bytecode(source: bytes, filename: str) -> bytes:
-    """Return a .pyc file without docstrings."""
-    return _PYC_HEADER + marshal.dumps(compile(source, filename, "exec", optimize=2))
+def _bytecode(source: bytes, filename: str, optimize: int) -> bytes:
+    """Return the content of a .pyc file."""
+    code = compile(source, filename, "exec", optimize=optimize)
+    return _PYC_HEADER + marshal.dumps(code)
