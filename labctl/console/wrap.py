@@ -12,7 +12,7 @@ from rich.cells import cell_len
 _CLOSERS = "，。；：、！？）》」』”’…·"
 _OPENERS = "（《「『“‘"
 _CJK = "\u2e80-\u9fff\uff00-\uffef"
-_QUANTITY = r"[\d.]+ (?:ms|s|min|MB|KiB)\b"
+_QUANTITY = r"[\d.]+ (?:ms|s|min|MB|KiB)\b[,.;:)]*"
 # Compiled at its first use: that takes milliseconds, and most lines fit.
 _PIECE = rf" +|[{_OPENERS}]*(?:{_QUANTITY}|[{_CJK}]|[^ {_CJK}]+)[{_CLOSERS}]*"
 

@@ -11,6 +11,7 @@ from typing import Any, NamedTuple
 
 from labctl.execution.declaration import all_commands
 from labctl.i18n.text import LANGUAGES
+from labctl.live.answers import is_narration
 from labctl.live.refusals import refusal_receipt
 from labctl.shipped import our_environment, python
 
@@ -68,17 +69,26 @@ class CommandRunner:
                 *argv,
                 stdin=asyncio.subprocess.DEVNULL,
                 stdout=asyncio.subprocess.PIPE,
-                stderr=asyncio.subprocess.STDOUT,
+                stderr=asyncio.subprocess.PIPE,
                 env={**our_environment(), "NO_COLOR": "1"},
             )
             try:
                 async with asyncio.timeout(COMMAND_TIMEOUT_S):
-                    output, _ = await process.communicate()
+                    output, errors = await process.communicate()
             except BaseException:
                 if process.returncode is None:
                     process.kill()
                     await process.wait()
                 raise
-        shown_output = output.decode("utf-8", "replace").rstrip()[:_OUTPUT_MAX]
-        refusal = refusal_receipt(request.args, process.returncode)
-        return {"code": process.returncode, "said": shown_output, "refusal": refusal}
+        return {
+            "code": process.returncode,
+            "said": _decoded(output + errors),
+            "answer": _decoded(
+                errors if is_narration(request.args) else output + errors
+            ),
+            "refusal": refusal_receipt(request.args, process.returncode),
+        }
+
+
+def _decoded(output: bytes) -> str:
+    return output.decode("utf-8", "replace").rstrip()[:_OUTPUT_MAX]

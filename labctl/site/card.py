@@ -91,7 +91,8 @@ def _mark_row(mark: Mark, params: Variables, lang: str) -> tuple[object, ...]:
     )
     reply = mark.reply.render(lang, params) if mark.reply else ""
     title = mark.title.render(lang, params)
-    return mark.passed, title, mark.score, mark.max_score, details, reply
+    is_wrong = mark.passed is False and bool(mark.predicted)
+    return mark.passed, title, mark.score, mark.max_score, details, reply, is_wrong
 
 
 def _format_answer(

@@ -26,6 +26,7 @@ from labctl.faults import stepping
 from labctl.i18n.quoting import join_command
 from labctl.i18n.text import ENGLISH, Text, text
 from labctl.lab.open_lab import open_lab
+from labctl.live.answers import is_narration
 from labctl.live.feed import Feed
 from labctl.live.guard import split_target
 from labctl.live.refusals import refusal_receipt
@@ -117,7 +118,8 @@ class Tab:
             except LabError as error:
                 with redirect_stderr(SpanStream()) as display:
                     Console(self.lang).fail(error)
-                return json.dumps(_output_response(display, error.code))
+                response = _output_response(display, error.code)
+                return json.dumps(response | {"error": text(error.message, self.lang)})
 
     # --- commands ---------------------------------------------------------------
 
@@ -144,11 +146,14 @@ class Tab:
         display = SpanStream()
         keyboard = Keyboard(lines, display)
         previous_script = self._stored_script()
-        code = self.box.run(args, stdin=keyboard, out=display).code
+        result = self.box.run(args, stdin=keyboard, out=display)
+        code = result.code
         written_paths = sorted(path for path, _ in self._file_mtimes() - mtimes)
         return _output_response(display, code, keyboard.prompt_offset) | {
             "differs": _replays_differently(previous_script, self._stored_script()),
             "refusal": refusal_receipt(args, code),
+            "error": text(result.error.message, self.lang) if result.error else "",
+            "narration": is_narration(args),
             "waits": keyboard.prompt_offset is not None,
             "files": {path.name: _base64(path.read_bytes()) for path in written_paths},
         }

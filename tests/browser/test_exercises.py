@@ -204,5 +204,5 @@ def test_card_marks_a_prediction_after_its_event_and_next_keeps_it(url, tmp_path
         for index in range(len(reader.texts("#card .run"))):
             run_command(reader, index)
         click(reader, "#ex-next")
-        assert reader.texts(".previous .score b") == ["✓ 1/1", "○ 0/2"]
+        assert reader.texts(".previous .score b") == ["✓ 1/1", "✕ 0/2"]
         assert "you predicted yes · it was no" in reader.texts(".previous small")

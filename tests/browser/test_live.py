@@ -98,10 +98,12 @@ def test_clicking_kill_on_the_leader_shows_the_new_leader(page: Page, cli: Cli) 
     page.until(f"{TIMELINE_JS}.latest.leader === 3")
     page.until("document.querySelector('.server[data-key=n2]').dataset.state==='DOWN'")
     page.until(f"{text_content_js('#verdict')} === 'Majority: 2 of 3 · leader n3'")
-    assert "new leader: n2 → n3" in wait_for_command_output(page)
+    assert wait_for_command_output(page).splitlines()[1:] == ["✓"], "no narration"
     click(page, "n2", "start 2")
     page.until("quorumlab.player.timeline.latest.servers[2].serving")
-    assert "3/3 voters" in wait_for_command_output(page)
+    assert wait_for_command_output(page).splitlines()[1:] == ["✓"]
+    page.evaluate("void quorumlab.run(['kill', '9'])")
+    assert "✕ there is no node 9" in wait_for_command_output(page)
     replay = cli.ok("replay", "latest", "--speed", "0")
     assert "$ labctl kill 2" in replay
     assert "$ labctl start 2" in replay

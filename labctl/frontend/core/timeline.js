@@ -108,15 +108,16 @@ export class Timeline {
    */
   addRefusal(refusal, before = this.latest) {
     const { receipts } = this.latest;
-    if (!refusal || receipts !== before.receipts) return; // it has a recorded receipt
+    if (!refusal || receipts !== before.receipts) return ""; // it has a recorded receipt
     const asked = this.sids.filter((sid) => sid === (refusal.node ?? sid));
-    if (!asked.length) return;
+    if (!asked.length) return "";
     // A server that was serving may have taken it after all.
     const status = asked.some((sid) => serverIn(before, sid).serving) ? "unknown" : "refused";
     /** @type {Partial<Scene>} */
     const changes = { receipts: [...receipts, { ...refusal, status }] };
     this.#unrecorded.set(this.last, changes);
     this.latest = applyChanges(this.latest, changes);
+    return status;
   }
 
   /**

@@ -100,9 +100,9 @@ async function run(args) {
   try {
     const response = await fetch("do", { method: "POST", headers: { "Content-Type": "application/json" }, body });
     const text = await response.text();
-    const { code, said, refusal } = response.ok ? JSON.parse(text) : { code: response.status, said: text, refusal: null };
-    output.textContent = `${prompt}${said}${code ? `\n(exit ${code})` : ""}`;
-    stage.showRefusal(refusal, before);
+    const { code, answer, refusal } = response.ok ? JSON.parse(text) : { code: response.status, answer: text, refusal: null };
+    const reason = stage.showRefusal(refusal, before);
+    output.textContent = prompt + (reason || answer || (code ? `(exit ${code})` : "✓"));
   } catch {
     output.textContent = prompt + t("link.lost");
   }
@@ -155,6 +155,7 @@ stage.configure({
   details: true,
   live: true,
   explains: true,
+  fixedMoves: true,
   moves: data.controls ? standardMoves : undefined,
   onMove: (move) => run(move.args),
   fetchView: (view) => fetchJson(`${view}?lang=${language()}`),

@@ -3,6 +3,7 @@
 /** @import {Job} from "./session.js" */
 import { button, el, openDialog } from "../core/dom.js";
 import { language, t } from "../core/i18n.js";
+import { holdBack, lastCommands } from "./explanations.js";
 import { readSetting, writeSetting } from "./storage.js";
 
 /** @typedef {{id: number, title: string, cards: {heading: string, html: string, needs: string[]}[]}} Chapter `needs`: the commands that made the lab that a card describes. */
@@ -35,6 +36,10 @@ export class CoursePane {
   #courseLink = "";
   /** @type {Record<string, number>} The chosen button, by chapter and prediction. */
   #predictions = readSetting("predictions") ?? {};
+  /** @type {Set<string>} The commands whose explanations the reader has reached. */
+  #explained = new Set(readSetting("explained") ?? []);
+  /** @type {Map<Element, string>} The commands on this card that an explanation follows, with their keys in `#explained`. */
+  #explainable = new Map();
 
   /**
    * @param {Lab} lab
@@ -70,6 +75,7 @@ export class CoursePane {
     this.#card.innerHTML = cards[place.card].html; // our own, rendered when the site was built
     this.#card.prepend(cards[place.card].heading && el("h2", {}, cards[place.card].heading));
     this.#drawPredictions();
+    this.#findExplanations();
     this.#card.scrollTop = 0;
     this.#count.textContent = `${place.card + 1} / ${cards.length}`;
     this.#previous.disabled = position === 0 && place.card === 0;
@@ -211,6 +217,53 @@ export class CoursePane {
     }
   }
 
+  /** Commands are counted from the start of the chapter, as predictions are. */
+  #findExplanations() {
+    const { chapter, card } = this.lab.place;
+    const earlier = el("template");
+    earlier.innerHTML = this.#chapter.cards.slice(0, card).map(({ html }) => html).join("");
+    const commands = [...earlier.content.querySelectorAll(".run"), ...this.#card.querySelectorAll(".run")];
+    this.#explainable = new Map(lastCommands(this.#card).map((command) => [command, `${chapter} ${commands.indexOf(command)}`]));
+    this.#drawExplanations();
+  }
+
+  #drawExplanations() {
+    const [waiting] = [...this.#explainable].find(([, key]) => !this.#explained.has(key)) ?? [];
+    holdBack(this.#card, waiting, () => {
+      this.#explain(...this.#explainable.keys());
+      this.#next.focus({ preventScroll: true });
+    });
+  }
+
+  /** @param {Element[]} commands */
+  #explain(...commands) {
+    for (const [command, key] of this.#explainable) {
+      if (commands.includes(command)) this.#explained.add(key);
+    }
+    writeSetting("explained", [...this.#explained]);
+    this.#drawExplanations();
+  }
+
+  /**
+   * Show what follows a command that has run, starting with the verdict on a prediction.
+   * @param {Element} command
+   */
+  #showResult(command) {
+    const verdict = () => this.#card.querySelector(":scope > .outcome:not(.held, :empty)");
+    const shownBefore = verdict();
+    this.#explain(command);
+    const newVerdict = shownBefore ? null : verdict();
+    if (this.#card.scrollHeight > this.#card.clientHeight) {
+      this.#card.scrollTop += command.getBoundingClientRect().top - this.#card.getBoundingClientRect().top;
+      newVerdict?.scrollIntoView({ block: "nearest" });
+    } else if (!matchMedia("(min-width: 861px)").matches) {
+      // A phone shows either the card or the picture.
+      const text = command.nextElementSibling?.matches(".printout") ? command.nextElementSibling : null;
+      if (text) text.scrollIntoView({ block: "nearest" });
+      else this.lab.app.stage.reveal();
+    }
+  }
+
   /** @param {MouseEvent} event */
   #onClick(event) {
     const target = /** @type {HTMLElement} */ (event.target).closest("a, button");
@@ -233,20 +286,22 @@ export class CoursePane {
   /** @param {HTMLElement} command */
   #run(command) {
     const { lab } = this;
-    const { session, stage } = lab.app;
+    const { session } = lab.app;
     /** @param {number} code Some commands are meant to fail. */
     const onExit = (code) => {
       command.dataset.outcome = code === Number(command.dataset.code ?? 0) ? "done" : "failed";
     };
-    // The cards explain the output, but on a phone the terminal would cover the picture.
-    if (matchMedia("(min-width: 861px)").matches) lab.terminal.unfold();
+    const block = command.closest("#chapter > *") ?? command; // an inline command's paragraph
+    /** @param {HTMLElement} printout */
+    const onText = (printout) => block.after(printout);
     lab.queue(async (job) => {
       if ("afresh" in command.dataset) await this.#clearLab(job);
       const isCourseLab = session.link === this.#courseLink;
-      await lab.execute(job, command.textContent ?? "", { onExit });
+      if (block.nextElementSibling?.matches(".printout")) block.nextElementSibling.remove();
+      await lab.execute(job, command.textContent ?? "", { onExit, onText, beside: block });
       if (isCourseLab) this.#courseLink = session.link;
+      if (block.isConnected) this.#showResult(block);
     });
-    stage.reveal();
   }
 
   /**

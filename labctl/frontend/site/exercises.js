@@ -7,7 +7,7 @@ import { partnerOptions, partnersField } from "./partners.js";
 import { storageNotice } from "./storage.js";
 
 /** @typedef {{ask: string, words: string[], options: string[], choices: string[], answer: string}} Question */
-/** @typedef {[passed: boolean, title: string, score: number, most: number, details: string, reply: string]} Mark */
+/** @typedef {[passed: boolean, title: string, score: number, most: number, details: string, reply: string, isWrong: boolean]} Mark */
 /**
  * As labctl/site/card.py describes a step.
  * @typedef {object} Card
@@ -29,11 +29,16 @@ import { storageNotice } from "./storage.js";
 
 const EXIT_PARTLY = 7; // from `call`: some servers did not reply, as a step with a fault intends
 
+/** @param {string} text Its `backticks` mark code. */
+const prose = (text) => text.split(/`([^`]+)`/).map((part, index) => (index % 2 ? el("code", {}, part) : part));
+
 /** @param {Mark} mark */
-const markView = ([passed, title, score, most, details, reply]) =>
-  el("p", { class: "score", "data-right": String(passed) },
-    el("b", {}, passed ? "✓" : "○", most > 0 && ` ${score}/${most}`),
-    el("span", {}, title, details && el("small", {}, details), reply && el("small", {}, reply)));
+function markView([passed, title, score, most, details, reply, isWrong]) {
+  const unpassed = isWrong ? "✕" : "○"; // a check can still be met
+  return el("p", { class: "score", "data-right": String(passed), "data-wrong": isWrong },
+    el("b", {}, passed ? "✓" : unpassed, most > 0 && ` ${score}/${most}`),
+    el("span", {}, ...prose(title), details && el("small", {}, details), reply && el("small", {}, ...prose(reply))));
+}
 
 export class ExercisesPane {
   #student = el("input", { id: "student", type: "text", autocomplete: "name", required: true });
@@ -47,6 +52,9 @@ export class ExercisesPane {
   #nextRefused = false;
   /** The last step whose verdicts Check has shown. */
   #checkedStep = "";
+  /** The text of the last button that printed any; it stands below that button. */
+  #printout = { key: "", element: /** @type {HTMLElement} */ (el("pre")), isNew: false };
+  #drawnVerdicts = 0;
 
   /**
    * @param {Lab} lab
@@ -107,13 +115,45 @@ export class ExercisesPane {
     const step = `${card?.id} ${card?.step}`;
     this.#studentLabel.hidden = Boolean(card?.title);
     box.replaceChildren(...(card?.title ? this.#stepOf(card) : this.#list()));
-    if (step !== this.#drawnStep) this.element.scrollTop = 0;
+    if (step === this.#drawnStep) this.#scrollToNews();
+    else this.element.scrollTop = 0;
     this.#drawnStep = step;
+    this.#drawnVerdicts = this.#verdicts.length;
     if (focused === false) return;
     const same = isTyping
       ? document.getElementById("ex-partners")
       : [...box.querySelectorAll("button")].find(({ textContent }) => textContent === focused);
     (same ?? this.element).focus({ preventScroll: true });
+  }
+
+  get #verdicts() {
+    return [...this.#card.querySelectorAll(":scope > .score:is([data-right=true], [data-wrong])")];
+  }
+
+  /** Bring new text or a new verdict into view. On a phone, that would take the picture away while it plays. */
+  #scrollToNews() {
+    const { element, isNew } = this.#printout;
+    const hasOwnScrollBar = this.element.scrollHeight > this.element.clientHeight;
+    this.#printout.isNew = false;
+    if (isNew) element.scrollIntoView({ block: "nearest" });
+    else if (hasOwnScrollBar && this.#verdicts.length > this.#drawnVerdicts) this.#verdicts[0].scrollIntoView({ block: "start" });
+  }
+
+  /**
+   * The options with which a button's text appears on the card.
+   * @param {string} key
+   */
+  #printBelow(key) {
+    /** @param {HTMLElement} element */
+    const onText = (element) => {
+      this.#printout = { key, element, isNew: true };
+    };
+    return { onText, beside: this.#card };
+  }
+
+  /** @param {string} key */
+  #printoutOf(key) {
+    return this.#printout.key === key ? this.#printout.element : "";
   }
 
   /** @returns {{id: string, name: string, title: string, minutes: number}[]} */
@@ -144,6 +184,7 @@ export class ExercisesPane {
   /** @param {Card} card */
   #stepOf(card) {
     const { lab } = this;
+    const checkKey = `${card.attempt} ${card.step} check`;
     /** @type {(name: string, label?: string) => HTMLElement} */
     const action = (name, label = t(`do.ex.${name}`)) => {
       /** @param {number} code */
@@ -151,11 +192,11 @@ export class ExercisesPane {
         this.#nextRefused = name === "next" && code !== 0;
         if (name === "check" && code === 0) this.#checkedStep = `${card.attempt} ${card.step}`;
       };
-      const options = { quiet: name !== "check", download: name === "submit", onExit };
+      const options = { quiet: true, download: name === "submit", onExit, ...(name === "check" && this.#printBelow(checkKey)) };
       const line = () => commandLine(["ex", name, ...(name === "submit" ? partnerOptions(card.id) : [])]);
       return button({ id: `ex-${name}` }, singleClick(() => lab.run(line(), options)), label);
     };
-    /** @type {(line: string, index: number) => HTMLElement} */
+    /** @type {(line: string, index: number) => (HTMLElement | string)[]} */
     const command = (line, index) => {
       const key = `${card.attempt} ${card.step} ${index} ${line}`;
       /** @param {number} code */
@@ -164,10 +205,12 @@ export class ExercisesPane {
         const isDone = code === 0 || (code === EXIT_PARTLY && line.startsWith("labctl call "));
         lab.place.outcomes[key] = isDone ? "done" : "failed";
         this.#nextRefused = false;
+        this.#printout.key = "";
         const { stage } = lab.app;
         if (stage.player.playing) stage.reveal();
       };
-      return button({ class: "run", "data-outcome": lab.place.outcomes[key] ?? "" }, () => lab.run(line, { onExit }), line);
+      const run = () => lab.run(line, { onExit, ...this.#printBelow(key) });
+      return [button({ class: "run", "data-outcome": lab.place.outcomes[key] ?? "" }, run, line), this.#printoutOf(key)];
     };
     const hasUnseenVerdicts = card.previous.length > 0 && this.#checkedStep !== `${card.attempt} ${card.step - 1}`;
     const files = card.files.map(([name, line]) => button({}, () => lab.run(line), name));
@@ -176,17 +219,18 @@ export class ExercisesPane {
         el("h2", {}, card.title, el("small", {}, t("ex.step", card))),
         button({ id: "ex-all" }, () => this.#showList(), t("ex.all"))),
       hasUnseenVerdicts ? el("section", { class: "previous" }, el("h3", {}, t("ex.previous")), ...card.previous.map(markView)) : "",
-      el("p", {}, card.text),
-      ...card.first.map(command),
+      el("p", {}, ...prose(card.text)),
+      ...card.first.flatMap(command),
       ...card.questions.map((question) => this.#questionForm(question)),
-      ...card.commands.map(command),
+      ...card.commands.flatMap(command),
       files.length ? el("details", {}, el("summary", {}, t("ex.files")), el("div", { class: "buttons" }, ...files)) : "",
-      ...card.hints.map((hint) => el("blockquote", {}, hint)),
+      ...card.hints.map((hint) => el("blockquote", {}, ...prose(hint))),
       ...card.marks.map(markView),
-      el("div", { class: "buttons" },
+      this.#printoutOf(checkKey),
+      el("div", { class: "buttons pinned-actions" },
+        this.#nextRefused && el("blockquote", { role: "status" }, t("ex.unfinished")),
         action("check"), card.cost !== null && action("hint", t("ex.hint", card)),
         card.step < card.steps && action("next"), action("submit")),
-      this.#nextRefused ? el("blockquote", { role: "status" }, t("ex.unfinished")) : "",
       partnersField("ex-partners", card.id),
       storageNotice(),
     ];
@@ -202,7 +246,7 @@ export class ExercisesPane {
       event.preventDefault();
       predict(field.value);
     };
-    const form = el("form", { class: "question", "aria-label": ask, onsubmit }, el("b", {}, ask));
+    const form = el("form", { class: "question", "aria-label": ask, onsubmit }, el("b", {}, ...prose(ask)));
     if (answer) {
       form.append(t("predicted", { answer }));
     } else if (choices.length) {

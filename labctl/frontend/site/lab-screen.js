@@ -86,6 +86,7 @@ export class LabScreen {
       transport: true,
       details: true,
       live: true,
+      fixedMoves: true,
       moves: standardMoves,
       onMove: (move) => lab.run(commandLine(move.args), { quiet: true }),
       fetchView: (view) => session.fetchView(view),
@@ -153,6 +154,7 @@ export class LabScreen {
     stage.overlay.replaceChildren(stage.player.timeline.sids.length ? "" : this.#empty);
     this.#empty.children[0].textContent = t("empty");
     this.#empty.children[1].textContent = t("empty.up");
+    this.#empty.children[1].toggleAttribute("hidden", Boolean(this.lab.place.exercise)); // it says how many to start
   }
 
   #drawPanes() {

@@ -9,7 +9,7 @@ import { LANGUAGES, language, t } from "../core/i18n.js";
 import { STORY } from "../core/timeline.js";
 import { base64Of, download } from "./files.js";
 import { keyOf, requestPersistence, saveLab, setUnsavedCommand, takeUnsavedCommand } from "./storage.js";
-import { Terminal } from "./terminal.js";
+import { Terminal, printout } from "./terminal.js";
 
 /**
  * @typedef {object} RunOptions
@@ -18,6 +18,8 @@ import { Terminal } from "./terminal.js";
  * @property {(code: number) => void} [onExit]
  * @property {boolean} [download] Download the files that it writes.
  * @property {boolean} [quiet] Its result is shown elsewhere, so the terminal stays folded.
+ * @property {Element} [beside] The button that runs it. The terminal stays folded, and `onText` gets text of this width.
+ * @property {(printout: HTMLElement) => void} [onText] Shows the output, if the picture does not say it all.
  */
 
 const FILE_BYTES_MAX = 20e6;
@@ -118,7 +120,7 @@ export class Lab extends EventTarget {
     stage.notify("");
     const { last: before, latest: sceneBefore } = stage.player.timeline;
     setUnsavedCommand(line);
-    const result = await job.request("do", { line, input, columns: terminal.columns });
+    const result = await job.request("do", { line, input, columns: terminal.columnsIn(options.beside) });
     await stage.player.holdDuring(async () => {
       await job.show();
       terminal.print([[`$ ${line}\n`, "echo"], ...result.spans], output);
@@ -128,8 +130,8 @@ export class Lab extends EventTarget {
       if (!result.waits) options.onExit?.(result.code);
       if (job.isCurrent()) {
         this.showAddress();
-        stage.showRefusal(result.refusal, sceneBefore);
-        this.#present(result, output, before, options);
+        const refusal = stage.showRefusal(result.refusal, sceneBefore);
+        this.#present({ ...result, error: refusal || result.error }, output, before, options);
       }
       await this.save(job);
       this.dispatchEvent(new Event("change"));
@@ -183,7 +185,7 @@ export class Lab extends EventTarget {
   }
 
   /**
-   * Show what a command has to say, and unfold the terminal if the picture cannot show it.
+   * Show what a command has to say, where the picture cannot: on its card, in one sentence, or in the terminal.
    * @param {any} result
    * @param {HTMLElement} output
    * @param {number} before
@@ -194,9 +196,11 @@ export class Lab extends EventTarget {
     const { stage } = this.app;
     const drawn = stage.player.timeline.stops(STORY, before).length > 0;
     if (drawn && !result.waits) terminal.revealWithPicture(output, before);
-    if (!drawn && !result.waits) terminal.showFromStart(output);
-    if (result.waits || (!drawn && !options.quiet && !result.edit)) terminal.unfold();
-    if (result.code && !drawn && !terminal.element.open) stage.notify(plainText(result.spans).trim());
+    const isText = !result.waits && !result.edit && !(drawn && result.narration);
+    if (isText && !drawn) terminal.showFromStart(output);
+    if (result.waits || (isText && !drawn && !options.quiet && !options.onText)) terminal.unfold();
+    if (isText && options.onText) options.onText(printout(result.spans));
+    else if (result.error && !drawn && !terminal.element.open) stage.notify(result.error);
     if (result.differs) stage.notify(t("differs"));
     if (result.waits) terminal.input.focus();
     if (result.clear) terminal.clear();

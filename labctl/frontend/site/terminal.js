@@ -26,6 +26,15 @@ function spanElement([text, styles]) {
   return el("span", { class: styles }, ...cells);
 }
 
+/** @param {Span[]} spans */
+const lineElements = (spans) => splitLines(spans).map((line) => el("span", {}, ...line.map(spanElement)));
+
+/**
+ * A command's output as the terminal shows it, for a card.
+ * @param {Span[]} spans
+ */
+export const printout = (spans) => el("pre", { class: "printout", tabindex: 0 }, ...lineElements(spans));
+
 export class Terminal {
   /** @type {string[]} */
   history = [];
@@ -59,7 +68,7 @@ export class Terminal {
         files.value = "";
       },
     });
-    this.element = el("details", { id: "terminal", ontoggle: () => this.#scrollDown() },
+    this.element = el("details", { id: "terminal", ontoggle: () => this.#onToggle() },
       el("summary", {}, el("b", { "data-text": "terminal" }), this.#lastCommand),
       this.screen,
       el("form", { id: "entry", onsubmit: (event) => this.#submit(event) },
@@ -70,11 +79,14 @@ export class Terminal {
     new ResizeObserver(() => this.#scrollDown()).observe(this.screen); // a question on the last line stays in view
   }
 
-  /** How many characters fit on a line. */
-  get columns() {
+  /**
+   * How many characters fit on a line of the terminal, or of a printout as wide as this element.
+   * @param {Element} element
+   */
+  columnsIn(element = this.element) {
     const style = getComputedStyle(this.element);
     const cell = parseFloat(style.fontSize) * 0.61;
-    return Math.max(COLUMNS_MIN, Math.floor((this.element.clientWidth - 30) / cell) || 80);
+    return Math.max(COLUMNS_MIN, Math.floor((element.clientWidth - 30) / cell) || 80);
   }
 
   /** The last outputs, to be saved. */
@@ -119,7 +131,7 @@ export class Terminal {
   print(spans, output = this.screen.appendChild(el("pre"))) {
     this.#answer = null;
     this.#spans.set(output, spans);
-    output.replaceChildren(...splitLines(spans).map((line) => el("span", {}, ...line.map(spanElement))));
+    output.replaceChildren(...lineElements(spans));
     while (this.screen.children.length > OUTPUTS_MAX) this.screen.firstChild?.remove();
     this.#scrollDown();
     return output;
@@ -151,9 +163,15 @@ export class Terminal {
     this.#scrollDown();
   }
 
+  #onToggle() {
+    this.#scrollDown();
+    if (this.element.open) this.element.scrollIntoView({ block: "nearest" }); // on a phone, it opens below the picture
+  }
+
   #scrollDown() {
     if (!this.element.open) return;
     const { screen } = this;
+    screen.style.setProperty("--answer", `${this.#answer?.offsetHeight ?? 0}px`);
     screen.scrollTo(0, screen.scrollHeight);
     if (this.#answer) screen.scrollTop += this.#answer.getBoundingClientRect().top - screen.getBoundingClientRect().top;
   }

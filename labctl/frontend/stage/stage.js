@@ -8,7 +8,7 @@ import { commandLine } from "../core/commands.js";
 import { button, el, fill, fillKeepingFocus, icon, keepingFocus, singleClick } from "../core/dom.js";
 import { language, local, onLanguageChange, t } from "../core/i18n.js";
 import { Player } from "../core/player.js";
-import { PROTOCOL, SOURCE, STORY, Timeline } from "../core/timeline.js";
+import { PROTOCOL, SOURCE, STORY, Timeline, serverIn } from "../core/timeline.js";
 import { blockElement, gapElement, missingOn } from "../picture/cards.js";
 import { faultName } from "../picture/links.js";
 import { Picture, keyOf } from "../picture/picture.js";
@@ -21,6 +21,7 @@ import { Transport } from "./transport.js";
 /**
  * @typedef {object} StageOptions
  * @property {Moves} [moves] What can be done on the picture; nothing if left out.
+ * @property {boolean} [fixedMoves] Give each of the standard moves a place of its own, whichever others are offered.
  * @property {(move: Move) => unknown} [onMove]
  * @property {(sid: number) => (() => void) | undefined} [onServer] Without moves: what a click on a server does.
  * @property {boolean} [heartbeats] Draw the leader's heartbeats.
@@ -120,10 +121,17 @@ export class Stage {
   /**
    * @param {Receipt | null | undefined} refusal Of the command that has just ended, if no server took its request.
    * @param {Scene} [before]
+   * @returns {string} Why it was refused, if the servers' states tell.
    */
   showRefusal(refusal, before) {
-    this.player.timeline.addRefusal(refusal, before);
-    if (refusal) this.draw();
+    const { timeline } = this.player;
+    const status = timeline.addRefusal(refusal, before);
+    if (!refusal) return "";
+    this.draw();
+    const { node } = refusal;
+    const asked = timeline.sids.filter((sid) => sid === (node ?? sid));
+    const hasNoLeader = asked.some((sid) => serverIn(timeline.latest, sid).state === "LOOKING");
+    return status === "refused" && hasNoLeader ? t(asked.length > 1 ? "refused" : "refused.node", { node: asked[0] }) : "";
   }
 
   /** @param {Stepping} stepping */
@@ -262,11 +270,13 @@ export class Stage {
     if (servers && !links && movable.length < sids.length) {
       parts = new Intl.ListFormat(language(), { type: "disjunction" }).format(movable.map((sid) => `n${sid}`));
     }
-    let subject = servers || links ? t(offered.length ? "moves.hint" : "moves.choose", { parts }) : "";
+    const isFixed = Boolean(this.options.fixedMoves) && !selection && !this.stepping.stepping && offered.length > 0;
+    let subject = servers || links ? t(offered.length && !isFixed ? "moves.hint" : "moves.choose", { parts }) : "";
     if (selection?.kind === "server") subject = `n${selection.sid}`;
     if (selection?.kind === "link") subject = t("link", selection);
     if (selection?.kind === "client") subject = t("client");
     this.#moves.toggleAttribute("data-selected", Boolean(selection));
+    this.#moves.toggleAttribute("data-fixed", isFixed);
     fillKeepingFocus(this.#moves,
       subject && el("span", { class: "subject" }, subject),
       ...offered.map((move) => button({ class: "move", "data-move": move.name }, this.#onClickOf(move),

@@ -36,3 +36,7 @@ def test_word_longer_than_the_line_width_is_not_split() -> None:
 def test_wrapping_keeps_a_number_with_its_unit() -> None:
     text = "需要 2；200 ms 内没有更好的选票"
     assert fold(text, 12) == ["需要 2；", "200 ms 内没", "有更好的选票"]
+
+
+def test_punctuation_stays_with_a_quantity():
+    assert fold("answered in 7 ms, after all", 16) == ["answered in", "7 ms, after all"]

@@ -1,0 +1,32 @@
+// Holds back the part of a course card that follows its commands, until they have run.
+import { button } from "../core/dom.js";
+import { t } from "../core/i18n.js";
+
+const COMMAND = ".run:not(.inline, [data-exercise])";
+
+/**
+ * The last button of each block of commands that something follows.
+ * @param {Element} card
+ */
+export function lastCommands(card) {
+  return [...card.children].filter((child) => {
+    const next = child.nextElementSibling;
+    return child.matches(COMMAND) && next && !next.matches(".run");
+  });
+}
+
+/**
+ * Hide all that follows a command, and offer to show it anyway.
+ * @param {Element} card
+ * @param {Element | undefined} command Nothing is hidden without one.
+ * @param {() => void} onSkip
+ */
+export function holdBack(card, command, onSkip) {
+  card.querySelector(".skip")?.remove();
+  let isHeld = false;
+  for (const child of card.children) {
+    child.classList.toggle("held", isHeld);
+    isHeld ||= child === command;
+  }
+  if (command) card.append(button({ class: "plain skip" }, onSkip, t("course.skip")));
+}

@@ -1,0 +1,119 @@
+"""The Lab's right column: predict, run, then explain, with everything in view."""
+
+import pytest
+
+from tests.browser.test_exported_page import VIEWPORT_SIZES
+from tests.browser.test_small_screens import LAPTOP_SIZES, box_of
+from tools.harness.browser.site import open_reader
+
+pytestmark = [pytest.mark.browser, pytest.mark.site, pytest.mark.slow]
+
+VERDICT = "You predicted “None”. The answer is “One”."
+EXPLANATION = "So one leader remains."
+
+
+@pytest.fixture
+def reader(url, tmp_path):
+    with open_reader("chromium", tmp_path) as reader:
+        reader.visit(f"{url}#course", LAPTOP_SIZES[0])
+        yield reader
+
+
+def shown_text(reader, selector="#chapter"):
+    return reader.page.evaluate(f"document.querySelector('{selector}').innerText")
+
+
+def is_inside(reader, selector, container):
+    inner, outer = box_of(reader.page, selector), box_of(reader.page, container)
+    fits = outer["top"] - 1 <= inner["top"] and inner["bottom"] <= outer["bottom"] + 1
+    return fits and inner["height"] > 0
+
+
+def predict_the_partition(reader):
+    """Open chapter 4, predict wrongly, and turn to the card with the commands."""
+    reader.page.evaluate(
+        "chapters.value = 3, chapters.dispatchEvent(new Event('change'))"
+    )
+    for selector in ("#card-next", ".prediction button", "#card-next"):
+        reader.click(selector)
+
+
+def test_card_explains_and_marks_only_after_its_commands(reader):
+    predict_the_partition(reader)
+    for index in range(2):
+        assert VERDICT not in shown_text(reader)
+        assert EXPLANATION not in shown_text(reader)
+        reader.click("#chapter > .run", index)
+    assert VERDICT in shown_text(reader)
+    assert EXPLANATION in shown_text(reader)
+    assert is_inside(reader, ".outcome", "#chapter")
+    assert reader.texts(".printout") == [], "the picture replaces the narration"
+
+    reader.click("#card-next")
+    for index in range(3):
+        reader.click("#chapter > .run", index)
+    assert "n2 reaches only 1 of 3" in reader.texts(".printout")[-1]
+    assert is_inside(reader, ".printout:last-of-type", "#chapter")
+    assert reader.texts("#terminal[open]") == []
+
+    reader.click("#card-back")
+    reader.reload()
+    assert VERDICT in shown_text(reader)
+
+
+def test_reader_may_read_on_without_running(reader):
+    predict_the_partition(reader)
+    reader.click(".skip")
+    assert VERDICT in shown_text(reader)
+    assert reader.leader == 2
+
+
+def test_wrong_prediction_and_the_buttons_of_an_exercise_stay_in_view(reader):
+    reader.click("#tab-exercises")
+    reader.fill("#student", "Ada")
+    reader.click(".exercise[data-id=first-quorum]")
+    assert "Start three servers" not in shown_text(reader, "#stage")
+    reader.click(".question button")
+    reader.click("#card .run")
+    assert "✕" in shown_text(reader, ".score[data-wrong]")
+    assert "Starting first is no advantage" in shown_text(reader, ".score[data-wrong]")
+    assert is_inside(reader, ".score[data-wrong]", "#view-exercises")
+    reader.click("#ex-check")
+    assert "rule" in reader.texts("#card .printout")[0]
+    assert reader.texts("#terminal[open]") == []
+    assert is_inside(reader, "#ex-check", "#view-exercises")
+    assert is_inside(reader, "#ex-next", "#view-exercises")
+
+
+def test_refused_write_is_one_sentence(reader):
+    reader.type("partition 1 / rest")
+    reader.click("#terminal summary")
+    reader.click(".server[data-key=n1]")
+    reader.click("[data-move=write]")
+    assert reader.texts("#notice") == [
+        "n1 refuses the client, because it has no leader."
+    ]
+
+
+@pytest.mark.parametrize("size", [LAPTOP_SIZES[0], VIEWPORT_SIZES["phone"]])
+def test_moves_keep_their_places_as_others_come_and_go(reader, size):
+    reader.page.set_size(*size)
+    places = {}
+    for line in ("status", "cut 1-3", "kill 1", "heal --all", "kill 3", "start down"):
+        reader.type(line)
+        bar = box_of(reader.page, "#moves")
+        for name in reader.page.evaluate(
+            "[...document.querySelectorAll('.move')].map((one) => one.dataset.move)"
+        ):
+            box = box_of(reader.page, f"[data-move={name}]")
+            place = (box["x"], round(box["y"] - bar["y"]), box["width"])
+            assert places.setdefault(name, place) == place, (line, name)
+    assert len(set(places.values())) == 5
+
+
+def test_open_terminal_does_not_cover_the_servers_on_a_phone(reader):
+    reader.page.set_size(*VIEWPORT_SIZES["phone"])
+    reader.type("why")
+    reader.page.evaluate("document.querySelector('#picture').scrollIntoView(false)")
+    picture = box_of(reader.page, "#picture")
+    assert box_of(reader.page, "#terminal")["top"] >= picture["bottom"]
