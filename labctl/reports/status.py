@@ -1,8 +1,10 @@
 """The output of `labctl status` and `labctl logs`."""
 
+import sys
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
+from rich.cells import cell_len
 from rich.table import Table
 from rich.text import Text as RichText
 
@@ -30,6 +32,7 @@ from labctl.runtimes.base import UP
 from labctl.system import clock
 
 _POLL_S = 0.05
+_GAP = 2  # between the columns of the table
 
 
 @dataclass
@@ -167,28 +170,45 @@ def show_logs(lab: OpenLab, targets: list[str], *, last: int, follow: bool) -> N
 def _table(lab: OpenLab, views: Sequence[NodeView], active: Sequence[Fault]) -> Table:
     """Return one row per node; faults have a column if there are any."""
     console = lab.console
-    columns = ["node", "state", "phase", "epoch", "zxid", "client", "admin"]
+    columns = ["node", "state", "phase", "epoch", "zxid"]
+    if sys.platform != "emscripten":  # a browser has no ports
+        columns += ["client", "admin"]
     if lab.topology.java and not lab.topology.blind:
         columns.append("impl")
     if active:
         columns.append("faults")
+    rows = [_row(console, view, active) for view in views]
+    headings = {name: console.text(Text(f"column.{name}")) for name in columns}
+    for expendable in ("admin", "client", "phase"):
+        if _width(columns, [headings, *rows]) > console.out.width:
+            columns = [name for name in columns if name != expendable]
     table = console.table(*columns, no_wrap=True)
-    for view in views:
-        node = view.node
-        state = state_label(view.state)
-        if view.stranger:
-            state += " · " + console.text(Text("stranger"))
-        cells: dict[str, str | RichText] = {
-            "node": f"n{node.sid}",
-            "state": colour_line(console.fit(state)),
-            "client": f":{node.client}" if node.client else "-",
-            "admin": f":{node.admin}" if node.admin else "",
-            "impl": node.impl,
-            "faults": " ".join(fault.id for fault in active if node.sid in fault.nodes),
-        }
-        if answer := view.answer:
-            cells |= {"epoch": str(answer.epoch), "zxid": f"0x{answer.zxid:x}"}
-            if answer.phase:
-                cells["phase"] = console.text(Text(f"PhaseChanged.{answer.phase}"))
+    for row in rows:
+        cells: dict[str, str | RichText] = {**row, "state": colour_line(row["state"])}
         table.add_row(*(cells.get(column) or "-" for column in columns))
     return table
+
+
+def _width(columns: Sequence[str], rows: Sequence[dict[str, str]]) -> int:
+    widths = [max(cell_len(row.get(name, "")) for row in rows) for name in columns]
+    return sum(widths) + _GAP * (len(columns) - 1)
+
+
+def _row(console: Console, view: NodeView, active: Sequence[Fault]) -> dict[str, str]:
+    node = view.node
+    state = state_label(view.state)
+    if view.stranger:
+        state += " · " + console.text(Text("stranger"))
+    cells = {
+        "node": f"n{node.sid}",
+        "state": console.fit(state),
+        "client": f":{node.client}" if node.client else "-",
+        "admin": f":{node.admin}" if node.admin else "",
+        "impl": node.impl,
+        "faults": " ".join(fault.id for fault in active if node.sid in fault.nodes),
+    }
+    if answer := view.answer:
+        cells |= {"epoch": str(answer.epoch), "zxid": f"0x{answer.zxid:x}"}
+        if answer.phase:
+            cells["phase"] = console.text(Text(f"PhaseChanged.{answer.phase}"))
+    return cells

@@ -85,6 +85,11 @@ def test_wrong_prediction_and_the_buttons_of_an_exercise_stay_in_view(reader):
     assert is_inside(reader, "#ex-next", "#view-exercises")
 
 
+def test_status_lists_no_ports(reader):
+    assert "2181" not in reader.type("status")
+    assert "FOLLOWING" in reader.output
+
+
 def test_refused_write_is_one_sentence(reader):
     reader.type("partition 1 / rest")
     reader.click("#terminal summary")
