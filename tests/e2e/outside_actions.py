@@ -236,7 +236,7 @@ class Game:
                 watch.kill()
         path = self.cli.home.parent / "run.jsonl"
         self.cli.ok("export", "--format", "jsonl", "-o", str(path))
-        scene = check_frames(load(path))
+        scene = check_frames(load(path), is_complete=False)
         assert scene["quorum"] == can_commit
         assert bool(scene["timers"]) != can_commit
         return can_commit
@@ -372,7 +372,7 @@ class Game:
         """The saved recording has each action once, in order, and no id twice."""
         self.cli.ok("down", "--yes")
         (path,) = (self.cli.home / "runs").iterdir()
-        check_frames(load(path))
+        check_frames(load(path), is_complete=False)
         records = [
             json.loads(line) for line in gzip.decompress(path.read_bytes()).splitlines()
         ]

@@ -15,8 +15,12 @@ VOTE_REASONS = {
 }
 
 
-def check_frames(recording, *, has_planted_bug=False):
-    """Check every frame, and return the last scene."""
+def check_frames(recording, *, has_planted_bug=False, is_complete=True):
+    """Check every frame, and return the last scene.
+
+    A real server that is killed or paused may not have flushed its last write events.
+    """
+    counts_disks = is_complete and not has_planted_bug
     entries = Entries(start_state(recording))
     needs, proposed, logged = {}, set(), {}
     for record in recording.records:
@@ -31,7 +35,7 @@ def check_frames(recording, *, has_planted_bug=False):
                 proposed.add(last)
             case TxnsLogged(last=last):
                 logged[record.node] = last
-            case TxnsCommitted(last=last) if last in proposed and not has_planted_bug:
+            case TxnsCommitted(last=last) if last in proposed and counts_disks:
                 proposed.remove(last)
                 disks = [sid for sid, zxid in logged.items() if zxid >= last]
                 need = min(needs[epoch_of(last)], scene["need"])
