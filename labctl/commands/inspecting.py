@@ -67,6 +67,7 @@ def _explain_why(
 ) -> Result:
     from labctl.narration.client_timeline import healed_fault_id
     from labctl.reports.why import WhyReport, is_question, reasons, with_exit_messages
+    from labctl.runtimes.base import DOWN
     from labctl.runtimes.exits import last_error
 
     is_about_client = False
@@ -97,6 +98,12 @@ def _explain_why(
             )
             for reason in explanations
         ]
+        if refusal := lab.runtime.refusal("start", lab.nodes(DOWN)):
+            repair = Text("why.repair.refused", {"remedy": refusal.hint})
+            explanations = [
+                reason._replace(repair=repair) if reason.repair else reason
+                for reason in explanations
+            ]
     name = timeline.recording.name
     leader = timeline.at(timeline.end).quorum_leader()
     return WhyReport(name, explanations, remarks, leader, None if event else timeline)
