@@ -60,7 +60,7 @@ def up(
     from labctl.config.topology import PATIENT_SETTINGS, LabSpec, traits
     from labctl.execution.simulated import run_in_virtual_time
     from labctl.lab.status import status_of
-    from labctl.operations.up import replay_up, up
+    from labctl.operations.up import replay_up, retire_ended_lab, up
 
     console = ctx.console
     if ctx.caller.replaying:
@@ -77,6 +77,7 @@ def up(
             ctx.invocation.args.append("--together")  # a replay reads no file
     if settings := {**ctx.caller.settings, **(PATIENT_SETTINGS if patient else {})}:
         spec = spec._replace(settings={**(spec.settings or {}), **settings})
+    retire_ended_lab(ctx.lab, console)
     is_new = not ctx.has_lab
     if ctx.caller.sandbox or (is_new and spec.runtime is None):
         spec = spec._replace(runtime=_default_runtime())

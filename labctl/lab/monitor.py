@@ -20,7 +20,13 @@ from labctl.events.cluster_state import (
     with_node_down,
     with_pause,
 )
-from labctl.events.lab_events import NodeAdded, NodeEnded, is_lab_event, is_outside
+from labctl.events.lab_events import (
+    NodeAdded,
+    NodeEnded,
+    NodeWiped,
+    is_lab_event,
+    is_outside,
+)
 from labctl.events.order import ReorderBuffer, causal_order
 from labctl.events.recording import decode_line
 from labctl.events.states import LEADING, LOOKING
@@ -279,7 +285,7 @@ class EventMonitor:
         for record in records:
             if record.lab != self.lab or self.start.includes(record):
                 continue
-            if is_outside(record.event):
+            if is_outside(record.event) or isinstance(record.event, NodeWiped):
                 if record.id in self.checked:
                     continue
                 self.checked.add(record.id)

@@ -43,6 +43,7 @@ def up(
     `sure` skips the confirmation that a large lab needs.
     """
     folder = lab_folder(name)
+    retire_ended_lab(name, console)
     with locked(folder, "up"):
         if traits(spec.runtime).local:
             existing = plans.load(folder)
@@ -53,8 +54,7 @@ def up(
             lab = OpenLab.at(existing, folder, console)
             lab.down_marker.unlink(missing_ok=True)  # of a `down` that was killed
             lab.detector.check()
-            if not _retire_ended_lab(lab):
-                return lab, _start_existing(lab, spec, together=together)
+            return lab, _start_existing(lab, spec, together=together)
         _check_node_count(spec, console, sure=sure)
         lab = _plan_lab(name, spec, console, together=together)
         try:
@@ -68,18 +68,21 @@ def up(
         return lab, _bring_up(lab, fresh=True, together=together)
 
 
-def _retire_ended_lab(lab: OpenLab) -> bool:
-    """Archive a lab whose servers Compose has removed; return whether it was one."""
-    runs = map(lab.runtime.process_state, lab.topology.sids)
-    if lab.runtime.owns_servers or not all(r.is_removed for r in runs):
-        return False
+def retire_ended_lab(name: str, console: Console) -> None:
+    """Archive a lab whose servers Compose has removed, so that its name is free."""
+    folder = lab_folder(name)
+    topology = plans.load(folder)
+    if topology is None or not traits(topology.runtime).adopted:
+        return
     from labctl.lab.runs import archive_lab, run_id
 
-    if path := archive_lab(lab):
-        lab.console.print(Text("compose.ended", {"id": run_id(path)}))
-    lab.console.print(Text("compose.replaced", {"note": lab.runtime.ending_note()}))
-    lab.remove()
-    return True
+    with locked(folder, "up"):
+        lab = open_lab(name, console)
+        if all(lab.runtime.process_state(sid).is_removed for sid in lab.topology.sids):
+            if path := archive_lab(lab):
+                console.print(Text("compose.ended", {"id": run_id(path)}))
+            console.print(Text("compose.replaced", {"note": lab.runtime.ending_note()}))
+            lab.remove()
 
 
 def _plan_lab(name: str, spec: LabSpec, console: Console, *, together: bool) -> OpenLab:

@@ -273,7 +273,7 @@ def test_after_compose_down_no_volume_is_mounted_and_hints_name_compose(
     span = ("--since", since, "--until", f"{time.time():.3f}")
     assert docker("events", *span, "-f", f"volume={project.name}_alpha-data") == ""
 
-    output = cli.up()
+    output = cli.ok("up", "--runtime", "sim")
     assert "a different lab" in output
     assert f"{project.name}_alpha-data" in output
 
