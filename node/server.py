@@ -277,6 +277,8 @@ class Server:
 
     def _on_own_ack(self, ack: do.OwnAck) -> None:
         """Hand the leader its own ACK, now that the fsync before it has ended."""
+        if ack.zxid < self.env.store.synced_zxid:
+            return  # that fsync covered a later batch too, whose ACK stands for both
         self.perform(self.peer.handle(ack, self.env.now_ms()))
 
     def _append(self, effect: do.Append) -> None:

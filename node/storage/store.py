@@ -111,6 +111,7 @@ class Store:
         self._trigger = SnapshotTrigger(config, env.draw)
         disks = self.snap_disk, self.log_disk
         self._autopurge = Autopurge(config, *disks, env.publish)
+        self.synced_zxid = -1  # the last that the latest `sync` has made durable
         self._syncing_batch: LogBatch | None = None
         self._waiting_callbacks: list[Job] = []
         self._queued_job_count = 0  # of `run_before_next_write`
@@ -226,6 +227,7 @@ class Store:
         if error is not None:
             self.env.fail(error)
             return
+        self.synced_zxid = batch.last
         took_ms = self.env.now_ms() - started_ms
         self.env.logged(batch.first, batch.last, batch.txns)
         if took_ms > self.slow_sync_ms:

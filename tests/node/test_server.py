@@ -33,6 +33,7 @@ class StubDisk:
 
     def __init__(self) -> None:
         self.appended: list[int] = []
+        self.synced_zxid = -1
         self.on_durable: list[Callable[[], None]] = []
 
     def recover(self) -> Recovery:
@@ -50,6 +51,7 @@ class StubDisk:
         self.on_durable.append(callback)
 
     def synced(self) -> None:
+        self.synced_zxid = max(self.appended, default=-1)
         on_durable, self.on_durable = self.on_durable, []
         for callback in on_durable:
             callback()
@@ -141,6 +143,17 @@ def request_sessions(server: Server, *sessions: int) -> None:
         request = Request(session, 0, Op.CREATE_SESSION, b"\0\0\x10\0", (), None)
         server.service.requests.append(request)
     server.settle()
+
+
+def test_batches_that_share_an_fsync_are_committed_together(
+    world: StubEnvironment, standalone: Server
+) -> None:
+    request_sessions(standalone, 1)
+    request_sessions(standalone, 2, 3)
+    world.sent.clear()
+    world.store.synced()
+    commits = [[zxid for zxid, _ in batch.pairs] for _, (batch,) in world.sent]
+    assert commits == [world.store.appended]
 
 
 def test_new_requests_wait_while_two_proposal_batches_are_in_flight(
