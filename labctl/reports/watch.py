@@ -15,7 +15,7 @@ from labctl.i18n.text import Text
 from labctl.lab.monitor import Hooks
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.runs import follow
-from labctl.narration.summary import Row, Summary
+from labctl.narration.summary import MOMENT_MS, Row, Summary
 from labctl.narration.verdict import verdict_lines
 from labctl.system import clock
 from node.events import Record
@@ -34,8 +34,8 @@ class Watch:
         self.columns = columns
         brief = lab.console.level == STORY and not topics
         self.summary = Summary(self._print_row)
-        hooks = Hooks(self._show, on_time=self.summary.advance)
-        _, self.monitor = follow(lab, hooks, brief=brief)
+        self.last_line_s = 0.0
+        _, self.monitor = follow(lab, Hooks(self._show), brief=brief)
         self.header = ""
         self.verdict = self.printed_verdict = self._verdict_lines()
         self.verdict_since_s = 0.0
@@ -51,11 +51,15 @@ class Watch:
         self._print_verdict()
         with closing(self.monitor):
             self.monitor.until(self._poll, float("inf"))
+        self.summary.flush()
         if not console.gone:
             console.print(Text("watch.over", {"lab": self.lab.topology.lab}))
 
     def _poll(self, _cluster: ClusterState) -> bool:
-        """Print a new verdict once it is steady; return whether watching is over."""
+        """Print the rows and the verdict that are due; return whether it is over."""
+        # In real time: a simulated lab's clock stands still between commands.
+        if clock.monotonic() - self.last_line_s > MOMENT_MS / 1000:
+            self.summary.flush()
         verdict = self._verdict_lines()
         if verdict != self.verdict:
             self.verdict = verdict
@@ -99,6 +103,7 @@ class Watch:
             self._print_in_column(line)
         elif console.summarizes and not self.topics:
             self.summary.add(line, self.monitor.cluster)
+            self.last_line_s = clock.monotonic()
         else:
             console.narrate(line, tag=" " if self.topics else "")
 

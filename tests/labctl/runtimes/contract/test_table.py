@@ -77,12 +77,13 @@ def test_watch_shows_changes_made_from_another_terminal(runtime: str, cli: Cli) 
         try:
             assert "Ctrl-C" in watch.stdout.readline()
             cli.ok("kill", "leader")
-            assert any("n3  ▲ leads epoch 2" in line for line in watch.stdout)
+            assert any("leads epoch 2" in line for line in watch.stdout)
+            assert any("(2/3 voters) · leader n3" in line for line in watch.stdout)
             if runtime == "sim":
                 cli.ok("undo")
                 assert any("Ctrl-C" in line for line in watch.stdout)
                 cli.ok("kill", "1")
-                assert any("lost follower n1" in line for line in watch.stdout)
+                assert any("lost n1" in line for line in watch.stdout)
         finally:
             watch.kill()
 
