@@ -6,6 +6,7 @@ from labctl.events.recording import parse
 from labctl.execution.sandbox import Sandbox
 from labctl.narration.timeline import start_state
 from labctl.pictures.entries import Entries
+from labctl.runtimes.sim_script import read_script, simulated
 from node.events import encode
 from tests.docs.running import run_in_process
 from tests.labctl.pictures.recorded_frames import check_frames
@@ -27,24 +28,23 @@ def recording_of(box):
 @pytest.mark.full(but=["docs/course/04-*"])
 @pytest.mark.parametrize("page", CHAPTERS)
 def test_every_frame_of_a_chapter_is_consistent(page, tmp_path, monkeypatch):
-    recordings = {}  # the latest of each lab, by the id of its first record
+    recordings = {}  # whether each has a planted bug
     run = Sandbox.run
 
     def run_and_keep(box, *args, **options):
         result = run(box, *args, **options)
-        for folder in box.home.glob("labs/*"):
+        for folder in filter(simulated, box.home.glob("labs/*")):
             paths = [*folder.glob("lab.jsonl"), *folder.glob("n*/events.jsonl")]
-            lines = [x for path in paths for x in path.read_text("utf-8").splitlines()]
-            if lines:
-                has_bug = "--bug" in page_text or "GuaranteeBroken" in "".join(lines)
-                recordings[folder, lines[0]] = lines, has_bug
+            lines = {x for path in paths for x in path.read_text("utf-8").splitlines()}
+            script = read_script(folder)
+            recordings[frozenset(lines)] = bool(script.bug or script.rules)
         return result
 
-    page_text = pages.read(page)
     monkeypatch.setattr(Sandbox, "run", run_and_keep)
     list(run_in_process(page, tmp_path))
-    for lines, has_bug in recordings.values():
-        check_frames(parse("", lines), has_planted_bug=has_bug)
+    for lines, has_bug in recordings.items():
+        if lines and not any(lines < longer for longer in recordings):
+            check_frames(parse("", lines), has_planted_bug=has_bug)
 
 
 def captions_after(*lines):
