@@ -36,6 +36,10 @@ class Storage(Protocol):
     def append(self, txns: Sequence[tuple[int, bytes]]) -> None:
         """Queue transactions (zxid and entry) for the next sync."""
 
+    @property
+    def synced_zxid(self) -> int:
+        """The last zxid that the latest `sync` has made durable."""
+
     def when_durable(self, callback: Callable[[], None]) -> None:
         """Call `callback` once everything appended so far is on disk."""
 
