@@ -23,6 +23,10 @@ lifecycle_command = partial(command, topic="lifecycle", access=Access.CHANGE)
 
 RuntimeName = Literal["auto", "docker", "kubernetes", "process", "sim", "swarm"]
 TogetherOption = Annotated[bool | None, typer.Option("--together/--no-together")]
+LabFile = Annotated[Path | None, typer.Option("--file", "-f", metavar="LAB.yaml")]
+PlantedBug = Annotated[
+    str | None, typer.Option(metavar="NAME"), Traits(complete=completers.planted_bugs)
+]
 
 
 @lifecycle_command(
@@ -44,16 +48,10 @@ def up(
     dynamic: bool | None = None,
     patient: bool = False,
     config: Annotated[str | None, typer.Option(metavar="GLOB")] = None,
-    file: Annotated[
-        Path | None, typer.Option("--file", "-f", metavar="LAB.yaml")
-    ] = None,
+    file: LabFile = None,
     impl: Annotated[list[str] | None, typer.Option(metavar="[NODES=]IMPL")] = None,
     seed: int | None = None,
-    bug: Annotated[
-        str | None,
-        typer.Option(metavar="NAME"),
-        Traits(complete=completers.planted_bugs),
-    ] = None,
+    bug: PlantedBug = None,
     rules: Annotated[Path | None, typer.Option(metavar="FILE")] = None,
 ) -> int:
     """Create a lab, or start those of its nodes that are down."""

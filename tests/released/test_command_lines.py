@@ -9,6 +9,7 @@ import pytest
 from tests.docs import examples
 from tests.released import command_lines
 from tests.released.trees import OldCli
+from tools.harness import pages
 
 pytestmark = pytest.mark.slow
 
@@ -17,7 +18,9 @@ LINES_PER_COMMAND = 100
 
 def documented_lines():
     lines = sorted({line for script in examples.PAGE_BY_SCRIPT for line in script})
-    return [examples.words(line)[1:] for line in lines if line.startswith("labctl ")]
+    shown = [examples.words(line)[1:] for line in lines if line.startswith("labctl ")]
+    transcribed = [item.words for page in pages.PAGES for item in pages.commands(page)]
+    return shown + transcribed
 
 
 def test_command_lines_get_the_same_values_or_the_same_exit_code(tmp_path):
