@@ -9,6 +9,7 @@ import re
 from typing import NamedTuple
 
 from labctl.pictures.writes import label_of
+from node.election.machine import FINALIZE_WAIT_MS
 from tests.labctl.narration.reasons.facts import Facts, Vote
 
 CLAIMS = []
@@ -445,8 +446,8 @@ def nobody_leads(c):
     return not c.facts.leaders()
 
 
-@claim("no better vote for <#> ms")
-def waited_for_better_vote(c, ms):
+@claim("no better vote came in time")
+def waited_for_better_vote(c):
     election = c.election
     candidates = [r for r in election.received if r.state == "LOOKING"]
     votes = [r.vote for r in candidates if r.round == election.round]
@@ -457,7 +458,8 @@ def waited_for_better_vote(c, ms):
         old for old, new in map(old_and_new_vote, changes) if new == election.vote
     }
     is_unbeaten = all(vote <= election.vote or vote in yielded for vote in votes)
-    return is_unbeaten and c.facts.record.at_ms - election.changed_ms >= ms - 1
+    waited_ms = c.facts.record.at_ms - election.changed_ms
+    return is_unbeaten and waited_ms >= FINALIZE_WAIT_MS - 1
 
 
 @claim("opened by the higher id: <N> calls back")
@@ -482,7 +484,7 @@ def listens_elsewhere(c, leader, port, line):
     return is_other_port and leader == line == c.event.leader
 
 
-@claim("waits 200 ms for a better one")
+@claim("waits briefly for a better one")
 def awaits_finalize(c):
     return c.kind == "QuorumAgreed"
 
