@@ -4,11 +4,12 @@ import dis
 import inspect
 import re
 from collections.abc import Iterator
+from difflib import get_close_matches
 from pathlib import Path
 from types import CodeType
 from typing import NamedTuple
 
-from labctl.debugger.java_names import our_function
+from labctl.debugger.java_names import OUR_FUNCTIONS, our_function
 from labctl.errors import USAGE, LabError
 from labctl.system.server_source import SOURCE_DIR, short_path
 from labctl.usercode.rules import RULES
@@ -53,13 +54,26 @@ def _find_function(name: str) -> CodeType:
     if not matches and (counterpart := our_function(name)):
         return _find_function(counterpart)
     if not matches:
-        raise LabError.of("break.unknown", USAGE, name=name, names=tuple(RULES))
+        raise _unknown_function(name)
     if len(matches) > 1:
         names = [code.co_qualname for code in matches]
         if name in names or len(set(names)) < len(names):
             names = [f"{short_path(c.co_filename)}:{c.co_firstlineno}" for c in matches]
         raise LabError.of("break.ambiguous", USAGE, name=name, names=tuple(names))
     return matches[0]
+
+
+def _unknown_function(name: str) -> LabError:
+    sources = (path.read_text("utf-8", "replace") for path in SOURCE_DIR.rglob("*.py"))
+    known = {found for text in sources for found in re.findall(r"def (\w+)\(", text)}
+    known |= {method.rpartition(".")[2] for method in OUR_FUNCTIONS}
+    similar = get_close_matches(name.rpartition(".")[2], sorted(known), cutoff=0.8)
+    if similar:
+        hint = "break.unknown.near"
+        return LabError.of(
+            "break.unknown", USAGE, hint, name=name, names=tuple(similar)
+        )
+    return LabError.of("break.unknown", USAGE, name=name, names=tuple(RULES))
 
 
 def _find_file(name: str) -> Path:

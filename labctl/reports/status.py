@@ -29,6 +29,7 @@ from labctl.lab.status import (
 from labctl.narration.guarantees import guarantee_text, timed_verdicts
 from labctl.narration.verdict import verdict_lines
 from labctl.runtimes.base import UP
+from labctl.runtimes.exits import exception_hint
 from labctl.system import clock
 
 _POLL_S = 0.05
@@ -57,6 +58,8 @@ class StatusReport(Result):
         status = verdict(self.views, self.lab.changed_rule())
         for line in verdict_lines(status, self.lab.topology.sync_limit_s):
             console.print(line)
+        if not status.can_commit and (exception := self._exception()):
+            console.print(exception)
         for after_s, event in self.broken:
             time_params = {"after": f"{after_s:.0f}", "verdict": guarantee_text(event)}
             console.print(Text("guarantee.earlier", time_params))
@@ -80,6 +83,12 @@ class StatusReport(Result):
             console.print(Text("data.clients" if helper.pid else "sim.clients", params))
         if active:
             print_faults(console, active)
+
+    def _exception(self) -> Text | None:
+        """Cite an exception in a real server's output; simulated ones print none."""
+        if traits(self.lab.topology.runtime).virtual_time:
+            return None
+        return exception_hint(self.lab.runtime)
 
     def document(self, console: Console) -> Json:
         """Return the status, with each fault in full."""

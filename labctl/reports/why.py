@@ -27,7 +27,8 @@ from labctl.narration.why import (
     explain_lab,
     explain_node,
 )
-from node.events import LeaderLost, LearnerLost
+from node.events import LeaderLost, LearnerLost, NodeStarted, Record
+from node.service_events import ExceptionRaised
 from node.zxid import show
 
 _SELECTOR = re.compile(
@@ -65,12 +66,28 @@ def reasons(timeline: Timeline, targets: Sequence[str], event: int) -> list[Reas
             outside = outside_actions(records[: timeline.end], [answer.sid])
         failures = (
             *outside,
+            *_exceptions(records[: timeline.end], answer.sid),
             *answer.failures,
             *join_failures(cluster, records, answer.sid),
             *_unknown_cause(answer.chain),
         )
         explained.append(answer._replace(failures=failures))
     return explained
+
+
+def _exceptions(records: Sequence[Record], only_sid: int | None) -> list[Text]:
+    """Cite the first exception that each server has raised since it started."""
+    raised: dict[int, ExceptionRaised] = {}
+    for record in records:
+        if isinstance(record.event, ExceptionRaised):
+            raised.setdefault(record.node, record.event)
+        elif isinstance(record.event, NodeStarted):
+            raised.pop(record.node, None)
+    return [
+        Text("source.raised", {"sid": sid, "why": f"{place}: {error}"})
+        for sid, (place, error) in sorted(raised.items())
+        if only_sid in (None, sid)
+    ]
 
 
 def _unknown_cause(chain: Sequence[ChainStep]) -> list[Text]:

@@ -191,8 +191,8 @@ class Election:
             self.agreed = False
             return []
         arrivals_ms = (self.ballots[sid].now_ms for sid in votes if sid in self.ballots)
-        now_ms = max((self.started_ms, *arrivals_ms))
-        took_ms = now_ms - self.started_ms + self.timeouts.finalize_ms
+        now_ms = max((self.started_ms, *arrivals_ms))  # an estimate: we have no clock
+        took_ms = now_ms - self.started_ms + self.timeouts.finalize_ms  # for the log
         return self._decide(self.vote, self.round, votes, "vote", took_ms)
 
     def _decide(

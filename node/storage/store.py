@@ -223,7 +223,7 @@ class Store:
         started_ms: int,
         error: OSError | None,
     ) -> None:
-        self._syncing_batch = None
+        self._syncing_batch = None  # `log.write` has ended with an fsync, on its thread
         if error is not None:
             self.env.fail(error)
             return

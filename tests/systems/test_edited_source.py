@@ -176,10 +176,15 @@ def test_exception_in_a_process_ends_the_wait_and_can_be_corrected(checkout, nam
     checkout.run(f"up --runtime process --base-port {checkout.cli.base_port}")
     code, output = checkout.run("kill leader")
     assert code == USAGE, output
-    assert f"raised an exception at {place}: AssertionError" in output
+    cited = f"raised an exception at {place}: AssertionError"
+    assert cited in output
+    status = checkout.run("status")[1]
+    assert (cited in status) == ("quorum: no" in status) == (name == "command")
+    assert cited in checkout.run("why")[1]
     shutil.copyfile(ROOT / file, checkout.folder / file)
     code, output = checkout.run("restart all")
     assert code == 0, output
+    assert "raised an exception at" not in checkout.run("why")[1]
 
 
 @pytest.mark.full

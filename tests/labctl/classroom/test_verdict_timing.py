@@ -58,9 +58,10 @@ def test_no_verdict_is_shown_before_its_event(sandbox, listed):
     output = run(sandbox, *listed[2:], "ex check")
     assert "✓ 1/1  What does the first crash cause?" in output
     assert reply() in output
-    assert card_of(sandbox)["marks"][1][-2:] == (
+    assert card_of(sandbox)["marks"][1][-3:] == (
         "you predicted yes · it was no",
         reply(),
+        True,  # it is shown as wrong
     )
 
 

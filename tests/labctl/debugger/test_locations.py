@@ -81,3 +81,12 @@ def test_guides_in_both_languages_lead_through_the_same_files():
 
     english = links("node/README.md", "## Reading order")
     assert english == links("node/README.zh.md", "## 阅读顺序") != []
+
+
+@pytest.mark.parametrize(
+    ("typed", "meant"),
+    [("lookForLeadr", "lookForLeader"), ("Election._finalise", "_finalize")],
+)
+def test_mistyped_name_gets_a_suggestion(typed, meant):
+    with pytest.raises(LabError, match=f"did you mean {meant}"):
+        locate(typed)
