@@ -50,6 +50,7 @@ NOTIFICATION = "NOTIFICATION"
 MESSAGE_TYPES = frozenset({NOTIFICATION, *PacketType.__members__})
 HELD_BYTES_MAX = 256 << 20  # bytes kept back on one connection before it is given up
 FAULTS_MAX = 256
+HEALED_DELAY_MAX_S = 1.0  # messages on their way arrive this soon after a delay ends
 
 
 class LinkFault(NamedTuple):
@@ -267,6 +268,8 @@ class FaultyTransport:
     def reload_faults(self) -> None:
         """Reload the link's faults, and send the data that none of them holds."""
         self._link_faults = self.faults.faults_to(self.sid) if self.sid >= 0 else []
+        if self._queue and not any(f.action == "delay" for f in self._link_faults):
+            self._shorten_delays()
         self._triggered_faults &= {fault.id for fault in self._link_faults}
         if self.opened_across_cut and not self.faults.cut(self.sid):
             self._closing = True  # the peer may connect again
@@ -278,6 +281,16 @@ class FaultyTransport:
             self._update_reading()
             # A busy link resumes once by itself.
             _loop().call_soon(self._update_reading)
+
+    def _shorten_delays(self) -> None:
+        """Keep a delay that has ended from blocking the messages behind its last."""
+        latest_s = _loop().time() + HEALED_DELAY_MAX_S
+        self._queue = deque(
+            (latest_s if latest_s < due < math.inf else due, message)
+            for due, message in self._queue
+        )
+        if self._timer is not None and self._timer.when() > latest_s:
+            self._timer.cancel()
 
     def _update_reading(self) -> None:
         if self.opened_across_cut or self.is_closing():
