@@ -112,7 +112,8 @@ def _leader_lost(
 ) -> Narration:
     leader = cluster.peers[sid].leader
     reason = _disconnect_reason(event.why, joining=cluster.peers[sid].phase in _JOINING)
-    if leader not in (None, event.leader):  # an observer, served by a follower
+    is_observer = not cluster.peers[sid].voter
+    if is_observer and leader not in (None, event.leader):  # a follower served it
         params = {"master": event.leader, "leader": leader, "how": reason}
         return turning("LeaderLost.master", "LeaderLost.master.why", **params)
     if event.why == "refused":
@@ -135,8 +136,9 @@ def _learner_lost(
     cluster: ClusterState, sid: int, event: events.LearnerLost
 ) -> Narration:
     joining = cluster.peers[sid].phase in _JOINING
-    if event.sid in cluster.peers:
-        joining = joining or cluster.peers[event.sid].phase in _JOINING
+    learner = cluster.peers.get(event.sid)
+    if learner and learner.leader == sid:  # else it is joining a newer leader
+        joining = joining or learner.phase in _JOINING
     reason = _disconnect_reason(event.why, joining=joining)
     if event.why == "silent" and not joining:  # it may answer PINGs but not PROPOSALs
         reason = Text("lost.silent.learner")
