@@ -82,7 +82,12 @@ def partition(
         link_faults.partition(lab, groups, for_ms, real=real)
 
 
-@fault_command("labctl heal --all", common=7, page_args=(r"f\d{1,6}|--all",))
+@fault_command(
+    "labctl heal --all",
+    common=7,
+    page_args=(r"f\d{1,6}|--all",),
+    suggested_for=("reconnect",),
+)
 def heal(
     ctx: Context,
     what: Annotated[
@@ -113,7 +118,12 @@ def pause(ctx: Context, targets: Targets, duration: ForOption = "") -> None:
         change.pause(lab, targets, for_ms)
 
 
-@fault_command("labctl resume all", page_args=(NODE_RE,), takes_nodes=True)
+@fault_command(
+    "labctl resume all",
+    page_args=(NODE_RE,),
+    takes_nodes=True,
+    suggested_for=("unpause",),
+)
 def resume(ctx: Context, targets: Targets) -> None:
     """Resume paused nodes with SIGCONT."""
     from labctl.operations import kill_start as change

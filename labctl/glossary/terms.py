@@ -355,9 +355,14 @@ CLIENT_TERMS: Theme = {
 FAILURE_TERMS: Theme = {
     "tick": Term("tickTime", "node/settings.py", "QuorumPeer.java", "syncLimit"),
     "initLimit": Term("", "node/settings.py", "QuorumPeer.java", "syncLimit tick"),
-    "syncLimit": Term("", "node/settings.py", "QuorumPeer.java", "tick PING"),
+    "syncLimit": Term(
+        "stalled,集群停滞", "node/settings.py", "QuorumPeer.java", "tick PING"
+    ),
     "partition": Term(
-        "网络分区,分区", "node/faults/link_faults.py", _PAPER, "split-brain quorum"
+        "unplug,网络分区,分区",
+        "node/faults/link_faults.py",
+        _PAPER,
+        "split-brain quorum",
     ),
     "split-brain": Term("split brain,脑裂", _LEADER_PY, _PAPER, "quorum epoch"),
     "crash": Term("kill,崩溃", "node/storage/recovery.py", _PAPER, "recovery"),
