@@ -66,8 +66,8 @@ def _explain_why(
     ctx: Context, targets: list[str] | None, event: int = 0, run: str = ""
 ) -> Result:
     from labctl.narration.client_timeline import healed_fault_id
+    from labctl.narration.verdict import repair_text
     from labctl.reports.why import WhyReport, is_question, reasons, with_exit_messages
-    from labctl.runtimes.base import DOWN
     from labctl.runtimes.exits import last_error
 
     is_about_client = False
@@ -98,8 +98,9 @@ def _explain_why(
             )
             for reason in explanations
         ]
-        if refusal := lab.runtime.refusal("start", lab.nodes(DOWN)):
-            repair = Text("why.repair.refused", {"remedy": refusal.hint})
+        verdict = timeline.at(timeline.end).verdict()
+        if start := lab.start_remedy(verdict):
+            repair = repair_text(verdict, start)
             explanations = [
                 reason._replace(repair=repair) if reason.repair else reason
                 for reason in explanations

@@ -5,7 +5,7 @@ uses the state to give reasons, and commands to see that the lab has settled.
 """
 
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Container, Iterable, Mapping
 from typing import NamedTuple
 
 from labctl.events import lab_events
@@ -21,7 +21,7 @@ from labctl.events.log_comparison import (
 )
 from labctl.events.quorum import Quorum
 from labctl.events.states import LEADING, LOOKING
-from labctl.events.verdict import Server, Verdict, decide
+from labctl.events.verdict import Server, Verdict, decide, links_of
 from node import events, fault_events, service_events
 from node.groups import Groups, parse_groups
 
@@ -56,6 +56,7 @@ class NodeState(NamedTuple):
     quorum_port: int = 0  # where it listens as leader; 0: it does not, or unknown
     failed_dial: events.LeaderUnreachable | None = None  # since its last election
     handed_over: bool = False  # it is between two roles, and skips the election
+    held_commits: frozenset[tuple[str, int]] = frozenset()  # by which fault, to whom
     unlogged: Spans = ()  # applied while it caught up, and not on its disk
 
     @property
@@ -119,9 +120,11 @@ class ClusterState(NamedTuple):
 
     def verdict(self) -> Verdict:
         """Return whether the ensemble can commit, and why not."""
-        servers = map(_as_server, self.peers.values())
+        servers = (_as_server(peer, self.faults) for peer in self.peers.values())
         quorum = Quorum(self.voters, self.groups)
-        return decide(servers, quorum, self.faults.values(), self.rule)
+        return decide(
+            servers, quorum, self.faults.values(), self.rule, self.sync_limit_s
+        )
 
     def quorum_leader(self) -> NodeState | None:
         """Return the leader that a majority serves under, if any."""
@@ -129,7 +132,7 @@ class ClusterState(NamedTuple):
         return None if sid is None else self.peers[sid]
 
 
-def _as_server(peer: NodeState) -> Server:
+def _as_server(peer: NodeState, faults: Container[str]) -> Server:
     vote = peer.ballots.vote
     return Server(
         sid=peer.sid,
@@ -140,6 +143,7 @@ def _as_server(peer: NodeState) -> Server:
         leader=peer.leader,
         epoch=peer.epoch,
         vote=vote.candidate if vote else None,
+        withholding=tuple(sid for fault, sid in peer.held_commits if fault in faults),
     )
 
 
@@ -193,6 +197,8 @@ def advance(cluster: ClusterState, record: events.Record) -> ClusterState:
     if isinstance(event, events.QuorumGrouped):
         cluster = cluster._replace(groups=parse_groups(event.lines))
     after = _advance_node(peer, with_epoch(cluster, record))
+    if cluster.faults:
+        after = _track_held_commits(after, event, cluster.faults.values())
     return _track_commits(
         cluster if after is peer else with_peer(cluster, after), record
     )
@@ -219,6 +225,21 @@ def _advance_node(peer: NodeState, record: events.Record) -> NodeState:
     if ballots is peer.ballots and log is peer.log:
         return peer
     return peer._replace(ballots=ballots, log=log)
+
+
+def _track_held_commits(
+    peer: NodeState, event: object, faults: Iterable[lab_events.FaultSet]
+) -> NodeState:
+    """Track the connections on which a `hold --from COMMIT` has begun to hold."""
+    held = {(fault, sid) for fault, sid in peer.held_commits if sid in peer.learners}
+    if isinstance(event, events.TxnsCommitted):
+        for fault in faults:
+            if fault.detail == "from COMMIT":
+                links = links_of(fault) & {(peer.sid, sid) for sid in peer.learners}
+                held |= {(fault.fault, sid) for _, sid in links}
+    if held == peer.held_commits:
+        return peer
+    return peer._replace(held_commits=frozenset(held))
 
 
 def _track_unlogged(peer: NodeState, event: object) -> NodeState:

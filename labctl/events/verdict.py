@@ -8,6 +8,7 @@ Belief and fact differ after a silent fault. Until a timeout, a majority still r
 the same leader (`quorum`), although no write can pass between them (`can_commit`).
 """
 
+import re
 from collections.abc import Collection, Iterable, Sequence
 from typing import NamedTuple
 
@@ -17,6 +18,7 @@ from labctl.events.states import FOLLOWING, LEADING, LOOKING
 
 Link = tuple[int, int]  # sender, receiver
 _CUTS = ("cut", "partition", "unplug")
+_LATENCY = re.compile(r"(?:fsync-delay )?(\d+) ms")
 
 
 class Server(NamedTuple):
@@ -31,6 +33,7 @@ class Server(NamedTuple):
     epoch: int = 0
     vote: int | None = None
     answers: bool = True  # False: clients cannot reach it
+    withholding: tuple[int, ...] = ()  # a COMMIT to these is held, and all behind it
 
 
 class SilentLeader(NamedTuple):
@@ -54,6 +57,14 @@ class HeldWrites(NamedTuple):
     followers: tuple[int, ...]
 
 
+class SlowWrites(NamedTuple):
+    """Heartbeats still pass, but an ACK would come after the timeout."""
+
+    leader: int
+    followers: tuple[int, ...]
+    faults: tuple[FaultSet, ...]
+
+
 class UnheardVotes(NamedTuple):
     """A candidate is cut off from voters that it needs."""
 
@@ -68,8 +79,15 @@ class Backoff(NamedTuple):
     servers: tuple[int, ...]
 
 
-Stall = SilentLeader | SilentFollowers | HeldWrites
-Wait = Stall | UnheardVotes | Backoff
+class Hindered(NamedTuple):
+    """Servers do not serve yet, and a fault that slows them may be the cause."""
+
+    servers: tuple[int, ...]
+    faults: tuple[FaultSet, ...]
+
+
+Stall = SilentLeader | SilentFollowers | HeldWrites | SlowWrites
+Wait = Stall | UnheardVotes | Hindered | Backoff
 
 
 class Repair(NamedTuple):
@@ -122,18 +140,20 @@ def decide(
     quorum: Quorum,
     faults: Collection[FaultSet] = (),
     rule: QuorumRuleChanged | None = None,
+    sync_limit_s: float = 10.0,
 ) -> Verdict:
     """Return the verdict on these servers; observers among them are ignored."""
-    ensemble = _Ensemble(servers, quorum, faults, quorum.active_rule(rule))
+    rule = quorum.active_rule(rule)
+    ensemble = _Ensemble(servers, quorum, faults, rule, sync_limit_s * 1000)
     voters = ensemble.voters.values()
     groups = [(leader, ensemble.backers(leader.sid)) for leader in ensemble.leaders]
     leader = next((leader for leader, sids in groups if quorum.agree(sids)), None)
     largest_group = max((sids for _, sids in groups), key=len, default=())
     committer = ensemble.committer()
+    wait: Wait | None = None
     if committer is None:
-        wait = ensemble.stall() or ensemble.unheard_votes() or ensemble.backoff()
-    else:
-        wait = ensemble.backoff()
+        wait = ensemble.stall() or ensemble.unheard_votes()
+    wait = wait or ensemble.hindered(committer) or ensemble.backoff(committer)
     return Verdict(
         voters=quorum.voters,
         need=quorum.need,
@@ -168,6 +188,12 @@ def stops(fault: FaultSet, message: str) -> bool:
     return fault.kind in _CUTS
 
 
+def _latency_ms(fault: FaultSet) -> int:
+    """Return how late a delay makes each message, or a slow disk each fsync."""
+    match = _LATENCY.match(fault.detail) if fault.kind in ("delay", "disk") else None
+    return int(match[1]) if match else 0
+
+
 class _Ensemble:
     """The voters and the links between them."""
 
@@ -177,7 +203,9 @@ class _Ensemble:
         quorum: Quorum,
         faults: Collection[FaultSet],
         rule: QuorumRuleChanged | None,
+        limit_ms: float,
     ) -> None:
+        self.limit_ms = limit_ms
         self.quorum = quorum
         self.faults = faults
         self.rule = rule
@@ -192,13 +220,31 @@ class _Ensemble:
         self.leaders = sorted(leaders, key=lambda leader: -leader.epoch)
         self.blocked = {
             message: {
-                link
-                for fault in faults
-                if stops(fault, message)
-                for link in links_of(fault)
+                link for fault in faults for link in self._blocked_by(fault, message)
             }
             for message in ("PING", "PROPOSAL", "ACK", "NOTIFICATION")
         }
+
+    def _blocked_by(self, fault: FaultSet, message: str) -> set[Link]:
+        """Return the links on which a fault keeps a message from arriving in time."""
+        if stops(fault, message) or _latency_ms(fault) >= self.limit_ms:
+            return links_of(fault)
+        if fault.detail != "from COMMIT" or message == "NOTIFICATION":
+            return set()
+        held = {(s.sid, peer) for s in self.voters.values() for peer in s.withholding}
+        return held & links_of(fault)
+
+    def _too_slow(self, leader: int, follower: int) -> list[FaultSet]:
+        """Return the faults that together make a follower's ACK miss the timeout."""
+        slow = [fault for fault in self.faults if _latency_ms(fault)]
+        disk = [f for f in slow if f.kind == "disk" and follower in f.nodes]
+        total_ms = sum(map(_latency_ms, disk))
+        delays: list[FaultSet] = []
+        for link in {(leader, follower), (follower, leader)}:
+            on_link = [fault for fault in slow if link in links_of(fault)]
+            total_ms += max(map(_latency_ms, on_link), default=0)  # they do not add up
+            delays += on_link
+        return disk + delays if total_ms >= self.limit_ms else []
 
     def suffice(self, sids: Collection[int]) -> bool:
         """Return whether the servers would count these voters as a quorum."""
@@ -216,6 +262,7 @@ class _Ensemble:
             if self._can_exchange("PING", leader, sid)
             and (leader, sid) not in self.blocked["PROPOSAL"]
             and (sid, leader) not in self.blocked["ACK"]
+            and not self._too_slow(leader, sid)
         )
 
     def committer(self) -> int | None:
@@ -248,19 +295,28 @@ class _Ensemble:
             f for f in followers if leader.paused or (sid, f) in self.blocked["PING"]
         )
         is_leading = sid in self.running and leader.state == LEADING and leader.serving
-        is_replaceable = self.suffice(self.running.keys() - {sid})
-        if waiting and (is_replaceable or not is_leading):
+        is_unplugged = any(f.kind == "unplug" and sid in f.nodes for f in self.faults)
+        if waiting and (is_unplugged or not is_leading or self._is_replaceable(sid)):
             return SilentLeader(sid, waiting)
         if not is_leading:
             return None
         heard = [f for f in followers if self._can_exchange("PING", sid, f)]
         if self.suffice([sid, *heard]):
-            held = tuple(f for f in heard if f not in self.in_contact(sid))
-            return HeldWrites(sid, held) if held and leader.answers else None
+            held = tuple(sorted({sid, *heard} - {*self.in_contact(sid)}))
+            if not held or not leader.answers:
+                return None
+            if slow := {fault for f in held for fault in self._too_slow(sid, f)}:
+                return SlowWrites(sid, held, tuple(sorted(slow)))
+            return HeldWrites(sid, held)
         paused = [server.sid for server in self.voters.values() if server.paused]
         if self.suffice([sid, *followers, *paused]):
             return SilentFollowers(sid, tuple(sorted({*followers, *paused} - {*heard})))
         return None
+
+    def _is_replaceable(self, leader: int) -> bool:
+        """Return whether another server reaches a quorum without the leader."""
+        others = self.running.keys() - {leader}
+        return any(self.suffice(others & {*self._reached_by(sid)}) for sid in others)
 
     def _reached_by(self, sid: int) -> tuple[int, ...]:
         return tuple(
@@ -283,8 +339,28 @@ class _Ensemble:
                 return UnheardVotes(candidate, unheard, reached)
         return None
 
-    def backoff(self) -> Backoff | None:
+    def hindered(self, committer: int | None) -> Hindered | None:
+        """Return the servers that do not serve, if a fault may be slowing them."""
+        absent = tuple(sid for sid, s in self.running.items() if not s.serving)
+        if not absent or not self.suffice(self.running):
+            return None
+        suspects = []
+        for fault in sorted(self.faults):
+            if fault.kind in ("delay", "lose"):
+                links = [{*link} for link in links_of(fault)]
+                ends = [link for link in links if link <= self.running.keys()]
+                if any(committer is None or link & {*absent} for link in ends):
+                    suspects.append(fault)
+            elif fault.kind == "limit" or _latency_ms(fault):
+                concerned = self.running if committer is None else (committer, *absent)
+                if any(sid in concerned for sid in fault.nodes):
+                    suspects.append(fault)
+        return Hindered(absent, tuple(suspects)) if suspects else None
+
+    def backoff(self, committer: int | None) -> Backoff | None:
         """Return the servers that only have to ask again."""
+        if committer is None and self.obstacles(self.running):
+            return None
         looking = tuple(
             sid
             for sid, server in self.running.items()
@@ -296,10 +372,17 @@ class _Ensemble:
         self, sids: Collection[int], of: int | None = None
     ) -> tuple[str, ...]:
         """Return the faults that keep these servers apart, or from starting."""
+        pairs = ((a, b) for a in sids for b in sids if of in (None, a, b))
+        is_any_slow = any(map(_latency_ms, self.faults))
+        slow = (
+            {f for pair in pairs for f in self._too_slow(*pair)} if is_any_slow else ()
+        )
         return tuple(
             fault.fault
             for fault in self.faults
-            if self._separates(fault, sids, of) or self._prevents_start(fault, sids)
+            if fault in slow
+            or self._separates(fault, sids, of)
+            or self._prevents_start(fault, sids)
         )
 
     @staticmethod
@@ -330,8 +413,11 @@ class _Ensemble:
             if self.suffice(needed - {sid}):
                 needed.remove(sid)
         servers = [self.voters[sid] for sid in sorted(needed)]
+        heal = self.obstacles(needed | awaited)
+        if isinstance(wait, Hindered):
+            heal = heal or tuple(fault.fault for fault in wait.faults)
         return Repair(
             resume=tuple(server.sid for server in servers if server.paused),
-            heal=self.obstacles(needed | awaited),
+            heal=heal,
             start=tuple(server.sid for server in servers if not server.up),
         )

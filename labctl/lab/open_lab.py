@@ -7,7 +7,7 @@ from pathlib import Path
 from shutil import disk_usage
 from typing import TYPE_CHECKING, Any
 
-from labctl.config.fault_ledger import Ledger
+from labctl.config.fault_ledger import LINK_FAULTS, Ledger
 from labctl.config.selectors import select
 from labctl.config.topology import Topology, load, save, traits
 from labctl.console.console import Console
@@ -104,7 +104,16 @@ class OpenLab:
 
     def look(self) -> list[NodeView]:
         """Query the status of every node."""
-        return look(self.topology, self.runtime)
+        return [self._with_held_commits(v) for v in look(self.topology, self.runtime)]
+
+    def _with_held_commits(self, view: NodeView) -> NodeView:
+        """Ask a leader whether a `hold --from COMMIT` has begun to hold."""
+        has_hold = any(fault.detail == "from COMMIT" for fault in view.faults)
+        if not has_hold or not view.serving:
+            return view
+        rows = (self.admin.active_faults(view.node.sid) or {}).get(LINK_FAULTS, [])
+        peers = (row["to"] for row in rows if row.get("held_bytes"))
+        return view._replace(withholding=tuple(peers))
 
     def select(
         self, targets: Sequence[str], views: Sequence[NodeView]
@@ -238,6 +247,13 @@ class OpenLab:
 
         return recorded_rule(self.folder)
 
+    def start_remedy(self, status: Verdict) -> Text | None:
+        """Say how to start the voters of a repair, if `labctl start` is refused."""
+        if not status.repair.start:
+            return None
+        refusal = self.runtime.refusal("start", status.stopped)
+        return refusal.hint if refusal else None
+
     def conclude(self) -> list[NodeView]:
         """Print the quorum status and a next step; return the nodes' status."""
         views = self.look()
@@ -289,7 +305,8 @@ class OpenLab:
     def _next_step_hint(self, views: list[NodeView], status: Verdict) -> Text:
         repair = status.repair
         if repair.heal or (repair.resume and repair.start):
-            return Text("next.repair", {"commands": repair_commands(status)})
+            commands = repair_commands(status, self.start_remedy(status))
+            return Text("next.repair", {"commands": commands})
         down_sids = [view.node.sid for view in views if not view.up]
         paused = [v.node.sid for v in views if v.run.condition == PAUSED]
         params = {

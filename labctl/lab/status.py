@@ -31,6 +31,8 @@ class NodeView(NamedTuple):
     stranger: bool = False  # another program holds its client port
     is_silent: bool = False  # it does not answer, so `answer` is made of its events
     faults: tuple[FaultSet, ...] = ()  # those that are in force in this node
+    withholding: tuple[int, ...] = ()  # a hold keeps its messages from these peers
+    sync_limit_s: float = 10.0
 
     @property
     def up(self) -> bool:
@@ -56,7 +58,7 @@ def look(topology: Topology, runtime: Runtime) -> list[NodeView]:
     if traits(topology.runtime).has_ports:
         views = [_with_recorded_state(view, runtime) for view in views]
     ledger = Ledger(runtime.folder)
-    views = [_with_faults(view, ledger, topology.sids) for view in views]
+    views = [_with_faults(view, ledger, topology) for view in views]
     leaders = [
         (v.answer.epoch, v.node.sid) for v in views if v.answer and v.state == LEADING
     ]
@@ -125,17 +127,17 @@ def _with_recorded_leader(view: NodeView, runtime: Runtime) -> NodeView:
     return view._replace(answer=answer._replace(leader=leader))
 
 
-def _with_faults(view: NodeView, ledger: Ledger, sids: tuple[int, ...]) -> NodeView:
-    sid = view.node.sid
+def _with_faults(view: NodeView, ledger: Ledger, topology: Topology) -> NodeView:
+    sid, sids = view.node.sid, topology.sids
     faults = []
     for entry in ledger.active():
         if entry.applied and sid in entry.commands:
             links = tuple(f"{a}>{b}" for a, b in sorted(entry.links(sids)))
             nodes = tuple(entry.commands)
             faults.append(FaultSet(entry.id, entry.kind, nodes, links, entry.detail, 0))
-    if view.run.is_disconnected:
+    if view.run.is_disconnected and view.up:  # `labctl start` reconnects it
         faults.append(network_fault(sid, tuple(peer for peer in sids if peer != sid)))
-    return view._replace(faults=tuple(faults))
+    return view._replace(faults=tuple(faults), sync_limit_s=topology.sync_limit_s)
 
 
 def groups_of(views: Iterable[NodeView]) -> Groups | None:
@@ -151,7 +153,8 @@ def verdict(
     voters = tuple(view.node.sid for view in views if view.node.voter)
     faults = sorted({fault for view in views for fault in view.faults})
     quorum = Quorum(voters, groups_of(views))
-    return decide(map(_as_server, views), quorum, faults, rule)
+    limit_s = max((view.sync_limit_s for view in views), default=0.0)
+    return decide(map(_as_server, views), quorum, faults, rule, limit_s)
 
 
 def _as_server(view: NodeView) -> Server:
@@ -165,6 +168,7 @@ def _as_server(view: NodeView) -> Server:
         epoch=view.answer.epoch,
         vote=view.answer.vote,
         answers=not view.is_silent,
+        withholding=view.withholding,
     )
 
 

@@ -32,12 +32,29 @@ def outside_actions(records: Sequence[Record], sids: Iterable[int]) -> list[Text
 
 def outside_outages(records: Sequence[Record], sids: Iterable[int]) -> list[Text]:
     """Name only the changes that still keep a server from working."""
-    return [
-        _sentence(sid, event)
-        for sid in sids
-        for event in _latest(records, sid)[-1:]
-        if isinstance(event, NodeEnded | NodePaused | FaultSet)
-    ]
+    return [_sentence(sid, event) for sid in sids for event in _outages(records, sid)]
+
+
+def _outages(records: Sequence[Record], sid: int) -> list[object]:
+    """Return a disconnection, and then a pause or an end, as far as they last."""
+    disconnection: object = None
+    halt: object = None
+    for record in records:
+        event = record.event
+        if not isinstance(event, (*_CHANGES, NodeStarted)) or subject_of(record) != sid:
+            continue
+        match event:
+            case FaultSet():
+                disconnection = event
+            case FaultHealed(why=why):
+                disconnection = disconnection if why == "node-gone" else None
+            case NodeEnded() | NodePaused():
+                halt = event
+            case NodeResumed():
+                halt = None
+            case _:
+                disconnection = halt = None
+    return [event for event in (disconnection, halt) if event and is_outside(event)]
 
 
 def _latest(records: Sequence[Record], sid: int) -> list[object]:

@@ -1,15 +1,23 @@
 """Puts a verdict on the ensemble into words."""
 
 from labctl.events.quorum import rule_text
-from labctl.events.verdict import SilentFollowers, SilentLeader, Verdict
+from labctl.events.verdict import (
+    Hindered,
+    SilentFollowers,
+    SilentLeader,
+    SlowWrites,
+    Verdict,
+)
 from labctl.i18n.text import Text
 
 
-def verdict_lines(verdict: Verdict, sync_limit_s: float) -> list[Text]:
+def verdict_lines(
+    verdict: Verdict, sync_limit_s: float, start: Text | None = None
+) -> list[Text]:
     """Return the headline, what the ensemble waits for, and what would repair it."""
     lines = [headline(verdict), wait_text(verdict, sync_limit_s)]
-    if any(verdict.repair) and not needs_only_starts(verdict):
-        lines.append(repair_text(verdict))
+    if any(verdict.repair) and (start or not needs_only_starts(verdict)):
+        lines.append(repair_text(verdict, start))
     return [line for line in lines if line]
 
 
@@ -66,27 +74,32 @@ def wait_text(verdict: Verdict, sync_limit_s: float) -> Text | None:
     if isinstance(wait, SilentLeader | SilentFollowers) and len(wait.followers) == 1:
         key += ".one"
     params = {**wait._asdict(), "limit": f"{sync_limit_s:g}", "need": verdict.need}
+    if isinstance(wait, SlowWrites | Hindered):
+        params["faults"] = tuple(
+            f"{f.fault} ({f.kind} {f.detail})" for f in wait.faults
+        )
     return Text(key, params)
 
 
-def repair_text(verdict: Verdict) -> Text | None:
+def repair_text(verdict: Verdict, start: Text | None = None) -> Text | None:
     """Return advice that restores the service; None if there is nothing to advise."""
     repair = verdict.repair
     if verdict.can_commit:
         return None
     if any(repair):
         key = "why.repair.commands"
-        if not verdict.enough_running and not verdict.is_stalled:
+        if not verdict.enough_running and not verdict.is_stalled and not start:
             key = "why.repair.more"
         short = len(repair.start) + len(repair.resume)
-        return Text(key, {"short": short, "commands": repair_commands(verdict)})
+        commands = repair_commands(verdict, start)
+        return Text(key, {"short": short, "commands": commands})
     if verdict.faults:
         return Text("why.repair.heal", {"faults": verdict.faults})
     return Text("why.repair.wait")
 
 
-def repair_commands(verdict: Verdict) -> Text:
-    """Return the commands of a repair, to be run in this order."""
+def repair_commands(verdict: Verdict, start: Text | None = None) -> Text:
+    """Return the commands of a repair in order; `start` replaces `labctl start`."""
     repair = verdict.repair
     commands = [Text("repair.heal", {"fault": fault}) for fault in repair.heal]
     if repair.resume:
@@ -94,7 +107,9 @@ def repair_commands(verdict: Verdict) -> Text:
     if len(commands) > 1:  # each alone would wait for a timeout; this also resumes
         commands = [Text("repair.heal", {"fault": "--all"})]
     if repair.start:
-        commands.append(Text("repair.start", {"nodes": _argument(repair.start)}))
+        commands.append(
+            start or Text("repair.start", {"nodes": _argument(repair.start)})
+        )
     if len(commands) > 1:
         return Text("repair.then", {"first": commands[0], "second": commands[1]})
     return commands[0]

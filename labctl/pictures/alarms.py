@@ -241,4 +241,7 @@ def _rival_leaders(state: ClusterState) -> Alarm | None:
     if state.changed_rule and len(backers) >= state.effective_quorum_size:
         text = caption("two-leaders", old=old.sid, new=new.sid)
         return Alarm("two-leaders", text, (old.sid, new.sid))
-    return Alarm("deposed", caption("deposed", old=old.sid, new=new.sid), (old.sid,))
+    why = "" if state.verdict().can_commit else "stalled"
+    return Alarm(
+        "deposed", caption("deposed", why, old=old.sid, new=new.sid), (old.sid,)
+    )

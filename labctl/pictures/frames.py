@@ -46,7 +46,9 @@ class Frames:
             self.last_established = state.peers.get(record.node)
         fields = dict(extra_fields)
         is_write = isinstance(record.event, TxnsProposed | TxnsLogged | TxnsCommitted)
-        if "quorum" not in self.scene or not (is_write or state is self.previous):
+        peer = state.peers.get(record.node)
+        is_routine = is_write and not (peer and peer.held_commits)
+        if "quorum" not in self.scene or not (is_routine or state is self.previous):
             verdict = state.verdict()
             fields |= _ensemble_fields(state, verdict)
             fields["timers"] = self._timers(verdict, record.at_ms, state.sync_limit_s)

@@ -56,7 +56,8 @@ class StatusReport(Result):
     def show(self, console: Console) -> None:
         """Print the quorum status and a row for each node."""
         status = verdict(self.views, self.lab.changed_rule())
-        for line in verdict_lines(status, self.lab.topology.sync_limit_s):
+        start = self.lab.start_remedy(status)
+        for line in verdict_lines(status, self.lab.topology.sync_limit_s, start):
             console.print(line)
         if not status.can_commit and (exception := self._exception()):
             console.print(exception)
@@ -126,22 +127,29 @@ def _remarks(lab: OpenLab, views: Sequence[NodeView]) -> list[Text]:
     for outage in outside_outages(records, sids):
         sid = int(str(outage.params["sid"]))
         if outage.key == "outside.FaultSet":
-            fault = network_fault(sid, ()).fault
-            remarks.append(
-                Text("status.disconnected", {"what": outage, "fault": fault})
-            )
-            silent.discard(sid)
-        elif outage.key == "outside.NodePaused":
+            continue  # the runtime knows better, below
+        if outage.key == "outside.NodePaused":
             remarks.append(Text(outage.key, {"sid": sid, "fault": f"pause-n{sid}"}))
         elif sid not in silent:  # else it has started again since
             remarks.append(outage)
         if outage.key == "outside.removed":
             removed.discard(sid)
+    for view in views:
+        if view.run.is_disconnected:
+            remarks.append(_disconnection(view))
+            silent.discard(view.node.sid)
     if removed:
         remarks.append(Text("status.removed", {"nodes": tuple(sorted(removed))}))
     if silent:
         remarks.append(Text("status.silent", {"nodes": tuple(sorted(silent))}))
     return remarks
+
+
+def _disconnection(view: NodeView) -> Text:
+    sid = view.node.sid
+    key = "status.disconnected" if view.is_silent else "status.disconnected.halted"
+    what = Text("outside.FaultSet", {"sid": sid})
+    return Text(key, {"what": what, "fault": network_fault(sid, ()).fault})
 
 
 def _verdict_to_json(event: GuaranteeBroken, console: Console) -> Json:

@@ -78,7 +78,10 @@ class Watch:
         self.printed_verdict = self.verdict
         if not self.lab.console.prints_json and not self.topics:
             self.summary.flush()
-            for line in self.verdict:
+            cluster = self.monitor.cluster
+            verdict = cluster.verdict()
+            start = self.lab.start_remedy(verdict)  # too costly for every poll
+            for line in verdict_lines(verdict, cluster.sync_limit_s, start):
                 self.lab.console.print(line)
 
     def _print_row(self, row: Row) -> None:

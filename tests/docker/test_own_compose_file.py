@@ -269,7 +269,7 @@ def test_after_compose_down_no_volume_is_mounted_and_hints_name_compose(
     since = f"{time.time():.3f}"
     texts = [cli.ok("status"), cli.ok("why"), project.refusal("do", "ls /")]
     assert not any("labctl start" in text for text in texts)
-    assert all(f"docker compose -p {project.name} up -d" in text for text in texts[1:])
+    assert all(f"docker compose -p {project.name} up -d" in text for text in texts)
     span = ("--since", since, "--until", f"{time.time():.3f}")
     assert docker("events", *span, "-f", f"volume={project.name}_alpha-data") == ""
 

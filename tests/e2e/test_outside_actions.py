@@ -111,6 +111,22 @@ def test_server_that_returns_under_another_address_joins_the_election(cli, docke
 
 
 @pytest.mark.docker
+def test_views_agree_on_disconnected_servers_that_do_not_run(cli, docker):
+    for sid, action in ((1, "kill"), (3, "pause")):
+        docker(f"network disconnect quorumlab-{cli.environment['LABCTL_LAB']}", sid)
+        docker(action, sid)
+    docker("stop", 2)
+    for view in ("status", "why"):
+        output = cli.ok(view)
+        assert "labctl heal --all, then labctl start 1\n" in output
+        assert "n1 was disconnected" in output
+        assert "n3 was disconnected" in output
+        assert "unplug" not in output
+    cli.ok("heal", "--all")
+    assert "quorum: yes" in cli.ok("start", "1")
+
+
+@pytest.mark.docker
 def test_restart_keeps_active_faults_and_not_healed_ones(cli, docker):
     cli.ok("delay", "1->2", "1ms")
     cli.ok("restart", "1")

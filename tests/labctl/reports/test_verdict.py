@@ -8,8 +8,8 @@ from unittest.mock import patch
 
 import pytest
 
-from labctl.events.cluster_state import initial_state
-from labctl.events.lab_events import network_fault
+from labctl.events.cluster_state import ClusterState, NodeState, initial_state
+from labctl.events.lab_events import FaultSet, network_fault
 from labctl.events.quorum import Quorum
 from labctl.events.recording import CondensingParser, parse
 from labctl.events.verdict import Backoff, Server, decide
@@ -18,11 +18,12 @@ from labctl.execution.context import Caller
 from labctl.execution.sandbox import Sandbox
 from labctl.i18n.quoting import lab_option
 from labctl.i18n.text import text
+from labctl.narration.narrator.narrate import narrate
 from labctl.narration.timeline import Timeline
 from labctl.narration.verdict import wait_text
 from labctl.pictures.entries import Entries
 from node.election.machine import RESEND_MAX_MS
-from node.events import encode
+from node.events import LeaderLost, LearnerLost, Record, encode
 
 
 @pytest.fixture
@@ -89,6 +90,9 @@ def check_views_and_advice(box):
         ("pause 1,3", "n1, n3 are silent. n2 still leads", "labctl resume 1,3"),
         ("pause 1;cut 3->2", "n1, n3 are silent.", "labctl heal --all"),
         ("hold 2->1,2->3 --from PROPOSAL", "writes hang: their", "labctl heal f1"),
+        ("delay leader->* 2h", "n2 is silent. n1, n3 still", "repair labctl heal f1"),
+        ("delay 1-2,2-3 40m", "an ACK from n1, n3 takes longer", "labctl heal f1"),
+        ("hold 2->* --from COMMIT;do 'ls /'", "n2 is silent.", "labctl heal f1"),
         ("kill 1,2;pause 3", "2 more must run", "resume 3, then labctl start 1"),
         ("kill 1,2;partition 1 / 2,3", "1 more must run", "labctl start 2"),
     ],
@@ -101,6 +105,95 @@ def test_status_and_why_name_the_wait_and_the_repair(box, faults, sentence, advi
         assert sentence in output(box, view)
         assert advice in output(box, view)
     check_views_and_advice(box)
+
+
+def test_hold_stalls_nothing_before_its_first_commit(box):
+    output(box, "up --patient")
+    inject(box, "hold 2->* --from COMMIT")
+    assert "quorum: yes (3/3" in output(box, "status")
+    assert last_scene(box)["quorum"]
+
+
+def test_slow_disks_are_named_before_and_after_the_leader_steps_down(box):
+    output(box, "up --nodes 5")
+    output(box, "disk followers --fsync-delay 60s")
+    for headline in ("quorum: stalled", "quorum: (no|stalled)"):
+        for view in ("status", "why"):
+            shown = output(box, view)
+            assert re.match(headline, shown)
+            assert "f1 (disk fsync-delay 60000 ms)" in shown
+            assert "repair labctl heal f1" in shown
+            assert "back-off" not in shown
+        assert box.run("do --node leader 'create /w 1'").code
+        output(box, "wait no-quorum")
+    check_views_and_advice(box)
+
+
+@pytest.mark.parametrize("faults", ["", "kill 1"])
+def test_slow_disk_of_the_leader_matters_when_its_ack_is_needed(box, faults):
+    for line in filter(None, ("up", faults, "disk leader --fsync-delay 15s")):
+        output(box, line)
+    check_views_and_advice(box)
+
+
+@pytest.mark.parametrize(
+    "fault",
+    [
+        FaultSet("f1", "delay", (2, 3), ("2>3",), "4000 ms", 0),
+        FaultSet("f1", "disk", (3,), (), "fsync-delay 4000 ms", 0),
+        FaultSet("f1", "lose", (2, 3), ("2>3",), "9 × NOTIFICATION", 0),
+        FaultSet("f1", "limit", (3,), (), "0.01 CPU", 0),
+    ],
+    ids=lambda fault: fault.kind,
+)
+def test_back_off_is_not_blamed_while_a_fault_may_be_the_cause(fault):
+    servers = [Server(sid, True, state="LOOKING") for sid in (1, 2, 3)]
+    verdict = decide(servers, Quorum((1, 2, 3)), [fault])
+    assert f"may be f1 ({fault.kind} " in text(wait_text(verdict, 10), "en")
+    assert verdict.repair.heal == ("f1",)
+
+
+@pytest.mark.parametrize(
+    ("unplugged", "sentence"),
+    [((1, 2), "n1, n2 are silent. n3 still leads"), ((1, 3), "n3 is silent.")],
+)
+def test_disconnected_servers_are_the_silent_ones(unplugged, sentence):
+    servers = [Server(sid, True, False, "FOLLOWING", True, 3) for sid in (1, 2, 3)]
+    servers[2] = servers[2]._replace(state="LEADING")
+    faults = [network_fault(sid, tuple({1, 2, 3} - {sid})) for sid in unplugged]
+    verdict = decide(servers, Quorum((1, 2, 3)), faults)
+    assert text(wait_text(verdict, 10), "en").startswith(sentence)
+
+
+def test_banner_about_two_crowns_follows_the_verdict(box):
+    for line in ("up --nodes 5", "pause leader"):
+        output(box, line)
+    assert "has a majority and can commit" in str(last_scene(box)["alarm"])
+    inject(box, "partition leader / rest")
+    assert last_scene(box)["stalled"]
+    assert "no write can commit" in str(last_scene(box)["alarm"])
+
+
+def reason_for(event, *peers):
+    """Narrate an event of the first of these servers."""
+    cluster = ClusterState({peer.sid: peer for peer in peers})
+    line = narrate(cluster, Record("", "", peers[0].sid, "", 1, 0.0, (), "", event))
+    return f"{text(line.what, 'en')}: {text(line.why, 'en')}"
+
+
+def test_only_an_observer_loses_an_observer_master():
+    peer = NodeState(4, voter=True, up=True, leader=5)
+    lost = LeaderLost(3, "closed", 0)
+    assert "lost its leader n3" in reason_for(lost, peer)
+    assert "observer master n3" in reason_for(lost, peer._replace(voter=False))
+
+
+def test_follower_that_joins_another_leader_had_finished_synchronizing():
+    leader = NodeState(3, voter=True, up=True, phase="broadcast")
+    peer = NodeState(1, voter=True, up=True, phase="synchronization", leader=2)
+    lost = LearnerLost(1, False, "silent", 1, 2, 3)
+    assert "within syncLimit" in reason_for(lost, leader, peer)
+    assert "before the sync" in reason_for(lost, leader, peer._replace(leader=3))
 
 
 def test_released_quorum_field_and_condition_keep_their_meaning(box):
@@ -175,6 +268,9 @@ def test_views_agree_and_advice_works_after_random_faults(box, seed):
     output(box, f"up --nodes {len(sids)}" + " --patient" * is_patient)
     faults = ["pause {a}", "pause leader", "partition {a} / rest", "cut {a}->{b}"]
     faults += ["cut {a}-{b}", "hold {a}-{b}", "heal {a}-{b}"]
+    faults += ["delay {a}->* 2h", "delay {a}-{b} 2h"]
+    if not is_patient:  # no disk is slower than a patient lab's syncLimit
+        faults += ["disk {a},{b} --fsync-delay 60s"]
     for sid in rng.sample(sids, rng.randrange(len(sids) - 1)):
         output(box, f"kill {sid}")
     for _ in range(rng.randint(1, len(sids))):
