@@ -4,7 +4,6 @@ Compose owns the containers, the networks and the volumes. labctl signals and st
 the containers, but never creates or removes any of these, and mounts no volume.
 """
 
-import re
 from collections import Counter
 from collections.abc import Sequence
 from contextlib import suppress
@@ -28,10 +27,10 @@ from labctl.runtimes.docker.compose_services import (
     ONE_OFF,
     PROJECT,
     SERVICE,
-    Service,
     compose_containers,
     lab_of,
     load_services,
+    store_of,
 )
 from labctl.runtimes.docker.copied_events import CopiedEvents
 from labctl.runtimes.docker.engine import call, clock_ms, connect, find, run_once
@@ -42,7 +41,6 @@ from labctl.runtimes.output import EventSource
 from labctl.runtimes.remote import RemoteRuntime
 from labctl.system import clock
 
-_UNNAMED_VOLUME = re.compile("[0-9a-f]{64}")
 _STARTING = ("up", "start", "restart")
 # What Compose or any client could do as well. All other commands are faults.
 _WITHOUT_TOKEN = (*_STARTING, *"down stop kill pause resume do send heal".split())
@@ -77,9 +75,7 @@ class ComposeRuntime(RemoteRuntime):
         if command == "reconfig":
             return LabError.of("compose.members", CONFLICT, project=project)
         if command == "down" and any(map(self._container, self.topology.sids)):
-            return LabError.of(
-                "compose.down", CONFLICT, project=project, profile=self._profile()
-            )
+            return self._down_error()
         if command in _STARTING:
             return self._missing_containers_error(sids)
         if command == "connect":
@@ -95,6 +91,25 @@ class ComposeRuntime(RemoteRuntime):
                 "compose.no-faults", CONFLICT, services=services, project=project
             )
         return None
+
+    def _down_error(self) -> LabError:
+        """Advise `compose down` only if the next containers would get all the data."""
+        at_risk = [
+            (service.name, folder)
+            for sid, service in self.services.items()
+            if (container := self._container(sid))
+            for folder in service.folders
+            if not store_of(container, folder).is_reused
+        ]
+        return LabError.of(
+            "compose.down",
+            CONFLICT,
+            "compose.down.loses" if at_risk else "",
+            project=self.topology.source,
+            profile=self._profile(),
+            services=tuple(dict.fromkeys(name for name, _ in at_risk)),
+            folders=tuple(dict.fromkeys(folder for _, folder in at_risk)),
+        )
 
     def _profile(self) -> str:
         """Return the option without which `down` would leave our file's observers."""
@@ -130,21 +145,24 @@ class ComposeRuntime(RemoteRuntime):
         )
 
     def ending_note(self) -> Text:
-        """Say where the data stays, and how to get the servers back."""
-        places = [
-            service.volume or service.host_folder
-            for service in self.services.values()
-            if service.host_folder or self._has_volume(service)
-        ]
-        params = {"project": self.topology.source, "places": ", ".join(places)}
-        if any(map(_UNNAMED_VOLUME.fullmatch, places)):
-            return Text("compose.data.unnamed", params)
-        return Text("compose.data" if places else "compose.no-data", params)
+        """Say where the data stays, and whether the next containers will get it."""
+        services = [service for service in self.services.values() if service.name]
+        stores = dict.fromkeys(store for s in services for store in s.stores)
+        left = [s for s in stores if s.host_folder or self._has_volume(s.volume)]
+        reused = tuple(s.volume or s.host_folder for s in left if s.is_reused)
+        unnamed = tuple(s.volume for s in left if not s.is_reused)
+        params = {"project": self.topology.source, "places": reused, "unnamed": unnamed}
+        if not left:
+            return Text("compose.no-data", params)
+        if unnamed:
+            return Text(
+                "compose.data.split" if reused else "compose.data.unnamed", params
+            )
+        is_whole = len(left) == len(stores)
+        return Text("compose.data" if is_whole else "compose.data.part", params)
 
-    def _has_volume(self, service: Service) -> bool:
-        if not service.volume:
-            return False
-        return find(self.client.volumes.get, service.volume) is not None
+    def _has_volume(self, name: str) -> bool:
+        return bool(name) and find(self.client.volumes.get, name) is not None
 
     def event_source(self, sid: int) -> EventSource:
         """Return the file in the node's data directory."""
@@ -211,7 +229,8 @@ class ComposeRuntime(RemoteRuntime):
                 seen._replace(at_ms=self.clock.to_local_ms(seen.at_ms))
                 for seen in sightings
             ]
-            if container is None and service.volume and not self._has_volume(service):
+            volume = service.volume
+            if container is None and volume and not self._has_volume(volume):
                 found[sid].append(Sighting(clock.now_ms(), "no-volume"))
         return found
 

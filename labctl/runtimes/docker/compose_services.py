@@ -5,6 +5,7 @@ The source is the zoo.cfg in the container, or the variables until that is writt
 
 import json
 import posixpath
+import re
 from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import Any, NamedTuple
@@ -30,6 +31,20 @@ _LAB_LABEL = "quorumlab.compose"  # an earlier release's file has it, not the va
 _OUR_IMAGE = "org.opencontainers.image.title=quorumlab"
 ONE_OFF = "com.docker.compose.oneoff"  # of `docker compose run`
 _SERVICES_FILE = "compose.json"  # in the lab's folder
+_UNNAMED_VOLUME = re.compile("[0-9a-f]{64}")
+
+
+class Store(NamedTuple):
+    """What is mounted on a folder of data; neither, if the container itself has it."""
+
+    volume: str
+    host_folder: str
+
+    @property
+    def is_reused(self) -> bool:
+        """Whether the container that is made after `compose down` gets it again."""
+        is_named = self.volume and not _UNNAMED_VOLUME.fullmatch(self.volume)
+        return bool(is_named or self.host_folder)
 
 
 class Service(NamedTuple):
@@ -40,10 +55,25 @@ class Service(NamedTuple):
     client_port: int = 0  # inside the container
     events: str = "/data/events.jsonl"
     log_folder: str = "/datalog/version-2"
-    volume: str = ""  # that has its data
-    host_folder: str = ""  # or else the mounted folder that has it
+    volume: str = ""  # that has its snapshots
+    host_folder: str = ""  # or else the mounted folder that has them
+    log_volume: str = ""  # the same for its transaction log
+    log_host_folder: str = ""
     takes_faults: bool = True
     run: str = ""  # of its container, for which the lab's copy of zoo.cfg holds
+
+    @property
+    def folders(self) -> tuple[str, str]:
+        """The dataDir and the dataLogDir, inside the container."""
+        return posixpath.dirname(self.events), posixpath.dirname(self.log_folder)
+
+    @property
+    def stores(self) -> tuple[Store, Store]:
+        """Where the snapshots and the transaction log are."""
+        return (
+            Store(self.volume, self.host_folder),
+            Store(self.log_volume, self.log_host_folder),
+        )
 
 
 class Server(NamedTuple):
@@ -90,25 +120,32 @@ class Server(NamedTuple):
         """Return what the lab remembers of this server."""
         data = _absolute(self.container, self.settings.get("dataDir", ""))
         logs = _absolute(self.container, self.settings.get("dataLogDir") or data)
-        mounts = [
-            mount
-            for mount in self.container.attrs["Mounts"]
-            if f"{data}/".startswith(mount["Destination"].rstrip("/") + "/")
-        ]
-        mount: Any = max(
-            mounts, key=lambda mount: len(mount["Destination"]), default={}
-        )
+        snapshots, log = store_of(self.container, data), store_of(self.container, logs)
         return Service(
             self.container.labels[SERVICE],
             host,
             self.client_port,
             events=f"{data}/events.jsonl",
             log_folder=f"{logs}/version-2",
-            volume=mount.get("Name", ""),
-            host_folder=mount["Source"] if mount.get("Type") == "bind" else "",
+            volume=snapshots.volume,
+            host_folder=snapshots.host_folder,
+            log_volume=log.volume,
+            log_host_folder=log.host_folder,
             takes_faults=bool(variables_of(self.container).get(TOKEN_VARIABLE)),
             run=_run_of(self.container) if self.is_final else "",
         )
+
+
+def store_of(container: Container, folder: str) -> Store:
+    """Return the innermost mount that has the files of a dataDir or dataLogDir."""
+    mounts = [
+        mount
+        for mount in container.attrs["Mounts"]
+        if f"{folder}/version-2/".startswith(mount["Destination"].rstrip("/") + "/")
+    ]
+    mount: Any = max(mounts, key=lambda mount: len(mount["Destination"]), default={})
+    host_folder = mount["Source"] if mount.get("Type") == "bind" else ""
+    return Store(mount.get("Name", ""), host_folder)
 
 
 def compose_containers(client: DockerClient, *labels: str) -> list[Container]:
@@ -224,7 +261,12 @@ def load_services(
         return {int(sid): Service(**fields) for sid, fields in document.items()}
     except (OSError, ValueError, TypeError, AttributeError):
         return {
-            sid: Service(f"zoo{sid}", f"zoo{sid}", volume=f"{project}_zoo{sid}")
+            sid: Service(
+                f"zoo{sid}",
+                f"zoo{sid}",
+                volume=f"{project}_zoo{sid}",
+                log_volume=f"{project}_zoo{sid}log",
+            )
             for sid in sids
         }
 
