@@ -78,8 +78,9 @@ def read(
     _check_auth_variables(environment, dialect)
     login_config = logins.login_config(environment)
     server_list = environment.get("ZOO_SERVERS", "")
-    if not server_list and "server." not in environment.get(EXTRA, ""):
-        _refuse_confluent_variables(environment)
+    if refusal := refused_confluent_variable(environment):
+        name, advice = refusal
+        raise ImageError(f"{name} is Confluent's, and is not read here: set {advice}")
     my_id = environment.get(dialect.my_id, "")
     standalone = environment.get("ZOO_STANDALONE_ENABLED", "").lower() != "false"
     if dialect is OFFICIAL and not standalone and len(server_list.split()) <= 1:
@@ -124,8 +125,12 @@ def _official_port(environment: Mapping[str, str]) -> int:
     return int(value)
 
 
-def _refuse_confluent_variables(environment: Mapping[str, str]) -> None:
-    """Raise ImageError if the server would lose Confluent's members or client port."""
+def refused_confluent_variable(
+    environment: Mapping[str, str],
+) -> tuple[str, str] | None:
+    """Return a Confluent variable that would be lost, and what to set instead."""
+    if environment.get("ZOO_SERVERS") or "server." in environment.get(EXTRA, ""):
+        return None
     entries = environment.get(CONFLUENT.servers, "").replace(";", " ").split()
     port = environment.get(CONFLUENT.client_port, "")
     replacements = {}
@@ -137,10 +142,14 @@ def _refuse_confluent_variables(environment: Mapping[str, str]) -> None:
     has_port = has_port or "clientPort=" in environment.get(EXTRA, "")
     if port.isdecimal() and int(port) != CLIENT_PORT and not has_port:
         replacements[OFFICIAL.client_port] = port
-    if replacements:
-        name = CONFLUENT.servers if len(entries) > 1 else CONFLUENT.client_port
-        advice = ", ".join(f'{key}: "{value}"' for key, value in replacements.items())
-        raise ImageError(f"{name} is Confluent's, and is not read here: set {advice}")
+    if not replacements:
+        return None
+    names_by_key = {key: name for name, key in OFFICIAL.keys.items()}
+    for name, key in CONFLUENT.keys.items():
+        if environment.get(name) and key in names_by_key:
+            replacements[names_by_key[key]] = environment[name]
+    advice = ", ".join(f'{key}: "{value}"' for key, value in replacements.items())
+    return CONFLUENT.servers if len(entries) > 1 else CONFLUENT.client_port, advice
 
 
 def config_paths(environment: Mapping[str, str]) -> list[str]:

@@ -189,6 +189,7 @@ class Server:
     image: str = ""
     dialect: Dialect | None = None
     is_guessed: bool = False  # the dialect: its image or entrypoint is not a known one
+    is_ours: bool = False  # it runs this project's image
     is_3_5_or_later: bool = True
     variables: dict[str, Located] = field(default_factory=dict)
     script: str = ""  # what it runs instead of the image's own command

@@ -310,3 +310,26 @@ def test_wurstmeister_image_is_not_mistaken_for_the_official_one(tmp_path):
         "volumes": ["zk:/opt/zookeeper-3.4.13/data"],
     }
     assert examine({"compose.yaml": {"services": {"zk": service}}}, tmp_path) == []
+
+
+@pytest.mark.parametrize(
+    ("image", "variables"),
+    [("me/zk", {"QUORUMLAB_LAB": "default"}), ("quorumlab:local", {})],
+)
+def test_our_image_is_checked_as_ours_under_any_name(image, variables, tmp_path):
+    def keys(volumes, environment):
+        service = {"image": image, "volumes": volumes}
+        service["environment"] = environment | variables
+        findings = examine({"compose.yaml": {"services": {"zk": service}}}, tmp_path)
+        return {finding.key: finding for finding in findings}
+
+    official = {"ZOO_MY_ID": 1, "ZOO_SERVERS": "server.1=zk:2888:3888"}
+    found = keys(["data:/data"], official)
+    assert "c-log-not-kept" in found
+    assert "c-no-client-part" not in found  # our image adds the port
+
+    confluent = {"ZOOKEEPER_SERVER_ID": 1, "ZOOKEEPER_SERVERS": "zk:1:2;b:1:2;c:1:2"}
+    found = keys(["data:/var/lib/zookeeper"], confluent)
+    assert 'ZOO_SERVERS: "server.1=zk:1:2 ' in found["c-confluent"].repair("en")
+    assert "/data, /datalog" in found["c-no-volume"].repair("en")
+    assert "c-variable-near" not in found  # the one repair has them all

@@ -294,3 +294,14 @@ def test_confluents_single_server_starts_unless_it_would_lose_its_port() -> None
     assert read(single | {"ZOOKEEPER_CLIENT_PORT": "2181"}).my_id == ""
     with pytest.raises(ImageError, match='set ZOO_PORT: "32181"'):
         read(single)
+
+
+def test_the_advice_for_confluents_variables_keeps_their_settings() -> None:
+    variables = CONFLUENTS | {
+        "ZOOKEEPER_TICK_TIME": "3000",
+        "ZOOKEEPER_SYNC_LIMIT": "7",
+    }
+    with pytest.raises(ImageError) as caught:
+        read(variables)
+    advised = dict(re.findall(r'(\w+): "([^"]*)"', str(caught.value)))
+    assert {"tickTime=3000", "syncLimit=7"} <= {*read(variables | advised).lines}

@@ -17,6 +17,7 @@ from labctl.diagnosis.doctor.model import (
 from labctl.system.ports import is_loopback
 from node.image import dialects
 from node.image.dialects import BITNAMI, CONFLUENT, OFFICIAL, TRUTHY, Dialect
+from node.image.variables import refused_confluent_variable
 
 _QUORUM_PROBE_PATTERN = re.compile(r"zkServer\.sh status|\b(?:srvr|stat|mntr)\b|ls\s+/")
 _DATA_PATH = re.compile(r"data|(?:lib|mnt|bitnami)/zookeeper/?$|^/(?:zookeeper)?$")
@@ -49,6 +50,13 @@ def _check_variables(server: Server) -> Iterator[Finding]:
     scripts = " ".join((server.script, *(probe.text for probe in server.probes)))
     # We list only some of Confluent's own variables.
     prefixes = ("ZOO_",) if dialect is CONFLUENT else ("ZOO_", "ZOOKEEPER_", "ZK_")
+    environment = {name: value.text for name, value in server.variables.items()}
+    is_generated = server.is_ours and server.complete and not server.config.file
+    if is_generated and (refusal := refused_confluent_variable(environment)):
+        name, lines = refusal
+        where = server.variable(name).where
+        yield fix("c-confluent", where, name=server.name, variable=name, lines=lines)
+        prefixes = ("ZOO_",)  # its repair replaces the others
     for name, value in server.variables.items():
         for key in _BARE_PROPERTY.findall(value.text):
             given = value.text.partition(f"-D{key}=")[2].partition(" ")[0]

@@ -240,7 +240,7 @@ def _check_client_port(server: Server) -> Iterator[Finding]:
         yield fix("c-client-port", server.where, name=server.name)
     elif server.notation.dialect is not OFFICIAL:
         yield fix("no-client-port", config.where)
-    elif members and "quorumlab" not in server.image:
+    elif members and not server.is_ours:
         portless = [sid for sid, m in config.members.items() if not m.line.client_port]
         ids = ", ".join(f"server.{sid}" for sid in portless)
         yield fix("c-no-client-part", members[0].where, ids=ids)

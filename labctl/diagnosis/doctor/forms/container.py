@@ -22,6 +22,7 @@ from labctl.diagnosis.notation import Notation
 from labctl.i18n.text import Text
 from node.config_keys import find_key
 from node.image.dialects import BITNAMI, CONFLUENT, DIALECTS, EXTRA, OFFICIAL, Dialect
+from node.image.variables import dialect_of
 
 ORDINAL, SLOT = "$(pod-index)", "{{.Task.Slot}}"  # a copy's number, from 0 and from 1
 _TOOL_NAME = re.compile(r"exporter|operator|navigator|backup|\b(?:ui|web|cli|client)\b")
@@ -63,12 +64,15 @@ def is_zookeeper(server: Server) -> bool:
 
 def configure(server: Server, init_script: str = "") -> Server:
     """Derive a server's config and id; `init_script` is the init containers' code."""
+    is_stock = any(re.search(pattern, server.image) for _, pattern in _IMAGES)
+    has_opted_in = "QUORUMLAB_LAB" in server.variables and not is_stock
+    server.is_ours = has_opted_in or "quorumlab" in server.image
     server.dialect = _detect_dialect(server)
-    if release := re.search(r":v?(\d{1,3})\.(\d{1,3})[^/]*$", server.image):
+    release = re.search(r":v?(\d{1,3})\.(\d{1,3})[^/]*$", server.image)
+    if release and not server.is_ours:
         min_version = (5, 4) if server.dialect is CONFLUENT else (3, 5)
         server.is_3_5_or_later = (int(release[1]), int(release[2])) >= min_version
     # Elsewhere a custom image is taken for a rebuild; for pods it often derives ids.
-    is_stock = any(re.search(pattern, server.image) for _, pattern in _IMAGES)
     if server.dialect is None or (server.pods and not is_stock):
         server.mark_unread(Text("doctor.unread.image", {"image": server.image}))
     _add_called_scripts(server, init_script)
@@ -77,7 +81,7 @@ def configure(server: Server, init_script: str = "") -> Server:
     member_list = server.variable("ZOO_SERVERS")
     if skips_entrypoint and server.dialect is OFFICIAL and not member_list:
         server.dialect = None  # only its entrypoint reads the variables
-    is_known_image = (is_stock or "quorumlab" in server.image) and not skips_entrypoint
+    is_known_image = (is_stock or server.is_ours) and not skips_entrypoint
     server.is_guessed = server.dialect is not None and not is_known_image
     id_is_unknown = not server.complete
     if _CONFIG_EDIT.search(server.script) or _SERVER_LIST_ENTRY.search(server.script):
@@ -137,6 +141,8 @@ def _members_from_count(server: Server) -> list[Setting]:
 
 def _detect_dialect(server: Server) -> Dialect | None:
     """Return the image's environment variable convention, such as Bitnami's."""
+    if server.is_ours:
+        return dialect_of(dict.fromkeys(server.variables, ""))
     for dialect, pattern in _IMAGES:
         if re.search(pattern, server.image):
             return dialect
@@ -214,8 +220,8 @@ def _generated_config(server: Server) -> Iterator[Setting]:
             yield Setting(key, value, server.variable(name).where or server.where)
     members = server.variable(dialect.servers)
     port = server.variable(dialect.client_port)
-    is_ours = "quorumlab" in server.image  # it reads the variable, as 3.4 did
-    if dialect is OFFICIAL and server.is_3_5_or_later and not (is_ours and port.text):
+    reads_port = server.is_ours and port.text  # as 3.4 did
+    if dialect is OFFICIAL and server.is_3_5_or_later and not reads_port:
         if not members.text and server.complete:
             yield Setting("clientPort", "2181", server.where)
     elif port.text or (dialect is not CONFLUENT and server.complete):
