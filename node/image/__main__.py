@@ -21,7 +21,13 @@ from node.image.health import ALIVE, SERVING, health, in_swarm
 from node.image.kept import with_saved_members
 from node.image.members import ImageError
 from node.image.restarts import renew_lab_variables
-from node.image.variables import GeneratedConfig, config_paths, dialect_of, read
+from node.image.variables import (
+    GeneratedConfig,
+    config_paths,
+    dialect_of,
+    lab_variable_warnings,
+    read,
+)
 from node.properties import decode_settings, parse_properties
 from node.shell.files import Files
 
@@ -71,6 +77,8 @@ def _exec(command: list[str]) -> None:
 
 def prepare(environment: Mapping[str, str], host: str) -> Path:
     """Write zoo.cfg and myid if needed; return the path of the zoo.cfg to use."""
+    for warning in lab_variable_warnings(environment):
+        sys.stderr.write(f"quorumlab: {warning}\n")
     myid_path = folders(environment)[0] / "myid"
     stored_id = myid_path.read_text() if myid_path.exists() else ""
     config = config_path(environment)

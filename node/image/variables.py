@@ -31,6 +31,13 @@ _PROMETHEUS_PROVIDER = (
 )
 _OLDER_NAMES = {"ZOO_TLS_QUORUM_AUTH": "ZOO_TLS_QUORUM_CLIENT_AUTH"}
 ANONYMOUS_VARIABLES = (logins.ALLOW_ANONYMOUS, "ALLOW_EMPTY_PASSWORD")
+_OPT_IN_VARIABLES = ("QUORUMLAB_LAB", "QUORUMLAB_TOKEN")
+_LAB_VARIABLES = (
+    *_OPT_IN_VARIABLES,
+    "QUORUMLAB_BOOT",
+    "QUORUMLAB_FAULTS",
+    "QUORUMLAB_LOOP",
+)
 _JVM_VARIABLES = ("JVMFLAGS", "SERVER_JVMFLAGS")
 _UNSUPPORTED_VARIABLES = ("ZOO_CONF_FILE", "ZOO_DATADIR_AUTOCREATE_DISABLE")
 NO_EFFECT_VARIABLES = frozenset(
@@ -216,6 +223,15 @@ def _parse_jvm_flags(environment: Mapping[str, str]) -> tuple[list[str], list[st
                     f"{name}: {shown} has no effect here: there is no JVM"
                 )
     return lines, jvm_warnings
+
+
+def lab_variable_warnings(environment: Mapping[str, str]) -> Iterator[str]:
+    """Yield a warning for each name that is nearly one of the lab's variables."""
+    for name, value in environment.items():
+        if name in _LAB_VARIABLES or "://" in value:  # Kubernetes names a service so
+            continue
+        for near in difflib.get_close_matches(name.upper(), _OPT_IN_VARIABLES, 1, 0.8):
+            yield f"{name} is not a variable of this image; did you mean {near}?"
 
 
 def _ignored_variable_warnings(

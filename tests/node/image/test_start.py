@@ -294,3 +294,33 @@ def test_without_a_quorum_the_alive_check_passes_and_the_default_check_fails(
         code,
         "alive, serves nobody: no quorum\n",
     )
+
+
+@pytest.mark.parametrize("is_mounted", [False, True])
+@pytest.mark.parametrize(
+    ("name", "meant"),
+    [
+        ("QUORUMLAB_LABS", "QUORUMLAB_LAB"),
+        ("QUORUM_LAB", "QUORUMLAB_LAB"),
+        ("quorumlab_token", "QUORUMLAB_TOKEN"),
+        ("QUORUMLAB_LAB", ""),
+        ("QUORUMLAB_LOOP", ""),
+        ("QUORUMLAB_SERVICE_HOST", ""),
+    ],
+)
+def test_a_misspelt_lab_variable_gets_a_warning(
+    folder: Path,
+    capsys: pytest.CaptureFixture[str],
+    name: str,
+    meant: str,
+    *,
+    is_mounted: bool,
+) -> None:
+    if is_mounted:
+        (folder / "conf" / "zoo.cfg").write_text("clientPort=4\n")
+    image.prepare(variables(folder) | {name: "x"}, "")
+    warnings = [line for line in capsys.readouterr().err.splitlines() if name in line]
+    expected = (
+        f"quorumlab: {name} is not a variable of this image; did you mean {meant}?"
+    )
+    assert warnings == ([expected] if meant else [])
