@@ -12,7 +12,7 @@ from contextlib import suppress
 from math import inf
 from typing import TYPE_CHECKING
 
-from labctl.config.fault_ledger import Ledger
+from labctl.config.fault_ledger import CONTAINER_FAULTS, Ledger
 from labctl.config.topology import traits
 from labctl.errors import LabError
 from labctl.events.lab_events import (
@@ -21,7 +21,12 @@ from labctl.events.lab_events import (
     NodeStartedOutside,
 )
 from labctl.lab.admin import admin_client
-from labctl.lab.fault_sync import reapply_container_faults, reconcile_faults
+from labctl.lab.fault_sync import (
+    apply_container_faults,
+    end_faults_of_removed_containers,
+    reapply_container_faults,
+    reconcile_faults,
+)
 from labctl.runtimes.base import DOWN, PAUSED, UP, NodeRun, Runtime
 from labctl.runtimes.exits import last_error
 from labctl.system import clock
@@ -160,6 +165,7 @@ class ChangeDetector:
         from labctl.events.recorder import Recorder
 
         runtime = self.runtime
+        self._end_orphaned_faults(runs)
         ledger = Ledger(runtime.folder)
         changed = {getattr(item.event, "sid", None) for item in missing}
         paused = {sid for sid, run in runs.items() if run.condition == PAUSED}
@@ -173,6 +179,21 @@ class ChangeDetector:
             if has_returned and runs[event.sid].condition == UP:
                 reapply_container_faults(runtime)
                 reconcile_faults(ledger, admin_client(runtime), event.sid)
+
+    def _end_orphaned_faults(self, runs: Mapping[int, NodeRun]) -> None:
+        """End the faults of removed containers, also in those that replaced them.
+
+        A new container gets a fault while any of that fault's first containers is left.
+        """
+        runtime = self.runtime
+        for entry in end_faults_of_removed_containers(runtime):
+            for sid, kinds in entry.commands.items():
+                if sid not in runs or runs[sid].condition != UP:
+                    continue
+                if CONTAINER_FAULTS in kinds:
+                    apply_container_faults(runtime, [sid])
+                else:
+                    reconcile_faults(Ledger(runtime.folder), admin_client(runtime), sid)
 
     def _has_changed(self, node: tuple[int, NodeRun]) -> bool:
         sid, run = node

@@ -2,11 +2,13 @@
 
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import contextmanager
+from pathlib import Path
 from typing import Any
 
-from labctl.config.fault_ledger import CONTAINER_FAULTS, Ledger
+from labctl.config.fault_ledger import CONTAINER_FAULTS, Entry, Ledger
 from labctl.lab.admin import AdminClient
 from labctl.runtimes.base import DOWN, Runtime
+from labctl.system import clock
 
 
 def apply_container_faults(
@@ -81,6 +83,39 @@ def reconcile_faults(
         wanted = [body for body in bodies if _fault_id(body) not in healing]
         if missing := [body for body in wanted if body.get("id") not in names]:
             admin.send(sid, command, missing)
+
+
+def end_faults_of_removed_containers(runtime: Runtime) -> list[Entry]:
+    """End and return the faults whose containers another program has all removed."""
+    from labctl.events.lab_events import FaultSet
+    from labctl.events.recorder import read_events
+
+    entries = list(Ledger(runtime.folder))
+    if runtime.owns_servers or not entries:
+        return []
+    now_ms = clock.now_ms()
+    set_ms = {
+        record.event.fault: record.at_ms
+        for record in read_events(runtime.folder, "FaultSet")
+        if isinstance(record.event, FaultSet)
+    }
+    ended = []
+    for entry in entries:
+        created = [runtime.created_ms(sid) for sid in {*entry.commands, *entry.paused}]
+        if created and min(created) > set_ms.get(entry.id, now_ms):
+            at_ms = min(max(created), now_ms)
+            end_orphaned_fault(runtime.topology.lab, runtime.folder, entry.id, at_ms)
+            ended.append(entry)
+    return ended
+
+
+def end_orphaned_fault(lab: str, folder: Path, fault: str, at_ms: float) -> None:
+    """Drop a fault whose servers the lab no longer has, and record that."""
+    from labctl.events.lab_events import FaultHealed
+    from labctl.events.recorder import Recorder
+
+    Ledger(folder).drop(fault)
+    Recorder(lab, folder).record(FaultHealed(fault, "node-gone"), at_ms=at_ms)
 
 
 def _fault_id(command: Mapping[str, Any]) -> str:

@@ -20,7 +20,7 @@ from labctl.i18n.quoting import lab_option
 from labctl.i18n.text import Text
 from labctl.lab.admin import AdminClient, admin_client
 from labctl.lab.change_detector import ChangeDetector
-from labctl.lab.fault_sync import reconcile_faults
+from labctl.lab.fault_sync import end_orphaned_fault, reconcile_faults
 from labctl.lab.spent_faults import full_disk, remaining_faults, remove_used_up
 from labctl.lab.status import (
     NodeView,
@@ -339,13 +339,21 @@ class OpenLab:
         return Text("next.break" if status.quorum else "next.no-leader", params)
 
 
-def find_topology(name: str, folder: Path) -> Topology | None:
+def find_topology(name: str, folder: Path, console: Console) -> Topology | None:
     """Load a lab's topology from its folder, or else from its containers."""
     topology = load(folder)
     if topology and traits(topology.runtime).adopted:
         from labctl.lab.recovery import compose_lab
 
-        return compose_lab(name, folder, topology)
+        current = compose_lab(name, folder, topology)
+        if current and current.source != topology.source:
+            params = {"name": name, "project": current.source}
+            console.remark(
+                Text("compose.switched", params | {"earlier": topology.source})
+            )
+            for entry in Ledger(folder):
+                end_orphaned_fault(name, folder, entry.id, clock.now_ms())
+        return current
     if topology or not traits(default_runtime()).leaves_resources:
         return topology
     from labctl.lab.recovery import recovered  # the docker SDK: 270 ms
@@ -353,16 +361,21 @@ def find_topology(name: str, folder: Path) -> Topology | None:
     return recovered(name, folder)
 
 
+def missing_lab_hint(name: str, usual: Text) -> Text:
+    """Extend the hint for a missing lab, if Compose runs servers that could be it."""
+    if not traits(default_runtime()).leaves_resources:
+        return usual
+    from labctl.lab.recovery import not_joined_hint
+
+    return not_joined_hint(name, usual)
+
+
 def open_lab(name: str, console: Console) -> OpenLab:
     """Open the lab that exists under this name."""
     folder = lab_folder(name)
-    topology = find_topology(name, folder)
+    topology = find_topology(name, folder, console)
     if topology is None:
-        hint = Text("lab.none.hint")
-        if traits(default_runtime()).leaves_resources:
-            from labctl.lab.recovery import not_joined_hint
-
-            hint = not_joined_hint(name, hint)
+        hint = missing_lab_hint(name, Text("lab.none.hint"))
         raise LabError(Text("lab.none", {"lab": name}), hint, NO_MATCH)
     lab = OpenLab.at(topology, folder, console)
     lab.detector.check()

@@ -20,7 +20,7 @@ from labctl.errors import NO_MATCH, USAGE, LabError, newer_format_error
 from labctl.events.recorder import FILE, pending_since_ms
 from labctl.events.recording import Parser, Recording, parse
 from labctl.i18n.text import Text
-from labctl.lab.open_lab import OpenLab, find_topology, open_lab
+from labctl.lab.open_lab import OpenLab, find_topology, missing_lab_hint, open_lab
 from labctl.runtimes.files import FileTail
 from labctl.runtimes.java.streams import all_events
 from labctl.system import clock
@@ -159,16 +159,18 @@ def find(
     """
     newest = name == LATEST
     if not name and not clock.current_virtual():
-        find_topology(lab, lab_folder(lab))  # it may exist only as containers so far
+        find_topology(lab, lab_folder(lab), console)  # it may be only containers yet
     if (newest or not name) and lab_folder(lab).joinpath("lab.json").exists():
         return current_recording(open_lab(lab, console), parser)
     if newest and saved_paths():
         return load(saved_paths()[-1])
-    if not name and (others := lab_names()):
-        params = {"lab": lab, "names": tuple(others), "first": others[0]}
-        raise LabError.of("run.no-lab", NO_MATCH, "run.other-labs", **params)
     if newest or not name:
-        raise LabError.of("run.no-lab", NO_MATCH, _HINT_KEY, lab=lab)
+        hint = Text(_HINT_KEY)
+        if not name and (others := lab_names()):
+            hint = Text("run.other-labs", {"names": tuple(others), "first": others[0]})
+        if not name and not clock.current_virtual():
+            hint = missing_lab_hint(lab, hint)
+        raise LabError(Text("run.no-lab", {"lab": lab}), hint, NO_MATCH)
     path = Path(name).expanduser()
     if path.is_file() and (path.suffix in (".gz", ".jsonl") or holds_submission(path)):
         return load(path)

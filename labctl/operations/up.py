@@ -49,7 +49,7 @@ def up(
             existing = plans.load(folder)
         else:
             with waiting(console, Text("docker.looking")):
-                existing = find_topology(name, folder)
+                existing = find_topology(name, folder, console)
         if existing is not None:
             lab = OpenLab.at(existing, folder, console)
             lab.down_marker.unlink(missing_ok=True)  # of a `down` that was killed

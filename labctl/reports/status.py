@@ -78,6 +78,8 @@ class StatusReport(Result):
         stepping = [v.node.sid for v in self.views if v.answer and v.answer.stepping]
         if stepping:
             console.print(Text("step.status", {"nodes": tuple(stepping)}))
+        if names := self.lab.runtime.names_note():
+            console.print(names)
         console.print(connect_text(self.lab.topology))
         for helper in running(self.lab.folder):
             params = {"what": helper.what, "pid": helper.pid, "detail": helper.detail}

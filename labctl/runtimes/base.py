@@ -213,6 +213,14 @@ class Runtime(Protocol):
         """Return the user's containers that `remove` will disconnect from the lab."""
         return []
 
+    def names_note(self) -> Text | None:
+        """Say what another program that has made the servers calls them."""
+        return None
+
+    def created_ms(self, sid: int) -> float:
+        """Return when another program made the node's container; inf if it is gone."""
+        return 0.0
+
     def ending_note(self) -> Text | None:
         """Say what outlasts a lab whose servers another program has removed."""
         return None

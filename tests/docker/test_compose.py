@@ -199,12 +199,12 @@ def test_compose_project_is_a_lab_that_labctl_never_removes(project, cli):
 
     refusal = cli.run("down", "--yes")
     assert refusal.returncode == 5
-    assert "docker compose -p" in refusal.stderr
+    assert " ".join([*engine.compose(), "-p"]) in refusal.stderr
     assert "zoo" not in cli.ok("prune", "--dry-run")
     assert project.run("ps", "-q") == containers
 
     project.run("down")
-    assert "docker compose -p" in cli.run("start", "2").stderr
+    assert " ".join([*engine.compose(), "-p"]) in cli.run("start", "2").stderr
     cli.ok("down")
     project.run("up", "-d")
     wait_for(lambda: project.states().count("follower") == 2, "a quorum")

@@ -1,6 +1,7 @@
 """A learner's compose file is a lab once its services have QUORUMLAB_LAB."""
 
 import json
+import re
 import subprocess
 import time
 from pathlib import Path
@@ -173,6 +174,7 @@ def test_a_failover_and_a_compose_stop_are_narrated(form, project, cli, image):
         [*NAMES],
         [],
     )
+    assert "services n4 alpha, n7 beta, n20 gamma " in cli.ok("status")
     leader = status["leader"]
     mode = project.run("exec", "-T", NAMES[leader], "zkServer.sh", "status")
     assert mode.strip() == "Mode: leader"
@@ -269,13 +271,40 @@ def test_after_compose_down_no_volume_is_mounted_and_hints_name_compose(
     since = f"{time.time():.3f}"
     texts = [cli.ok("status"), cli.ok("why"), project.refusal("do", "ls /")]
     assert not any("labctl start" in text for text in texts)
-    assert all(f"docker compose -p {project.name} up -d" in text for text in texts)
+    remedy = " ".join([*engine.compose(), "-p", project.name, "up -d"])
+    assert all(remedy in text for text in texts)
     span = ("--since", since, "--until", f"{time.time():.3f}")
     assert docker("events", *span, "-f", f"volume={project.name}_alpha-data") == ""
 
     output = cli.ok("up", "--runtime", "sim")
     assert "a different lab" in output
     assert f"{project.name}_alpha-data" in output
+    assert f"{project.name}_alpha-log" in output
+
+
+@pytest.mark.full
+def test_down_v_under_a_watch_leaves_no_volume_and_no_fault(project, cli, image):
+    document = official(image)
+    project.join(document, QUORUMLAB_TOKEN="s3")
+    own = [project.container(name) for name in NAMES.values()]
+    with cli.popen("watch") as watch:
+        try:
+            assert watch.stdout.readline()
+            cli.ok("partition", "leader", "/", "rest")
+            since = f"{time.time():.3f}"
+            project.run("down", "-v")
+            assert docker("volume", "ls", "-q", "-f", f"name={project.name}_") == ""
+            assert cli.status()["faults"] == []
+            assert any("fault f1 is gone" in line for line in watch.stdout)
+            span = ("--since", since, "--until", f"{time.time():.3f}")
+            mounts = docker("events", *span, "-f", "type=volume", "-f", "event=mount")
+            # Copying a file from a container counts as a mount by that container.
+            holders = re.findall(rf"{project.name}_\S+ \(container=(\w{{12}})", mounts)
+            assert {*holders} <= {*own}
+            project.up(document)
+            project.wait_serving()
+        finally:
+            watch.terminate()
 
 
 @pytest.mark.full

@@ -9,6 +9,7 @@ from collections.abc import Sequence
 from contextlib import suppress
 from functools import partial
 from ipaddress import IPv4Address
+from math import inf
 from pathlib import Path
 from typing import Any
 
@@ -69,11 +70,10 @@ class ComposeRuntime(RemoteRuntime):
 
     def refusal(self, command: str, sids: Sequence[int] = ()) -> LabError | None:
         """Refuse what is Compose's to do, and faults that its file does not allow."""
-        project = self.topology.source
         if command == "wipe":
-            return LabError.of("compose.wipe", CONFLICT)
+            return self._error("compose.wipe")
         if command == "reconfig":
-            return LabError.of("compose.members", CONFLICT, project=project)
+            return self._error("compose.members")
         if command == "down" and any(map(self._container, self.topology.sids)):
             return self._down_error()
         if command in _STARTING:
@@ -83,14 +83,20 @@ class ComposeRuntime(RemoteRuntime):
         if command == "limit" and not self._has_limit_fault():
             containers = filter(None, map(self._container, sids))
             if any(impairment.has_limits(self.client, c) for c in containers):
-                return LabError.of("compose.limits", CONFLICT)
+                return self._error("compose.limits")
         lacking = [s.name for s in self.services.values() if not s.takes_faults]
         if lacking and command not in _WITHOUT_TOKEN:
             services = ", ".join(lacking)
-            return LabError.of(
-                "compose.no-faults", CONFLICT, services=services, project=project
-            )
+            return self._error("compose.no-faults", services=services)
         return None
+
+    @property
+    def _project_params(self) -> dict[str, str]:
+        programs = (s.program for s in self.services.values() if s.name)
+        return {"project": self.topology.source, "compose": next(programs, "")}
+
+    def _error(self, key: str, hint: str = "", **params: object) -> LabError:
+        return LabError.of(key, CONFLICT, hint, **self._project_params, **params)
 
     def _down_error(self) -> LabError:
         """Advise `compose down` only if the next containers would get all the data."""
@@ -101,11 +107,9 @@ class ComposeRuntime(RemoteRuntime):
             for folder in service.folders
             if not store_of(container, folder).is_reused
         ]
-        return LabError.of(
+        return self._error(
             "compose.down",
-            CONFLICT,
-            "compose.down.loses" if at_risk else "",
-            project=self.topology.source,
+            hint="compose.down.loses" if at_risk else "",
             profile=self._profile(),
             services=tuple(dict.fromkeys(name for name, _ in at_risk)),
             folders=tuple(dict.fromkeys(folder for _, folder in at_risk)),
@@ -122,13 +126,10 @@ class ComposeRuntime(RemoteRuntime):
             return None
         names = [self.services[sid].name for sid in missing]
         services = "".join(f" {name}" for name in names) if all(names) else ""
-        project = self.topology.source
-        return LabError.of(
+        return self._error(
             "compose.missing",
-            CONFLICT,
             nodes=missing,
             services=services,
-            project=project,
         )
 
     def _unpublished_error(self, sids: Sequence[int]) -> LabError | None:
@@ -137,12 +138,16 @@ class ComposeRuntime(RemoteRuntime):
         service = self.services[sids[0]]
         if not service.client_port:
             return None  # it takes only TLS, or has never had a container
-        return LabError.of(
+        return self._error(
             "compose.unpublished",
-            CONFLICT,
             service=service.name,
             port=service.client_port,
         )
+
+    def names_note(self) -> Text:
+        """Name the project, and each node's service."""
+        names = tuple(f"n{sid} {s.name}" for sid, s in self.services.items() if s.name)
+        return Text("compose.services", {**self._project_params, "names": names})
 
     def ending_note(self) -> Text:
         """Say where the data stays, and whether the next containers will get it."""
@@ -151,7 +156,7 @@ class ComposeRuntime(RemoteRuntime):
         left = [s for s in stores if s.host_folder or self._has_volume(s.volume)]
         reused = tuple(s.volume or s.host_folder for s in left if s.is_reused)
         unnamed = tuple(s.volume for s in left if not s.is_reused)
-        params = {"project": self.topology.source, "places": reused, "unnamed": unnamed}
+        params = {**self._project_params, "places": reused, "unnamed": unnamed}
         if not left:
             return Text("compose.no-data", params)
         if unnamed:
@@ -211,6 +216,13 @@ class ComposeRuntime(RemoteRuntime):
             container, self.node_folder(sid), is_connected=is_connected
         )
 
+    def created_ms(self, sid: int) -> float:
+        """Return when Compose made the node's container; inf if it is gone."""
+        container = self._container(sid)
+        if container is None:
+            return inf
+        return self.clock.to_local_ms(engine_events.time_ms(container.attrs["Created"]))
+
     def sightings(self) -> dict[int, list[Sighting]]:
         """Return what the engine remembers of each node, with local times."""
         events = engine_events.recent_events(self.client, clock_ms(self.client))
@@ -247,9 +259,7 @@ class ComposeRuntime(RemoteRuntime):
             rules = impairment.script(impairments, self._address)
             impairment.set_rules(helper, container, rules)
         elif any(item["action"] != impairment.LIMIT for item in impairments):
-            raise LabError.of(
-                "compose.no-real", CONFLICT, service=self.services[sid].name
-            )
+            raise self._error("compose.no-real", service=self.services[sid].name)
 
     def reconnect(self, sid: int) -> None:
         """Put a node's container back on the network of the other servers."""

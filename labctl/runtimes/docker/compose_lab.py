@@ -27,9 +27,11 @@ from labctl.runtimes.docker.compose_services import (
     compose_containers,
     lab_of,
     load_services,
+    program_of,
     read_server,
     runs_server,
     save_services,
+    service_error,
     variables_of,
     write_if_changed,
 )
@@ -50,7 +52,7 @@ def find_servers(
 ) -> list[Server]:
     """Return the servers of a lab, by id; LabError if they cannot form one.
 
-    Of several projects with this lab's name, a running one counts, `project` first.
+    Of several projects with this lab's name, the running one counts, or else `project`.
     """
     candidates = list(filter(runs_server, compose_containers(client)))
     joined = [container for container in candidates if lab_of(container) == name]
@@ -58,6 +60,7 @@ def find_servers(
         if others := [c for c in candidates if c.labels[PROJECT] == project]:
             raise _not_joined_error(others, name)
         return []
+    _check_one_project_runs(joined, name)
     first = min(
         joined,
         key=lambda c: (
@@ -75,8 +78,8 @@ def find_servers(
         other = servers.setdefault(server.sid, server)
         if other is not server and is_alive(container):  # else a renamed service's
             names = sorted(str(s.container.name) for s in (other, server))
-            raise LabError.of(
-                "compose.same-id", USAGE, sid=server.sid, names=tuple(names)
+            raise service_error(
+                "compose.same-id", container, sid=server.sid, names=tuple(names)
             )
     found = [servers[sid] for sid in sorted(servers)]
     _check_some_server_starts(found)
@@ -93,20 +96,36 @@ def not_joined_hint(client: DockerClient, name: str) -> Text | None:
     project = newest.labels[PROJECT]
     if other_lab := lab_of(newest):
         return Text("compose.other-lab", {"project": project, "name": other_lab})
-    error = _not_joined_error(
-        [c for c in running if c.labels[PROJECT] == project], name
-    )
+    ours = [container for container in running if container.labels[PROJECT] == project]
+    error = _not_joined_error([c for c in ours if not lab_of(c)], name)
+    if other_lab := max(map(lab_of, ours)):
+        params = {"name": other_lab, "compose": program_of(newest)}
+        return Text("compose.lacks.other-lab", {"what": error.message, **params})
     return Text("compose.lacks", {"what": error.message, "remedy": error.hint})
 
 
 def _not_joined_error(containers: Sequence[Container], name: str) -> LabError:
-    services = ", ".join(
-        sorted({container.labels[SERVICE] for container in containers})
+    """Say that these containers have another lab's name, or none."""
+    for container in sorted(containers, key=lambda c: c.labels[SERVICE]):
+        if (value := lab_of(container)) not in ("", name):
+            return service_error(
+                "compose.other-name", container, value=value, name=name
+            )
+    services = tuple(sorted({container.labels[SERVICE] for container in containers}))
+    return service_error(
+        "compose.not-joined", containers[0], services=services, name=name
     )
-    project = containers[0].labels[PROJECT]
-    return LabError.of(
-        "compose.not-joined", USAGE, services=services, project=project, name=name
-    )
+
+
+def _check_one_project_runs(containers: Sequence[Container], name: str) -> None:
+    """Raise LabError if a command could act on another project than the user means."""
+    running = list(filter(is_alive, containers))
+    projects = tuple(sorted({container.labels[PROJECT] for container in running}))
+    if len(projects) > 1:
+        newest = max(running, key=lambda c: (c.attrs["Created"], c.labels[PROJECT]))
+        raise service_error(
+            "compose.two-projects", newest, projects=projects, name=name
+        )
 
 
 def _check_reachable(server: Server, name: str) -> None:
@@ -115,7 +134,7 @@ def _check_reachable(server: Server, name: str) -> None:
     if variables_of(container).get(LAB_VARIABLE):
         if _READS_LABEL not in container.labels:
             image = container.attrs["Config"]["Image"]
-            raise LabError.of("compose.old-image", USAGE, image=image)
+            raise service_error("compose.old-image", container, image=image)
     elif server.settings.get("quorumlab.lab") != name or not _admin_address(server)[1]:
         raise _not_joined_error([container], name)  # only the label is left
 
@@ -125,8 +144,7 @@ def _check_some_server_starts(servers: Sequence[Server]) -> None:
     containers = [server.container for server in servers]
     if all(c.attrs["State"]["ExitCode"] == _EXIT_CONFIG for c in containers):
         why = last_output(containers[0]).removeprefix("quorumlab: ")
-        service = containers[0].labels[SERVICE]
-        raise LabError.of("compose.invalid", USAGE, service=service, why=why)
+        raise service_error("compose.invalid", containers[0], why=why)
 
 
 def _check_no_member_is_outside(
@@ -144,7 +162,8 @@ def _check_no_member_is_outside(
     ours = [
         c for c in compose_containers(client, f"{PROJECT}={project}") if is_alive(c)
     ]
-    unjoined = [c for c in ours if runs_server(c) and not lab_of(c)]
+    others = [c for c in ours if runs_server(c) and lab_of(c) != name]
+    unjoined = [c for c in others if not lab_of(c) or missing & _names_of(c)]
     if unjoined:
         raise _not_joined_error(unjoined, name)
     filters: Any = {"network": sorted(networks)}

@@ -25,6 +25,7 @@ from node.properties import decode_settings, parse_properties
 
 PROJECT = "com.docker.compose.project"
 SERVICE = "com.docker.compose.service"
+_VERSION = "com.docker.compose.version"
 LAB_VARIABLE = "QUORUMLAB_LAB"
 TOKEN_VARIABLE = "QUORUMLAB_TOKEN"  # noqa: S105  (a variable's name)
 _LAB_LABEL = "quorumlab.compose"  # an earlier release's file has it, not the variable
@@ -59,6 +60,7 @@ class Service(NamedTuple):
     host_folder: str = ""  # or else the mounted folder that has them
     log_volume: str = ""  # the same for its transaction log
     log_host_folder: str = ""
+    program: str = "docker compose"  # that has made its container
     takes_faults: bool = True
     run: str = ""  # of its container, for which the lab's copy of zoo.cfg holds
 
@@ -131,6 +133,7 @@ class Server(NamedTuple):
             host_folder=snapshots.host_folder,
             log_volume=log.volume,
             log_host_folder=log.host_folder,
+            program=program_of(self.container),
             takes_faults=bool(variables_of(self.container).get(TOKEN_VARIABLE)),
             run=_run_of(self.container) if self.is_final else "",
         )
@@ -167,6 +170,25 @@ def lab_of(container: Container) -> str:
     return variables_of(container).get(LAB_VARIABLE) or label
 
 
+def program_of(container: Container) -> str:
+    """Return the command of the Compose that has made a container."""
+    is_version_1 = container.labels.get(_VERSION, "").startswith("1.")
+    return "docker-compose" if is_version_1 else "docker compose"
+
+
+def service_error(key: str, container: Container, /, **params: object) -> LabError:
+    """Return an error in a compose file, which may name the service and its project."""
+    return LabError.of(
+        key,
+        USAGE,
+        "",
+        service=container.labels[SERVICE],
+        project=container.labels[PROJECT],
+        compose=program_of(container),
+        **params,
+    )
+
+
 def runs_server(container: Container) -> bool:
     """Return whether a container's command is the server, and not a client or job."""
     config = container.attrs["Config"]
@@ -179,7 +201,6 @@ def read_server(container: Container, folder: Path) -> Server:
 
     `folder` is the lab's, whose copy is much faster to read than the container's file.
     """
-    name = container.labels[SERVICE]
     variables = variables_of(container)
     try:
         sid, text = _stored_config(container, folder) or _written_config(container)
@@ -193,12 +214,12 @@ def read_server(container: Container, folder: Path) -> Server:
             settings |= _settings(_read_text(container, path))
         members = _members(settings)
     except (ImageError, ValueError) as error:
-        raise LabError.of("compose.invalid", USAGE, service=name, why=error) from error
+        raise service_error("compose.invalid", container, why=error) from error
     if len(members) < 2 and settings.get("standaloneEnabled") != "false":
-        raise LabError.of("compose.standalone", USAGE, service=name)
+        raise service_error("compose.standalone", container)
     if not sid.isdecimal() or int(sid) not in members:
         ids = ", ".join(map(str, members))
-        raise LabError.of("compose.no-id", USAGE, service=name, ids=ids)
+        raise service_error("compose.no-id", container, ids=ids)
     is_final = is_written and settings.get("reconfigEnabled") != "true"
     return Server(container, int(sid), text, settings, members, is_final)
 

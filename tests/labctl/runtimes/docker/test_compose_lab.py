@@ -7,9 +7,16 @@ import pytest
 from docker.errors import NotFound
 from docker.models.containers import Container
 
+from labctl.config.fault_ledger import Entry, Ledger
+from labctl.console.console import Console
+from labctl.errors import LabError
+from labctl.events.lab_events import FaultHealed, FaultSet
+from labctl.events.recorder import Recorder, read_events
 from labctl.i18n.text import text
+from labctl.lab import runs
+from labctl.lab.fault_sync import end_faults_of_removed_containers
 from labctl.lab.open_lab import find_topology
-from labctl.runtimes.docker import compose, compose_services, engine
+from labctl.runtimes.docker import compose, compose_lab, compose_services, engine
 from labctl.runtimes.docker.compose_services import PROJECT, SERVICE
 from labctl.system import clock
 
@@ -31,6 +38,7 @@ class Engine:
 
     def __init__(self, folder):
         self.folder = folder
+        self.version = "2.29.1"  # of Compose
         self.all = []
         self.volume_names = set()
         self.containers = SimpleNamespace(list=self._list, get=self._get)
@@ -51,6 +59,7 @@ class Engine:
                     PROJECT: project,
                     SERVICE: f"zoo{sid}",
                     "org.opencontainers.image.title": "quorumlab",
+                    "com.docker.compose.version": self.version,
                     "quorumlab.reads": "QUORUMLAB_LAB",
                 },
                 "Entrypoint": None,
@@ -71,7 +80,7 @@ class Engine:
             self.all.append(Container(attrs))
 
     def topology(self, name="lab"):
-        return find_topology(name, self.folder)
+        return find_topology(name, self.folder, Console("en"))
 
     def runtime(self):
         return compose.ComposeRuntime(self.topology(), self.folder)
@@ -111,6 +120,12 @@ def docker(monkeypatch, tmp_path):
         monkeypatch.setattr(module, "connect", lambda *_: fake)
         monkeypatch.setattr(module, "clock_ms", lambda _: clock.now_ms())
     return fake
+
+
+def refusal(action):
+    with pytest.raises(LabError) as caught:
+        action()
+    return f"{english(caught.value.message)}; {english(caught.value.hint)}"
 
 
 def english(message):
@@ -157,3 +172,101 @@ def test_the_ending_note_names_the_volumes_of_the_logs_too(docker, log):
     assert "the rest is gone" in english(runtime.ending_note())
     docker.volume_names.clear()
     assert "has left no data" in english(runtime.ending_note())
+
+
+def set_fault(folder, sids):
+    Ledger(folder).add(Entry("f1", "cut", "", commands={sid: {} for sid in sids}))
+    Recorder("lab", folder).record(FaultSet("f1", "cut", sids, (), "", 0))
+
+
+def healed(folder):
+    return [record.event for record in read_events(folder, "FaultHealed")]
+
+
+def test_two_running_projects_with_one_lab_name_are_refused(docker):
+    docker.up("first")
+    docker.topology()
+    docker.up("second")
+    message = refusal(docker.topology)
+    assert "first, second" in message
+    assert "-p second stop" in message
+
+
+def test_a_change_of_project_is_reported_once_and_ends_the_faults(docker, capsys):
+    docker.up("first")
+    docker.topology()
+    set_fault(docker.folder, SIDS)
+    for container in docker.all:
+        container.attrs["State"]["Status"] = "exited"
+    docker.up("second")
+    assert [docker.topology().source for _ in range(2)] == ["second", "second"]
+    remarks = " ".join(capsys.readouterr().err.split())
+    assert remarks.count("is now the compose project second, and no longer first") == 1
+    assert Ledger(docker.folder).active() == []
+    assert healed(docker.folder) == [FaultHealed("f1", "node-gone")]
+
+
+@pytest.mark.parametrize(
+    ("removed", "recreated", "ends"),
+    [
+        ((), (), False),
+        ((1,), (2,), False),
+        ((1, 3), (), True),
+        ((), (1, 3), True),
+        ((1,), (3,), True),
+    ],
+)
+def test_a_fault_ends_with_the_last_of_its_containers(docker, removed, recreated, ends):
+    docker.up()
+    runtime = docker.runtime()
+    set_fault(docker.folder, (1, 3))
+    for sid in recreated:
+        docker.all[sid - 1].attrs["Created"] = "2200-01-01T00:00:00.000000000Z"
+    docker.all = [c for sid, c in enumerate(docker.all, 1) if sid not in removed]
+    assert bool(end_faults_of_removed_containers(runtime)) == ends
+    assert bool(Ledger(docker.folder).active()) != ends
+    assert healed(docker.folder) == [FaultHealed("f1", "node-gone")] * ends
+
+
+def test_only_the_services_without_a_lab_are_told_to_join_the_others(docker):
+    docker.up(labs=("mine", "", ""))
+    hint = english(compose_lab.not_joined_hint(docker, "default"))
+    assert "runs our image in zoo2, zoo3," in hint
+    assert "QUORUMLAB_LAB: mine " in hint
+    assert "--lab mine" in hint
+
+
+def test_a_member_with_another_lab_name_is_shown_with_that_name(docker):
+    docker.up(labs=("lab", "lba", "lab"))
+    assert "zoo2 has QUORUMLAB_LAB: lba," in refusal(docker.topology)
+
+
+def test_a_project_that_has_moved_to_another_lab_is_shown_with_that_name(docker):
+    docker.up()
+    docker.topology()
+    docker.all.clear()
+    docker.up(labs=("new",) * 3)
+    assert "zoo1 has QUORUMLAB_LAB: new," in refusal(docker.topology)
+
+
+def test_why_says_what_containers_lack_as_status_does(docker):
+    docker.up(labs=("",) * 3)
+    message = refusal(lambda: runs.find("", "lab", Console("en")))
+    assert "add QUORUMLAB_LAB: lab " in message
+
+
+@pytest.mark.parametrize(
+    ("version", "program"), [("1.29.2", "docker-compose"), ("2.29.1", "docker compose")]
+)
+def test_hints_name_the_compose_that_made_the_containers(docker, version, program):
+    docker.version = version
+    docker.up(labs=("",) * 3)
+    assert f"{program} up" in english(compose_lab.not_joined_hint(docker, "lab"))
+    docker.all.clear()
+    docker.up()
+    runtime = docker.runtime()
+    for command in ("down", "reconfig", "partition"):
+        assert f"{program} " in english(runtime.refusal(command).hint)
+    docker.all.clear()
+    assert f"{program} -p p up" in english(runtime.refusal("start", SIDS).hint)
+    assert f"{program} -p p up" in english(runtime.ending_note())
