@@ -109,12 +109,25 @@ def test_clicking_kill_on_the_leader_shows_the_new_leader(page: Page, cli: Cli) 
     assert "$ labctl start 2" in replay
 
 
+MISPLACED_TIMERS_JS = """(() => {
+  const boxes = (css) =>
+    [...document.querySelectorAll(css)].map((e) => e.getBoundingClientRect());
+  const overlap = (a, b) =>
+    a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
+  const [picture] = boxes("#picture");
+  const isMisplaced = (timer) =>
+    timer.bottom > picture.bottom || boxes(".block").some((b) => overlap(timer, b));
+  return boxes("#timers .silence").filter(isMisplaced).length;
+})()"""
+
+
 @pytest.mark.parametrize("size", [(1366, 650), (390, 844)], ids=str)
 def test_timer_runs_while_the_followers_wait_for_a_silent_leader(
     browser: Page, cli: Cli, tmp_path: Path, size: tuple[int, int]
 ) -> None:
     cli.ok("down", "--yes")
-    cli.up("--patient")
+    cli.up("--patient", "--nodes", "5")
+    cli.ok("do", "create /a 1")
     with live_server(cli) as web:
         browser.open_fresh_tab()
         browser.set_size(*size)
@@ -127,8 +140,15 @@ def test_timer_runs_while_the_followers_wait_for_a_silent_leader(
         browser.until(f"{seconds_js} < {browser.evaluate(seconds_js)}")
         browser.until(f"{text_content_js('#verdict')}.includes('n{leader} is silent.')")
         seen(browser, tmp_path, f"silence-{size[0]}")
-        cli.ok("resume", str(leader))
+        assert browser.evaluate(MISPLACED_TIMERS_JS) == 0
+        browser.evaluate(
+            "[...document.querySelectorAll('button')]"
+            f".find((b) => b.textContent.includes('resume {leader}')).click()"
+        )
         browser.until(f"{text_content_js('#timers')} === ''")
+        browser.evaluate("document.querySelector('#language').click()")
+        browser.until(f"{text_content_js('h1')}.includes('实时')")
+        assert browser.evaluate("document.querySelector('h1').offsetHeight") < 30
         assert browser.console_errors == []
 
 

@@ -73,6 +73,8 @@ export function standardMoves(target, scene) {
   if (target) return moves;
   if (scene.leader !== null) moves.push(move("kill-leader", ["kill", scene.leader]));
   if (sids.some((sid) => serverIn(scene, sid).state === "DOWN" && !scene.removed.includes(sid))) moves.push(move("start-all", ["start", "down"]));
+  const awaited = scene.quorum ? [] : sids.filter((sid) => serverIn(scene, sid).state === "PAUSED");
+  moves.push(...awaited.map((sid) => move("resume-server", ["resume", sid], { sid })));
   if (scene.faults.length) moves.push(move("heal-all", ["heal", "--all"]));
   return moves;
 }

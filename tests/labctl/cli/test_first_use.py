@@ -20,6 +20,8 @@ def test_extra_argument_error_shows_a_usage_example(box):
 
 def test_unknown_command_ps_suggests_the_status_command(box):
     assert "status" in box.run("ps").err
+    assert "resume" in box.run("unpause").err
+    assert "heal" in box.run("reconnect").err
 
 
 def test_submitting_as_another_student_suggests_a_working_start_command(box):
