@@ -270,6 +270,11 @@ def test_after_compose_down_no_volume_is_mounted_and_hints_name_compose(
     project.run("down")
     since = f"{time.time():.3f}"
     texts = [cli.ok("status"), cli.ok("why"), project.refusal("do", "ls /")]
+    with cli.popen("watch") as watch:
+        try:
+            texts.append(next(line for line in watch.stdout if "repair" in line))
+        finally:
+            watch.kill()
     assert not any("labctl start" in text for text in texts)
     remedy = " ".join([*engine.compose(), "-p", project.name, "up -d"])
     assert all(remedy in text for text in texts)
