@@ -16,7 +16,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from socket import gethostname
 
-from node.image.dialects import BITNAMI
+from node.image.dialects import BITNAMI, dialect_of
 from node.image.health import ALIVE, SERVING, health, in_swarm
 from node.image.kept import with_saved_members
 from node.image.members import ImageError
@@ -24,7 +24,6 @@ from node.image.restarts import renew_lab_variables
 from node.image.variables import (
     GeneratedConfig,
     config_paths,
-    dialect_of,
     lab_variable_warnings,
     read,
 )

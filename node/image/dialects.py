@@ -7,6 +7,7 @@ zookeeper-env.sh of Bitnami's (3.9), and the properties template of Confluent's.
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
+CLIENT_PORT = 2181
 TRUTHY = ("yes", "true", "1")
 EXTRA, CFG_VARIABLE_PREFIX = "ZOO_CFG_EXTRA", "ZOO_CFG_"
 CLIENT_TLS_VARIABLE, QUORUM_TLS_VARIABLE = (
@@ -20,6 +21,12 @@ LOGIN_VARIABLES = frozenset(
     ZOO_SERVER_USERS ZOO_SERVER_PASSWORDS ZOO_CLIENT_USER ZOO_CLIENT_PASSWORD
     ZOO_QUORUM_SERVER_USERS ZOO_QUORUM_SERVER_PASSWORDS
     ZOO_QUORUM_LEARNER_USER ZOO_QUORUM_LEARNER_PASSWORD
+    """.split()
+)
+BITNAMI_ONLY_VARIABLES = frozenset(
+    """
+    ZOO_SERVER_ID ZOO_PORT_NUMBER ALLOW_ANONYMOUS_LOGIN ALLOW_EMPTY_PASSWORD
+    ZOO_ENABLE_AUTH ZOO_ENABLE_QUORUM_AUTH
     """.split()
 )
 _SCRIPT_VARIABLES = frozenset(  # zkServer.sh and zkEnv.sh read these in any image
@@ -248,3 +255,37 @@ CONFLUENT = Dialect(  # only what the doctor checks; our image does not apply it
     others=frozenset({"KAFKA_OPTS"}),
 )
 DIALECTS = (OFFICIAL, BITNAMI, CONFLUENT)
+
+
+def dialect_of(environment: Mapping[str, str]) -> Dialect:
+    """Return which image the variables are for; ZOO_MY_ID means the official one."""
+    if "ZOO_MY_ID" in environment or not BITNAMI_ONLY_VARIABLES & environment.keys():
+        return OFFICIAL
+    return BITNAMI
+
+
+def refused_confluent_variable(
+    environment: Mapping[str, str],
+) -> tuple[str, str] | None:
+    """Return a Confluent variable that would be lost, and what to set instead."""
+    if environment.get("ZOO_SERVERS") or "server." in environment.get(EXTRA, ""):
+        return None
+    entries = environment.get(CONFLUENT.servers, "").replace(";", " ").split()
+    port = environment.get(CONFLUENT.client_port, "")
+    replacements = {}
+    if len(entries) > 1:
+        lines = (f"server.{sid}={entry}" for sid, entry in enumerate(entries, 1))
+        replacements[OFFICIAL.servers] = " ".join(lines)
+        replacements[OFFICIAL.my_id] = environment.get(CONFLUENT.my_id) or "ID"
+    has_port = OFFICIAL.client_port in environment or BITNAMI.client_port in environment
+    has_port = has_port or "clientPort=" in environment.get(EXTRA, "")
+    if port.isdecimal() and int(port) != CLIENT_PORT and not has_port:
+        replacements[OFFICIAL.client_port] = port
+    if not replacements:
+        return None
+    names_by_key = {key: name for name, key in OFFICIAL.keys.items()}
+    for name, key in CONFLUENT.keys.items():
+        if environment.get(name) and key in names_by_key:
+            replacements[names_by_key[key]] = environment[name]
+    advice = ", ".join(f'{key}: "{value}"' for key, value in replacements.items())
+    return CONFLUENT.servers if len(entries) > 1 else CONFLUENT.client_port, advice

@@ -12,7 +12,7 @@ from pathlib import Path
 
 from node.config import ADMIN_PORT, Config, ConfigError, load_config, read_config
 from node.dynamic_files import without_members
-from node.image.variables import CLIENT_PORT
+from node.image.dialects import CLIENT_PORT
 from node.properties import decode_settings
 
 SERVING, ALIVE, SILENT = "serving", "alive", "silent"

@@ -14,6 +14,8 @@ from node.config_keys import JVM_ONLY, JVM_PROPERTIES, find_key
 from node.image import logins
 from node.image.dialects import (
     BITNAMI,
+    BITNAMI_ONLY_VARIABLES,
+    CLIENT_PORT,
     CLIENT_TLS_VARIABLE,
     CONFLUENT,
     EXTRA,
@@ -21,11 +23,12 @@ from node.image.dialects import (
     OFFICIAL,
     TRUTHY,
     Dialect,
+    dialect_of,
+    refused_confluent_variable,
 )
 from node.image.members import ImageError, members, resolve_identity, server_lines
 from node.properties import parse_properties
 
-CLIENT_PORT = 2181
 _PROMETHEUS_PROVIDER = (
     "org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider"
 )
@@ -43,9 +46,6 @@ _UNSUPPORTED_VARIABLES = ("ZOO_CONF_FILE", "ZOO_DATADIR_AUTOCREATE_DISABLE")
 NO_EFFECT_VARIABLES = frozenset(
     "ZOO_HEAP_SIZE ZOO_LOG4J_PROP ZOO_LOG_LEVEL ZOO_HC_TIMEOUT ZOO_FIPS_MODE"
     " ZK_SERVER_HEAP ZK_CLIENT_HEAP CLIENT_JVMFLAGS".split()
-)
-_BITNAMI_ONLY_VARIABLES = frozenset(
-    ("ZOO_SERVER_ID", "ZOO_PORT_NUMBER", *ANONYMOUS_VARIABLES, *logins.AUTH_VARIABLES)
 )
 
 
@@ -132,33 +132,6 @@ def _official_port(environment: Mapping[str, str]) -> int:
     return int(value)
 
 
-def refused_confluent_variable(
-    environment: Mapping[str, str],
-) -> tuple[str, str] | None:
-    """Return a Confluent variable that would be lost, and what to set instead."""
-    if environment.get("ZOO_SERVERS") or "server." in environment.get(EXTRA, ""):
-        return None
-    entries = environment.get(CONFLUENT.servers, "").replace(";", " ").split()
-    port = environment.get(CONFLUENT.client_port, "")
-    replacements = {}
-    if len(entries) > 1:
-        lines = (f"server.{sid}={entry}" for sid, entry in enumerate(entries, 1))
-        replacements[OFFICIAL.servers] = " ".join(lines)
-        replacements[OFFICIAL.my_id] = environment.get(CONFLUENT.my_id) or "ID"
-    has_port = OFFICIAL.client_port in environment or BITNAMI.client_port in environment
-    has_port = has_port or "clientPort=" in environment.get(EXTRA, "")
-    if port.isdecimal() and int(port) != CLIENT_PORT and not has_port:
-        replacements[OFFICIAL.client_port] = port
-    if not replacements:
-        return None
-    names_by_key = {key: name for name, key in OFFICIAL.keys.items()}
-    for name, key in CONFLUENT.keys.items():
-        if environment.get(name) and key in names_by_key:
-            replacements[names_by_key[key]] = environment[name]
-    advice = ", ".join(f'{key}: "{value}"' for key, value in replacements.items())
-    return CONFLUENT.servers if len(entries) > 1 else CONFLUENT.client_port, advice
-
-
 def config_paths(environment: Mapping[str, str]) -> list[str]:
     """Return the places where a container's zoo.cfg may be; the first one counts."""
     dialect = dialect_of(environment)
@@ -174,7 +147,7 @@ def config_paths(environment: Mapping[str, str]) -> list[str]:
 def _check_auth_variables(environment: Mapping[str, str], dialect: Dialect) -> None:
     """Raise ImageError if the authentication variables contradict each other."""
     values = {
-        name: environment.get(name, "").lower() for name in _BITNAMI_ONLY_VARIABLES
+        name: environment.get(name, "").lower() for name in BITNAMI_ONLY_VARIABLES
     }
     for name in logins.AUTH_VARIABLES:
         if values[name] in TRUTHY and dialect is OFFICIAL:
@@ -190,13 +163,6 @@ def _check_auth_variables(environment: Mapping[str, str], dialect: Dialect) -> N
             raise ImageError(
                 f"{name}={values[name]}: then say who may log in by {users}"
             )
-
-
-def dialect_of(environment: Mapping[str, str]) -> Dialect:
-    """Return which image the variables are for; ZOO_MY_ID means the official one."""
-    if "ZOO_MY_ID" in environment or not _BITNAMI_ONLY_VARIABLES & environment.keys():
-        return OFFICIAL
-    return BITNAMI
 
 
 def _bitnami_derived_lines(environment: Mapping[str, str]) -> Iterator[str]:

@@ -19,6 +19,7 @@ from labctl.runtimes.docker.engine import call
 from labctl.runtimes.docker.event_copy import read_file
 from labctl.system.atomic import write_atomically
 from node.image import variables as image_variables
+from node.image.dialects import dialect_of
 from node.image.members import ImageError
 from node.members import ServerSpec, parse_server
 from node.properties import decode_settings, parse_properties
@@ -244,7 +245,7 @@ def _written_config(container: Container) -> tuple[str, str]:
         if text := _read_text(container, path):
             myid_path = posixpath.join(_settings(text).get("dataDir", ""), "myid")
             sid = _read_text(container, myid_path)
-            sid = sid or variables.get(image_variables.dialect_of(variables).my_id, "")
+            sid = sid or variables.get(dialect_of(variables).my_id, "")
             return sid.strip(), text
     return "", ""
 

@@ -16,8 +16,14 @@ from labctl.diagnosis.doctor.model import (
 )
 from labctl.system.ports import is_loopback
 from node.image import dialects
-from node.image.dialects import BITNAMI, CONFLUENT, OFFICIAL, TRUTHY, Dialect
-from node.image.variables import refused_confluent_variable
+from node.image.dialects import (
+    BITNAMI,
+    CONFLUENT,
+    OFFICIAL,
+    TRUTHY,
+    Dialect,
+    refused_confluent_variable,
+)
 
 _QUORUM_PROBE_PATTERN = re.compile(r"zkServer\.sh status|\b(?:srvr|stat|mntr)\b|ls\s+/")
 _DATA_PATH = re.compile(r"data|(?:lib|mnt|bitnami)/zookeeper/?$|^/(?:zookeeper)?$")

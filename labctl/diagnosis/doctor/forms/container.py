@@ -21,8 +21,15 @@ from labctl.diagnosis.doctor.model import (
 from labctl.diagnosis.notation import Notation
 from labctl.i18n.text import Text
 from node.config_keys import find_key
-from node.image.dialects import BITNAMI, CONFLUENT, DIALECTS, EXTRA, OFFICIAL, Dialect
-from node.image.variables import dialect_of
+from node.image.dialects import (
+    BITNAMI,
+    CONFLUENT,
+    DIALECTS,
+    EXTRA,
+    OFFICIAL,
+    Dialect,
+    dialect_of,
+)
 
 ORDINAL, SLOT = "$(pod-index)", "{{.Task.Slot}}"  # a copy's number, from 0 and from 1
 _TOOL_NAME = re.compile(r"exporter|operator|navigator|backup|\b(?:ui|web|cli|client)\b")
