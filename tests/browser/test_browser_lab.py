@@ -113,7 +113,7 @@ def test_caption_waits_for_the_timer_that_it_describes(url, tmp_path):
           return [text("#caption h2"), text(".silence"), text("#verdict")];
         })()""")
         assert (caption, timer) == ("The network splits in two.", "n2 is silent")
-        assert state.startswith("n2 leads")
+        assert state == "Writes hang", "nobody has timed out yet"
         reader.page.until(
             "document.querySelector('#caption').textContent.includes('times out')"
         )
@@ -470,7 +470,7 @@ def test_page_prompts_for_a_name_and_confirms_before_forfeiting_points(url, tmp_
         assert not reader.texts(".exercise"), "only the chosen one is offered"
         reader.fill("#student", "Ada")
         reader.click("#ex-begin")
-        reader.click("#up")
+        reader.type("up")
         question = " ".join(reader.output.split())  # the terminal wraps it
         assert "forfeits 2 points of kill-leader" in question
         reader.type("n")
