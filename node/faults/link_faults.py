@@ -50,7 +50,10 @@ NOTIFICATION = "NOTIFICATION"
 MESSAGE_TYPES = frozenset({NOTIFICATION, *PacketType.__members__})
 HELD_BYTES_MAX = 256 << 20  # bytes kept back on one connection before it is given up
 FAULTS_MAX = 256
-HEALED_DELAY_MAX_S = 1.0  # messages on their way arrive this soon after a delay ends
+# When a delay ends, messages on their way keep their time. After a long delay, that
+# would block the link until it times out, so they arrive soon instead.
+LONG_DELAY_MS = 10_000
+AFTER_LONG_DELAY_S = 1.0
 
 
 class LinkFault(NamedTuple):
@@ -267,8 +270,9 @@ class FaultyTransport:
 
     def reload_faults(self) -> None:
         """Reload the link's faults, and send the data that none of them holds."""
+        had_long_delay = self._has_long_delay()
         self._link_faults = self.faults.faults_to(self.sid) if self.sid >= 0 else []
-        if self._queue and not any(f.action == "delay" for f in self._link_faults):
+        if had_long_delay and not self._has_long_delay():
             self._shorten_delays()
         self._triggered_faults &= {fault.id for fault in self._link_faults}
         if self.opened_across_cut and not self.faults.cut(self.sid):
@@ -282,9 +286,12 @@ class FaultyTransport:
             # A busy link resumes once by itself.
             _loop().call_soon(self._update_reading)
 
+    def _has_long_delay(self) -> bool:
+        return any(fault.delay_ms >= LONG_DELAY_MS for fault in self._link_faults)
+
     def _shorten_delays(self) -> None:
         """Keep a delay that has ended from blocking the messages behind its last."""
-        latest_s = _loop().time() + HEALED_DELAY_MAX_S
+        latest_s = _loop().time() + AFTER_LONG_DELAY_S
         self._queue = deque(
             (latest_s if latest_s < due < math.inf else due, message)
             for due, message in self._queue

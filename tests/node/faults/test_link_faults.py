@@ -119,6 +119,20 @@ async def test_delayed_link_keeps_packet_order_and_closes_last() -> None:
 
 
 @run_in_event_loop
+async def test_only_the_end_of_a_long_delay_hurries_its_messages() -> None:
+    for delay_ms, arrival_s in ((6_000, 6.0), (30_000, 1.1)):
+        faults, wire, line = lab()
+        faults.handle(
+            b'{"to":2,"action":"delay","delay_ms":%d,"for_ms":100}' % delay_ms
+        )
+        line.write(PROPOSAL)
+        await asyncio.sleep(arrival_s - 0.01)
+        assert wire.sent == b"", delay_ms
+        await asyncio.sleep(0.02)
+        assert wire.sent == PROPOSAL, delay_ms
+
+
+@run_in_event_loop
 async def test_link_fault_expires_after_its_duration() -> None:
     faults, wire, line = lab()
     answer = faults.handle(b'{"to": 2, "action": "hold", "for_ms": 20}')
