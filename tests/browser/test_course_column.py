@@ -50,6 +50,8 @@ def test_card_explains_and_marks_only_after_its_commands(reader):
     assert reader.texts(".printout") == [], "the picture replaces the narration"
 
     reader.click("#card-next")
+    reader.click("#chapter > .run", 1)
+    assert "asks every server" not in shown_text(reader), "the write was skipped"
     for index in range(3):
         reader.click("#chapter > .run", index)
     assert "n2 reaches only 1 of 3" in reader.texts(".printout")[-1]

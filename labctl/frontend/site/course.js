@@ -3,7 +3,7 @@
 /** @import {Job} from "./session.js" */
 import { button, el, openDialog } from "../core/dom.js";
 import { language, t } from "../core/i18n.js";
-import { holdBack, lastCommands } from "./explanations.js";
+import { hasSkippedCommand, holdBack, lastCommands } from "./explanations.js";
 import { readSetting, writeSetting } from "./storage.js";
 
 /** @typedef {{id: number, title: string, cards: {heading: string, html: string, needs: string[]}[]}} Chapter `needs`: the commands that made the lab that a card describes. */
@@ -251,7 +251,8 @@ export class CoursePane {
   #showResult(command) {
     const verdict = () => this.#card.querySelector(":scope > .outcome:not(.held, :empty)");
     const shownBefore = verdict();
-    this.#explain(command);
+    const blocks = [...this.#explainable.keys()].filter((last) => last.matches("[data-outcome]"));
+    this.#explain(...blocks.filter((last) => !hasSkippedCommand(last)));
     const newVerdict = shownBefore ? null : verdict();
     if (this.#card.scrollHeight > this.#card.clientHeight) {
       this.#card.scrollTop += command.getBoundingClientRect().top - this.#card.getBoundingClientRect().top;

@@ -116,7 +116,7 @@ export class ExercisesPane {
     this.#studentLabel.hidden = Boolean(card?.title);
     box.replaceChildren(...(card?.title ? this.#stepOf(card) : this.#list()));
     if (step === this.#drawnStep) this.#scrollToNews();
-    else this.element.scrollTop = 0;
+    else this.#scrollToStart();
     this.#drawnStep = step;
     this.#drawnVerdicts = this.#verdicts.length;
     if (focused === false) return;
@@ -124,6 +124,11 @@ export class ExercisesPane {
       ? document.getElementById("ex-partners")
       : [...box.querySelectorAll("button")].find(({ textContent }) => textContent === focused);
     (same ?? this.element).focus({ preventScroll: true });
+  }
+
+  #scrollToStart() {
+    this.element.scrollTop = 0;
+    if (this.#drawnStep) this.#card.querySelector("h2")?.scrollIntoView({ block: "nearest" }); // on a phone, the page scrolls
   }
 
   get #verdicts() {

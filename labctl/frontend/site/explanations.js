@@ -30,3 +30,14 @@ export function holdBack(card, command, onSkip) {
   }
   if (command) card.append(button({ class: "plain skip" }, onSkip, t("course.skip")));
 }
+
+/**
+ * Whether a command of the block that ends with this one has not run. `up` may be left out.
+ * @param {Element} last
+ */
+export function hasSkippedCommand(last) {
+  for (let item = last.previousElementSibling; item?.matches(".run, .printout"); item = item.previousElementSibling) {
+    if (item.matches(`${COMMAND}:not([data-outcome], [data-afresh])`)) return true;
+  }
+  return false;
+}
