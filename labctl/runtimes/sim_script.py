@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from labctl.errors import ENVIRONMENT, LabError, newer_format_error
+from labctl.shipped import SHIPPED
 from labctl.system.atomic import write_atomically
 from labctl.system.clock import Clock
 
@@ -123,8 +124,7 @@ def is_cached_status_stale(folder: Path) -> bool:
 
 def last_edit_ns() -> int:
     """Return when the source of the simulated servers was last edited."""
-    root = Path(__file__).parents[2]
-    sources = (*root.glob("node/**/*.py"), *root.glob("simulator/**/*.py"))
+    sources = (*SHIPPED.glob("node/**/*.py"), *SHIPPED.glob("simulator/**/*.py"))
     return max(path.stat().st_mtime_ns for path in sources)
 
 
