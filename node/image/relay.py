@@ -5,13 +5,15 @@ bytes; so is a response, which is empty if the server does not listen. The relay
 when its input ends. It imports little, so that it starts quickly.
 """
 
+import _socket  # what the module `socket` is made of
 import sys
-from _socket import AF_UNIX, socket  # what the module `socket` is made of
+
+assert sys.platform != "win32"  # it runs in the image
 
 
 def forward(address: str, request: bytes) -> bytes:
     """Send one request; return all that the server sends before it closes."""
-    connection = socket(AF_UNIX)
+    connection = _socket.socket(_socket.AF_UNIX)
     try:
         connection.connect(address)
         connection.sendall(request)
