@@ -159,12 +159,16 @@ def has_quorum(project: ComposeProject) -> bool:
 
 
 def test_the_guides_steps_start_list_and_stop_a_quorum(project: ComposeProject) -> None:
-    up, ps, down = (words(line)[2:] for line in documented_lines("compose_steps"))
+    steps = (words(line)[2:] for line in documented_lines("compose_steps"))
+    up, ps, down, stop = steps
     project.run(*up)
     wait_for(lambda: has_quorum(project), "a quorum", project.states)
     assert "zoo3" in project.run(*ps)
-    project.run(*down)
+    project.run(*stop)
     assert not any(project.states())
+    assert "zoo3" in project.run(*ps, "-a")
+    project.run(*down)
+    assert "zoo3" not in project.run(*ps, "-a")
 
 
 @pytest.mark.full

@@ -91,7 +91,7 @@ groups:
   grader: [done]  # the loop over submissions
   image_tools: ["python3 -m node.image *", "nc *", "curl -f *", zkServer.sh status]
   compose: ["COMPOSE_PROJECT_NAME=* docker compose up"]
-  compose_steps: ["docker compose up --build -d", docker compose ps, docker compose down]
+  compose_steps: ["docker compose up --build -d", docker compose ps, docker compose down, docker compose stop]
   compose_offline: ["python3 -m pip download -d wheels *", "BASE_IMAGE=* docker compose *"]
   kubernetes: [labctl up --runtime kubernetes]
   swarm: [labctl restart all --rolling]
