@@ -159,8 +159,8 @@ def has_quorum(project: ComposeProject) -> bool:
 
 
 def test_the_guides_steps_start_list_and_stop_a_quorum(project: ComposeProject) -> None:
-    steps = (words(line)[2:] for line in documented_lines("compose_steps"))
-    up, ps, down, stop = steps
+    lines = sorted(set(documented_lines("compose_steps")))
+    down, ps, stop, up = (words(line)[2:] for line in lines)
     project.run(*up)
     wait_for(lambda: has_quorum(project), "a quorum", project.states)
     assert "zoo3" in project.run(*ps)
