@@ -29,12 +29,13 @@ OPTIONS = [
     *("getAcl -s /a", "getAcl /zookeeper/config"),
 ]
 ERRORS = ["set -v 7 /a 2", "delete /a", "create /a", "get a", "getAcl /no", "ls -R /no"]
-# Apache prints events on another thread. `sync` waits for that thread.
+# Apache prints events on another thread. So only commands that print nothing may fire a
+# watch, and `sync` then waits for that thread.
 WATCHES = [
     *("get -w /a", "set /a 2", "set /a 3", "sync /"),
     *("ls -R -w /a/b/d", "delete /a/b/d/e", "sync /"),
-    *("create /o", "get /o true", "set /o 1", "sync /", "ls /o watch", "create /o/p"),
-    *("sync /", "stat /o/p 1", "delete /o/p", "sync /"),
+    *("create /o", "get /o true", "set /o 1", "sync /", "create /o/p"),
+    *("ls /o watch", "stat /o/p 1", "delete /o/p", "sync /"),
     *("stat -w /a/c", "ls -w /", "deleteall /a", "sync /", "ls /", "deleteall /a"),
 ]
 
@@ -121,7 +122,7 @@ def test_session_and_watches_outlast_the_leader(program, tmp_path: Path) -> None
         with shell(program, "-server", follower.address) as cli:
             cli.type("create /fired", "get -w /fired", "set /fired 1", "create /data")
             cli.type("get -w /data", "stat -w /new", "create /dir", "ls -w /dir")
-            cli.type("create -e /mine")
+            cli.type("sync /", "create -e /mine")
             cli.until("Created /mine")
             cli.seen.clear()
             leader.stop()
