@@ -73,6 +73,14 @@ class Workload:
         before = counts()
         wait_for(lambda: all(map(int.__gt__, counts(), before)), "progress", counts)
 
+    def stop(self):
+        """Let the clients make progress once more, and end their requests."""
+        if not self.stop_event.is_set():
+            self.progress()
+        self.stop_event.set()
+        for task in self.tasks:
+            task.result(120)
+
     def verify(self, addresses):
         """Assert that no write is lost, and that all trees and digests are equal."""
         wait_for(
@@ -120,10 +128,7 @@ def under_load(cli):
         load.tasks.append(pool.submit(load.write))
         load.progress()
         yield load
-        load.progress()
-        load.stop_event.set()
-        for task in load.tasks:
-            task.result(120)
+        load.stop()
         load.verify(hosts.split(","))
 
 
