@@ -29,7 +29,7 @@ from node.wording.line import RELEASES, Release, logger_name
 if TYPE_CHECKING:
     from rich.table import Table
 
-_COLUMN_CELLS_MIN = 20
+_COLUMN_CELLS_MIN = 24
 _STACKED_INDENT = 10  # the width of the time column
 _EVENT_COLUMN_CELLS = 26  # what happened; the reason follows
 _ROW_EVENT_CELLS = 16  # the same in the summary

@@ -14,7 +14,7 @@ from labctl.lab.open_lab import OpenLab
 from node.config_keys import find_key, hide_secret, nearest_key
 
 _COMMENT_COLUMN = 44
-_COMMENT_CELLS_MIN = 24  # cells that a comment gets at least
+_COMMENT_CELLS_MIN = 24  # with less room, a comment goes above its line
 
 
 def explain_key(name: str) -> Iterator[Text]:
@@ -61,7 +61,11 @@ def _with_comment(lab: OpenLab, line: str, note: Text) -> str:
     gap = " " * max(2, _COMMENT_COLUMN - cell_len(line))
     if not out.is_terminal or cell_len(line + gap + comment) + 2 <= out.width:
         return f"{line}{gap}# {comment}"
-    pieces = fold(comment, max(_COMMENT_CELLS_MIN, out.width - _COMMENT_COLUMN - 2))
+    room = out.width - _COMMENT_COLUMN - 2
+    if room < _COMMENT_CELLS_MIN:
+        lines_above = "".join(f"# {piece}\n" for piece in fold(comment, out.width - 2))
+        return f"\n{lines_above}{line}"
+    pieces = fold(comment, room)
     inline_text = pieces.pop(0) if cell_len(line) < _COMMENT_COLUMN else ""
     later_lines = "".join(f"\n{'':{_COMMENT_COLUMN}}# {piece}" for piece in pieces)
     return (f"{line}{gap}# {inline_text}" if inline_text else line) + later_lines
