@@ -84,7 +84,7 @@ def _chapter_id(number: str) -> int:
 
 
 def _add_needed_commands(cards: list[dict[str, Any]]) -> None:
-    """Give each card the commands that made the lab it describes, as in a link."""
+    """Give each card the commands that make its lab, before and after its own."""
     commands: list[str] = []
     is_automatic = True  # no button has a part in them yet
     for card in cards:
@@ -101,6 +101,7 @@ def _add_needed_commands(cards: list[dict[str, Any]]) -> None:
             if command and command.scriptable and command.changes_lab:
                 commands.append(join_command(args))
                 is_automatic = False
+        card["leaves"] = list(commands)
 
 
 def _split_sections(body: str) -> list[tuple[str, list[str]]]:
@@ -155,7 +156,8 @@ def _fill_cards(blocks: list[str]) -> list[str]:
     """Split a section's blocks into cards."""
     groups: list[str] = []
     for block in filter(str.strip, blocks):
-        if groups and _belong_together(groups[-1], block):
+        is_first_command = len(groups) == 1 and block.startswith("<button")
+        if is_first_command or (groups and _belong_together(groups[-1], block)):
             groups[-1] += block
         else:
             groups.append(block)

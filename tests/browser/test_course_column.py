@@ -63,6 +63,46 @@ def test_card_explains_and_marks_only_after_its_commands(reader):
     assert VERDICT in shown_text(reader)
 
 
+def test_card_keeps_its_results_and_offers_its_own_lab_on_return(reader):
+    def ticks():
+        return len(reader.texts("#chapter > .run[data-outcome=done]"))
+
+    def turn(direction, count):
+        for _ in range(count):
+            reader.click(f"#card-{direction}")
+
+    predict_the_partition(reader)
+    for count in (2, 3):
+        for index in range(count):
+            reader.click("#chapter > .run", index)
+        printouts = reader.texts(".printout")
+        reader.click("#card-next")
+    reader.click("#card-back")
+    assert (ticks(), reader.texts(".printout")) == (3, printouts)
+    assert reader.texts(".skipped") == [], "no later command has run"
+
+    turn("next", 2)
+    reader.click("#chapter > .run")  # ends the partition
+    reader.reload()
+    turn("back", 2)
+    assert ticks() == 3
+    assert "moved on" in reader.texts(".skipped")[0]
+    reader.click(".skipped button")
+    assert ticks() == 0
+    for index in range(3):
+        reader.click("#chapter > .run", index)
+    assert reader.texts(".printout") == printouts
+    turn("next", 2)
+    assert ticks() == 0, "the partition has not ended in this lab"
+
+
+def test_no_server_stays_selected_when_the_lab_is_gone(reader):
+    reader.click(".server[data-key=n1]")
+    assert reader.texts("#moves .subject") == ["n1"]
+    reader.type("down --yes")
+    assert reader.texts("#moves .subject") == []
+
+
 def test_reader_may_read_on_without_running(reader):
     predict_the_partition(reader)
     reader.click(".skip")
@@ -75,6 +115,7 @@ def test_wrong_prediction_and_the_buttons_of_an_exercise_stay_in_view(reader):
     reader.fill("#student", "Ada")
     reader.click(".exercise[data-id=first-quorum]")
     assert "Start three servers" not in shown_text(reader, "#stage")
+    assert reader.texts("#card .run:disabled") == ["labctl up --nodes 4"]
     reader.click(".question button")
     reader.click("#card .run")
     assert "✕" in shown_text(reader, ".score[data-wrong]")

@@ -3,18 +3,25 @@
 /** @import {Job} from "./session.js" */
 import { button, el, openDialog } from "../core/dom.js";
 import { language, t } from "../core/i18n.js";
-import { hasSkippedCommand, holdBack, lastCommands } from "./explanations.js";
+import { CourseResults } from "./course-results.js";
+import { COMMAND, hasSkippedCommand, holdBack, lastCommands } from "./explanations.js";
 import { readSetting, writeSetting } from "./storage.js";
 
-/** @typedef {{id: number, title: string, cards: {heading: string, html: string, needs: string[]}[]}} Chapter `needs`: the commands that made the lab that a card describes. */
+/**
+ * @typedef {object} Card
+ * @property {string} heading
+ * @property {string} html
+ * @property {string[]} needs The commands that made the lab that it describes.
+ * @property {string[]} leaves The commands that made the lab once its own have run.
+ */
+/** @typedef {{id: number, title: string, cards: Card[]}} Chapter */
 
 /**
  * The needed commands that a lab has not run, or not in this order.
  * @param {string[]} needs
- * @param {string} link
+ * @param {string[]} done
  */
-function skippedCommands(needs, link) {
-  const done = new URLSearchParams(link).getAll("do");
+function skippedCommands(needs, done) {
   let from = 0;
   return needs.filter((command) => {
     const index = done.indexOf(command, from);
@@ -40,6 +47,7 @@ export class CoursePane {
   #explained = new Set(readSetting("explained") ?? []);
   /** @type {Map<Element, string>} The commands on this card that an explanation follows, with their keys in `#explained`. */
   #explainable = new Map();
+  #results;
 
   /**
    * @param {Lab} lab
@@ -48,6 +56,7 @@ export class CoursePane {
   constructor(lab, startExercise) {
     this.lab = lab;
     this.startExercise = startExercise;
+    this.#results = new CourseResults(lab);
   }
 
   /** @returns {Chapter[]} */
@@ -67,7 +76,10 @@ export class CoursePane {
     const position = chapters.indexOf(this.#chapter);
     place.card = Math.min(place.card, cards.length - 1);
     const drawn = [place.chapter, place.card, language()].join();
-    if (drawn === this.#drawn) return;
+    if (drawn === this.#drawn) {
+      this.#results.draw(this.#card); // it may be another lab
+      return;
+    }
     this.#drawn = drawn;
     const isLast = place.card === cards.length - 1;
     this.#chapters.replaceChildren(...chapters.map(({ id, title }) => el("option", { value: String(id) }, title)));
@@ -75,7 +87,10 @@ export class CoursePane {
     this.#card.innerHTML = cards[place.card].html; // our own, rendered when the site was built
     this.#card.prepend(cards[place.card].heading && el("h2", {}, cards[place.card].heading));
     this.#drawPredictions();
-    this.#findExplanations();
+    this.#results.addKeys(this.#card, place.chapter, cards.slice(0, place.card).map(({ html }) => html).join(""));
+    this.#explainable = new Map(lastCommands(this.#card).map((command) => [command, command.getAttribute("data-key") ?? ""]));
+    this.#results.draw(this.#card);
+    this.#drawExplanations();
     this.#card.scrollTop = 0;
     this.#count.textContent = `${place.card + 1} / ${cards.length}`;
     this.#previous.disabled = position === 0 && place.card === 0;
@@ -88,9 +103,9 @@ export class CoursePane {
   #turn(by) {
     const { chapter, card } = this.lab.place;
     const neighbour = this.chapters[this.chapters.indexOf(this.#chapter) + by];
-    if (this.#chapter.cards[card + by]) this.#turnTo(chapter, card + by, { prepare: by > 0 });
+    if (this.#chapter.cards[card + by]) this.#turnTo(chapter, card + by, { isBack: by < 0 });
     else if (by > 0) this.#turnTo(neighbour.id, 0, { leaveExercise: true });
-    else this.#turnTo(neighbour.id, Infinity);
+    else this.#turnTo(neighbour.id, Infinity, { isBack: true });
   }
 
   /**
@@ -98,24 +113,26 @@ export class CoursePane {
    * @param {number} chapter
    * @param {number} card
    */
-  #turnTo(chapter, card, { prepare = true, leaveExercise = false } = {}) {
+  #turnTo(chapter, card, { isBack = false, leaveExercise = false } = {}) {
     const { lab } = this;
     Object.assign(lab.place, { chapter, card });
     this.draw();
     lab.savePlace();
     this.#chapters.scrollIntoView({ block: "nearest" }); // on a phone, the page scrolls instead of the card
     const start = this.#card.querySelector("[data-start]")?.getAttribute("data-start");
-    if (!prepare) return;
-    if (!start) this.#offerSkipped();
+    if (!start || isBack) this.#offerCatchUp(isBack);
     else if (lab.place.exercise && !leaveExercise) this.#offerLab(start);
     else this.#prepareLab(start);
   }
 
-  /** If the card counts on commands that were not run, say so. Catching up starts afresh, because their order matters. */
-  #offerSkipped() {
+  /**
+   * If the lab is behind or ahead of the card, say so. Catching up starts afresh, because the order of commands matters.
+   * @param {boolean} isBack
+   */
+  #offerCatchUp(isBack) {
     const { lab } = this;
     const { session, stage } = lab.app;
-    const { needs } = this.#chapter.cards[lab.place.card];
+    const { needs, leaves } = this.#chapter.cards[lab.place.card];
     const drawn = this.#drawn;
     /** @param {Job} job */
     const catchUp = async (job) => {
@@ -126,14 +143,22 @@ export class CoursePane {
       this.#courseLink = session.link;
     };
     session.idle.then(() => {
-      const skipped = skippedCommands(needs, session.link);
-      if (!skipped.length || lab.place.exercise || drawn !== this.#drawn || this.#card.querySelector(".skipped")) return;
-      const commands = el("code", {}, skipped.length > 1 ? `${skipped[0]} …` : skipped[0]);
-      const offer = el("blockquote", { class: "offer skipped" }, el("span", {}, `${t("course.skipped")} `, commands), button({}, () => {
+      const hasCommands = Boolean(this.#card.querySelector(COMMAND));
+      if (!needs.length || (isBack && !hasCommands)) return;
+      if (lab.place.exercise || drawn !== this.#drawn || this.#card.querySelector(".skipped")) return;
+      const done = new URLSearchParams(session.link).getAll("do");
+      const skipped = skippedCommands(needs, done);
+      const hasOtherCommands = done.some((command, index) => command !== leaves[index]);
+      // A reader who goes forward knows about their own commands.
+      const isAhead = hasCommands && hasOtherCommands && (isBack || (!skipped.length && session.link === this.#courseLink));
+      if (!isAhead && !skipped.length) return;
+      const message = isAhead ? [t("course.ahead")] : [`${t("course.skipped")} `, el("code", {}, skipped.length > 1 ? `${skipped[0]} …` : skipped[0])];
+      const offer = el("blockquote", { class: "offer skipped" }, el("span", {}, ...message), button({}, () => {
         offer.remove();
+        this.#results.forget(this.#card);
         lab.queue(catchUp);
         stage.reveal();
-      }, t("course.catch-up")));
+      }, t(isAhead ? "course.rewind" : "course.catch-up")));
       this.#card.prepend(offer);
     });
   }
@@ -154,6 +179,7 @@ export class CoursePane {
   #prepareLab(start) {
     const { lab } = this;
     const { session, stage } = lab.app;
+    this.#results.forget(this.#card);
     // Python may still be starting, and until then the old leader would answer "Who will lead?".
     stage.element.classList.toggle("clearing", start === "down");
     lab.queue(async (job) => {
@@ -215,16 +241,6 @@ export class CoursePane {
       outcome.textContent = t(isRight ? "course.right" : "course.wrong", params);
       outcome.setAttribute("data-right", String(isRight));
     }
-  }
-
-  /** Commands are counted from the start of the chapter, as predictions are. */
-  #findExplanations() {
-    const { chapter, card } = this.lab.place;
-    const earlier = el("template");
-    earlier.innerHTML = this.#chapter.cards.slice(0, card).map(({ html }) => html).join("");
-    const commands = [...earlier.content.querySelectorAll(".run"), ...this.#card.querySelectorAll(".run")];
-    this.#explainable = new Map(lastCommands(this.#card).map((command) => [command, `${chapter} ${commands.indexOf(command)}`]));
-    this.#drawExplanations();
   }
 
   #drawExplanations() {
@@ -289,12 +305,14 @@ export class CoursePane {
     const { lab } = this;
     const { session } = lab.app;
     /** @param {number} code Some commands are meant to fail. */
-    const onExit = (code) => {
-      command.dataset.outcome = code === Number(command.dataset.code ?? 0) ? "done" : "failed";
-    };
+    const onExit = (code) => this.#results.setOutcome(command, code === Number(command.dataset.code ?? 0) ? "done" : "failed");
     const block = command.closest("#chapter > *") ?? command; // an inline command's paragraph
     /** @param {HTMLElement} printout */
-    const onText = (printout) => block.after(printout);
+    const onText = (printout) => {
+      block.after(printout);
+      this.#results.setPrintout(command, printout);
+    };
+    if ("afresh" in command.dataset) this.#results.forget(this.#card, command);
     lab.queue(async (job) => {
       if ("afresh" in command.dataset) await this.#clearLab(job);
       const isCourseLab = session.link === this.#courseLink;

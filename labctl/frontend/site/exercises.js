@@ -40,6 +40,9 @@ function markView([passed, title, score, most, details, reply, isWrong]) {
     el("span", {}, ...prose(title), details && el("small", {}, details), reply && el("small", {}, ...prose(reply))));
 }
 
+/** @param {string} line It can be read while the student predicts, and run afterwards. */
+const lockedCommand = (line) => el("button", { type: "button", class: "run", disabled: true, title: t("ex.predict-first") }, line);
+
 export class ExercisesPane {
   #student = el("input", { id: "student", type: "text", autocomplete: "name", required: true });
   #studentLabel = el("label", {}, el("span", { "data-text": "ex.student" }), this.#student);
@@ -227,7 +230,7 @@ export class ExercisesPane {
       el("p", {}, ...prose(card.text)),
       ...card.first.flatMap(command),
       ...card.questions.map((question) => this.#questionForm(question)),
-      ...card.commands.flatMap(command),
+      ...(card.questions.every(({ answer }) => answer) ? card.commands.flatMap(command) : card.commands.map(lockedCommand)),
       files.length ? el("details", {}, el("summary", {}, t("ex.files")), el("div", { class: "buttons" }, ...files)) : "",
       ...card.hints.map((hint) => el("blockquote", {}, ...prose(hint))),
       ...card.marks.map(markView),

@@ -2,7 +2,7 @@
 import { button } from "../core/dom.js";
 import { t } from "../core/i18n.js";
 
-const COMMAND = ".run:not(.inline, [data-exercise])";
+export const COMMAND = ".run:not(.inline, [data-exercise])";
 
 /**
  * The last button of each block of commands that something follows.

@@ -258,10 +258,11 @@ export class Stage {
 
   #drawMoves() {
     const { moves } = this.options;
+    const { latest, sids } = this.player.timeline;
+    if (!sids.length) this.picture.selection = null;
     const { selection } = this.picture;
     this.#moves.hidden = !moves;
     if (!moves) return;
-    const { latest, sids } = this.player.timeline;
     const offered = [...(selection ? [] : this.#stepMoves()), ...(sids.length ? moves(selection, latest) : [])];
     const movable = sids.filter((sid) => moves({ kind: "server", sid }, latest).length);
     const servers = movable.length > 0;

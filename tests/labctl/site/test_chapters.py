@@ -137,12 +137,13 @@ def test_every_button_of_a_chapter_ends_as_its_card_expects(index, tmp_path):
         def run(line):
             return json.loads(tab.ask("do", json.dumps({"line": line})))
 
+        def commands_in_link():
+            return parse_qs(json.loads(tab.ask("events?after=-0", "{}"))["link"])["do"]
+
         for item in chapters("en")[index]["cards"]:
             card = item["html"]
-            if item["needs"]:  # the page looks for them in the lab's link
-                link = json.loads(tab.ask("events?after=-0", "{}"))["link"]
-                done = iter(parse_qs(link)["do"])
-                assert all(command in done for command in item["needs"]), link
+            if item["needs"]:
+                assert commands_in_link() == item["needs"]
             for start in re.findall(r'data-start="(.*?)"', card):
                 run("down --yes")
                 assert start == "down" or run(start)["code"] == 0
@@ -152,6 +153,8 @@ def test_every_button_of_a_chapter_ends_as_its_card_expects(index, tmp_path):
                 code = re.search(r'data-code="(\d+)"', attributes)
                 result = run(line)
                 assert result["code"] == (int(code[1]) if code else 0), (line, result)
+            if item["needs"]:
+                assert commands_in_link() == item["leaves"]
 
 
 def test_chapter_commands_are_rendered_as_buttons(tmp_path):
