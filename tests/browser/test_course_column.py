@@ -52,6 +52,7 @@ def test_card_explains_and_marks_only_after_its_commands(reader):
     reader.click("#card-next")
     reader.click("#chapter > .run", 1)
     assert "asks every server" not in shown_text(reader), "the write was skipped"
+    assert reader.texts(".printout")[0] in shown_text(reader)
     for index in range(3):
         reader.click("#chapter > .run", index)
     assert "n2 reaches only 1 of 3" in reader.texts(".printout")[-1]
@@ -85,7 +86,7 @@ def test_card_keeps_its_results_and_offers_its_own_lab_on_return(reader):
     reader.click("#chapter > .run")  # ends the partition
     reader.reload()
     turn("back", 2)
-    assert ticks() == 3
+    assert (ticks(), reader.texts(".printout")) == (3, printouts)
     assert "moved on" in reader.texts(".skipped")[0]
     reader.click(".skipped button")
     assert ticks() == 0

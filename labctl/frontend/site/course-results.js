@@ -1,12 +1,12 @@
 // What the course's commands did, so that a card looks the same when the reader returns to it.
 /** @import {Lab} from "./lab.js" */
+/** @import {Span} from "./session.js" */
 import { el } from "../core/dom.js";
 import { COMMAND } from "./explanations.js";
+import { printout } from "./terminal.js";
 
-/** Ticks are saved with the lab. Printouts last until the page is closed. */
+/** The results are saved with the lab. Those of commands within a paragraph are not kept. */
 export class CourseResults {
-  /** @type {Map<string, HTMLElement>} */
-  #printouts = new Map();
   #chapter = 0;
   /** The number of this card's first command, counted from the start of the chapter. */
   #first = 0;
@@ -32,14 +32,13 @@ export class CourseResults {
 
   /** @param {HTMLElement} card */
   draw(card) {
+    const { outcomes, printouts } = this.lab.place;
     for (const command of card.querySelectorAll(COMMAND)) {
       const key = command.getAttribute("data-key") ?? "";
-      const outcome = this.lab.place.outcomes[key];
-      const printout = this.#printouts.get(key);
-      if (outcome) command.setAttribute("data-outcome", outcome);
+      if (outcomes[key]) command.setAttribute("data-outcome", outcomes[key]);
       else command.removeAttribute("data-outcome");
-      if (outcome && printout) command.after(printout);
-      else printout?.remove();
+      if (command.nextElementSibling?.matches(".printout")) command.nextElementSibling.remove();
+      if (printouts[key]) command.after(printout(printouts[key]));
     }
   }
 
@@ -52,15 +51,15 @@ export class CourseResults {
     command.dataset.outcome = outcome;
     if (!key) return;
     this.lab.place.outcomes[key] = outcome;
-    this.#printouts.delete(key);
+    delete this.lab.place.printouts[key];
   }
 
   /**
    * @param {HTMLElement} command
-   * @param {HTMLElement} printout
+   * @param {Span[]} spans
    */
-  setPrintout(command, printout) {
-    if (command.dataset.key) this.#printouts.set(command.dataset.key, printout);
+  setPrintout(command, spans) {
+    if (command.dataset.key) this.lab.place.printouts[command.dataset.key] = spans;
   }
 
   /**
@@ -69,11 +68,13 @@ export class CourseResults {
    * @param {HTMLElement} [from] One of its commands; by default the first.
    */
   forget(card, from) {
-    const { outcomes } = this.lab.place;
+    const { outcomes, printouts } = this.lab.place;
     const first = this.#first + (from ? [...card.querySelectorAll(COMMAND)].indexOf(from) : 0);
     for (const key of Object.keys(outcomes)) {
       const [kind, chapter, number] = key.split(" ");
-      if (kind === "course" && Number(chapter) === this.#chapter && Number(number) >= first) delete outcomes[key];
+      if (kind !== "course" || Number(chapter) !== this.#chapter || Number(number) < first) continue;
+      delete outcomes[key];
+      delete printouts[key];
     }
     this.draw(card);
   }

@@ -1,11 +1,12 @@
 // The course, one card at a time. labctl/site/chapters.py makes the cards from the Markdown.
 /** @import {Lab} from "./lab.js" */
-/** @import {Job} from "./session.js" */
+/** @import {Job, Span} from "./session.js" */
 import { button, el, openDialog } from "../core/dom.js";
 import { language, t } from "../core/i18n.js";
 import { CourseResults } from "./course-results.js";
 import { COMMAND, hasSkippedCommand, holdBack, lastCommands } from "./explanations.js";
 import { readSetting, writeSetting } from "./storage.js";
+import { printout } from "./terminal.js";
 
 /**
  * @typedef {object} Card
@@ -77,7 +78,7 @@ export class CoursePane {
     place.card = Math.min(place.card, cards.length - 1);
     const drawn = [place.chapter, place.card, language()].join();
     if (drawn === this.#drawn) {
-      this.#results.draw(this.#card); // it may be another lab
+      this.#drawResults(); // it may be another lab
       return;
     }
     this.#drawn = drawn;
@@ -89,8 +90,7 @@ export class CoursePane {
     this.#drawPredictions();
     this.#results.addKeys(this.#card, place.chapter, cards.slice(0, place.card).map(({ html }) => html).join(""));
     this.#explainable = new Map(lastCommands(this.#card).map((command) => [command, command.getAttribute("data-key") ?? ""]));
-    this.#results.draw(this.#card);
-    this.#drawExplanations();
+    this.#drawResults();
     this.#card.scrollTop = 0;
     this.#count.textContent = `${place.card + 1} / ${cards.length}`;
     this.#previous.disabled = position === 0 && place.card === 0;
@@ -243,6 +243,11 @@ export class CoursePane {
     }
   }
 
+  #drawResults() {
+    this.#results.draw(this.#card);
+    this.#drawExplanations();
+  }
+
   #drawExplanations() {
     const [waiting] = [...this.#explainable].find(([, key]) => !this.#explained.has(key)) ?? [];
     holdBack(this.#card, waiting, () => {
@@ -307,10 +312,10 @@ export class CoursePane {
     /** @param {number} code Some commands are meant to fail. */
     const onExit = (code) => this.#results.setOutcome(command, code === Number(command.dataset.code ?? 0) ? "done" : "failed");
     const block = command.closest("#chapter > *") ?? command; // an inline command's paragraph
-    /** @param {HTMLElement} printout */
-    const onText = (printout) => {
-      block.after(printout);
-      this.#results.setPrintout(command, printout);
+    /** @param {Span[]} spans */
+    const onText = (spans) => {
+      block.after(printout(spans));
+      this.#results.setPrintout(command, spans);
     };
     if ("afresh" in command.dataset) this.#results.forget(this.#card, command);
     lab.queue(async (job) => {

@@ -1,10 +1,12 @@
 // The exercises: a list, and the current step of one. Every button runs a command.
 /** @import {Lab} from "./lab.js" */
+/** @import {Span} from "./session.js" */
 import { commandLine } from "../core/commands.js";
 import { button, el, singleClick } from "../core/dom.js";
 import { language, t } from "../core/i18n.js";
 import { partnerOptions, partnersField } from "./partners.js";
 import { storageNotice } from "./storage.js";
+import { printout } from "./terminal.js";
 
 /** @typedef {{ask: string, words: string[], options: string[], choices: string[], answer: string}} Question */
 /** @typedef {[passed: boolean, title: string, score: number, most: number, details: string, reply: string, isWrong: boolean]} Mark */
@@ -53,10 +55,8 @@ export class ExercisesPane {
   #chosen = "";
   #drawnStep = "";
   #nextRefused = false;
-  /** The last step whose verdicts Check has shown. */
-  #checkedStep = "";
-  /** The text of the last button that printed any; it stands below that button. */
-  #printout = { key: "", element: /** @type {HTMLElement} */ (el("pre")), isNew: false };
+  /** The key of a button that has printed text since the card was drawn. */
+  #newPrintout = "";
   #drawnVerdicts = 0;
 
   /**
@@ -140,28 +140,38 @@ export class ExercisesPane {
 
   /** Bring new text or a new verdict into view. On a phone, that would take the picture away while it plays. */
   #scrollToNews() {
-    const { element, isNew } = this.#printout;
+    const text = [...this.#card.querySelectorAll(".printout")].find((one) => one.getAttribute("data-key") === this.#newPrintout);
     const hasOwnScrollBar = this.element.scrollHeight > this.element.clientHeight;
-    this.#printout.isNew = false;
-    if (isNew) element.scrollIntoView({ block: "nearest" });
+    this.#newPrintout = "";
+    if (text) text.scrollIntoView({ block: "nearest" });
     else if (hasOwnScrollBar && this.#verdicts.length > this.#drawnVerdicts) this.#verdicts[0].scrollIntoView({ block: "start" });
   }
 
   /**
-   * The options with which a button's text appears on the card.
+   * The options with which a button's text appears on the card. Earlier steps' texts are dropped.
+   * @param {Card} card
    * @param {string} key
    */
-  #printBelow(key) {
-    /** @param {HTMLElement} element */
-    const onText = (element) => {
-      this.#printout = { key, element, isNew: true };
+  #printBelow(card, key) {
+    /** @param {Span[]} spans */
+    const onText = (spans) => {
+      const { printouts } = this.lab.place;
+      for (const other of Object.keys(printouts)) {
+        if (!other.startsWith("course ") && !other.startsWith(`${card.attempt} ${card.step} `)) delete printouts[other];
+      }
+      printouts[key] = spans;
+      this.#newPrintout = key;
     };
     return { onText, beside: this.#card };
   }
 
   /** @param {string} key */
   #printoutOf(key) {
-    return this.#printout.key === key ? this.#printout.element : "";
+    const spans = this.lab.place.printouts[key];
+    if (!spans) return "";
+    const element = printout(spans);
+    element.dataset.key = key;
+    return element;
   }
 
   /** @returns {{id: string, name: string, title: string, minutes: number}[]} */
@@ -198,9 +208,9 @@ export class ExercisesPane {
       /** @param {number} code */
       const onExit = (code) => {
         this.#nextRefused = name === "next" && code !== 0;
-        if (name === "check" && code === 0) this.#checkedStep = `${card.attempt} ${card.step}`;
+        if (name === "check" && code === 0) lab.place.outcomes[checkKey] = "done";
       };
-      const options = { quiet: true, download: name === "submit", onExit, ...(name === "check" && this.#printBelow(checkKey)) };
+      const options = { quiet: true, download: name === "submit", onExit, ...(name === "check" && this.#printBelow(card, checkKey)) };
       const line = () => commandLine(["ex", name, ...(name === "submit" ? partnerOptions(card.id) : [])]);
       return button({ id: `ex-${name}` }, singleClick(() => lab.run(line(), options)), label);
     };
@@ -213,14 +223,15 @@ export class ExercisesPane {
         const isDone = code === 0 || (code === EXIT_PARTLY && line.startsWith("labctl call "));
         lab.place.outcomes[key] = isDone ? "done" : "failed";
         this.#nextRefused = false;
-        this.#printout.key = "";
+        delete lab.place.printouts[key];
+        delete lab.place.printouts[checkKey]; // its marks are out of date
         const { stage } = lab.app;
         if (stage.player.playing) stage.reveal();
       };
-      const run = () => lab.run(line, { onExit, ...this.#printBelow(key) });
+      const run = () => lab.run(line, { onExit, ...this.#printBelow(card, key) });
       return [button({ class: "run", "data-outcome": lab.place.outcomes[key] ?? "" }, run, line), this.#printoutOf(key)];
     };
-    const hasUnseenVerdicts = card.previous.length > 0 && this.#checkedStep !== `${card.attempt} ${card.step - 1}`;
+    const hasUnseenVerdicts = card.previous.length > 0 && !lab.place.outcomes[`${card.attempt} ${card.step - 1} check`];
     const files = card.files.map(([name, line]) => button({}, () => lab.run(line), name));
     return [
       el("div", { class: "title-row" },

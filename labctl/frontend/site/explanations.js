@@ -23,10 +23,11 @@ export function lastCommands(card) {
  */
 export function holdBack(card, command, onSkip) {
   card.querySelector(".skip")?.remove();
+  const lastShown = command?.nextElementSibling?.matches(".printout") ? command.nextElementSibling : command;
   let isHeld = false;
   for (const child of card.children) {
     child.classList.toggle("held", isHeld);
-    isHeld ||= child === command;
+    isHeld ||= child === lastShown;
   }
   if (command) card.append(button({ class: "plain skip" }, onSkip, t("course.skip")));
 }

@@ -9,7 +9,7 @@ import { LANGUAGES, language, t } from "../core/i18n.js";
 import { STORY } from "../core/timeline.js";
 import { base64Of, download } from "./files.js";
 import { keyOf, requestPersistence, saveLab, setUnsavedCommand, takeUnsavedCommand } from "./storage.js";
-import { Terminal, printout } from "./terminal.js";
+import { Terminal } from "./terminal.js";
 
 /**
  * @typedef {object} RunOptions
@@ -19,7 +19,7 @@ import { Terminal, printout } from "./terminal.js";
  * @property {boolean} [download] Download the files that it writes.
  * @property {boolean} [quiet] Its result is shown elsewhere, so the terminal stays folded.
  * @property {Element} [beside] The button that runs it. The terminal stays folded, and `onText` gets text of this width.
- * @property {(printout: HTMLElement) => void} [onText] Shows the output, if the picture does not say it all.
+ * @property {(spans: Span[]) => void} [onText] Shows the output, if the picture does not say it all.
  */
 
 const FILE_BYTES_MAX = 20e6;
@@ -35,7 +35,11 @@ export class Lab extends EventTarget {
   link = "";
   linkLimitMs = 60_000;
   /** Where the reader is in the course and the exercises; saved with the lab. */
-  place = { pane: "course", chapter: 0, card: 0, exercise: "", outcomes: /** @type {Record<string, string>} */ ({}) };
+  place = {
+    pane: "course", chapter: 0, card: 0, exercise: "",
+    outcomes: /** @type {Record<string, string>} */ ({}),
+    printouts: /** @type {Record<string, Span[]>} */ ({}),
+  };
   /** @type {{line: string, options: RunOptions} | null} The command that waits for input. */
   waiting = null;
   #loaded = false;
@@ -78,6 +82,7 @@ export class Lab extends EventTarget {
     this.waiting = null;
     this.place.exercise = saved?.exercise ?? "";
     this.place.outcomes = saved?.outcomes ?? {};
+    this.place.printouts = saved?.printouts ?? {};
     this.terminal.clear();
     if (!saved) return;
     const pane = saved.pane === "terminal" ? undefined : saved.pane;
@@ -199,7 +204,7 @@ export class Lab extends EventTarget {
     const isText = !result.waits && !result.edit && !(drawn && result.narration);
     if (isText && !drawn) terminal.showFromStart(output);
     if (result.waits || (isText && !drawn && !options.quiet && !options.onText)) terminal.unfold();
-    if (isText && options.onText) options.onText(printout(result.spans));
+    if (isText && options.onText) options.onText(result.spans);
     else if (result.error && !drawn && !terminal.element.open) stage.notify(result.error);
     if (result.differs) stage.notify(t("differs"));
     if (result.waits) terminal.input.focus();

@@ -20,6 +20,7 @@ import { t } from "../core/i18n.js";
  * @property {number} [key] The same in every save of one lab.
  * @property {string} [exercise] The title of the exercise that is under way.
  * @property {Recording} [preview] Shown until Python has started.
+ * @property {Record<string, Span[]>} [printouts] The text below the buttons of the course and of an exercise's step.
  */
 
 const siteName = () => `quorumlab ${location.pathname.replace(/index\.html$/, "")}`;
