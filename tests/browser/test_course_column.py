@@ -87,7 +87,7 @@ def test_card_keeps_its_results_and_offers_its_own_lab_on_return(reader):
     reader.reload()
     turn("back", 2)
     assert (ticks(), reader.texts(".printout")) == (3, printouts)
-    assert "moved on" in reader.texts(".skipped")[0]
+    assert "other commands" in reader.texts(".skipped")[0]
     reader.click(".skipped button")
     assert ticks() == 0
     for index in range(3):
@@ -95,6 +95,40 @@ def test_card_keeps_its_results_and_offers_its_own_lab_on_return(reader):
     assert reader.texts(".printout") == printouts
     turn("next", 2)
     assert ticks() == 0, "the partition has not ended in this lab"
+
+
+def test_card_notices_the_readers_own_move_also_after_a_reload(reader):
+    predict_the_partition(reader)
+    for index in range(2):
+        reader.click("#chapter > .run", index)
+    reader.click("#card-next")
+    assert reader.texts(".skipped") == []
+    reader.click("[data-move=kill-leader]")
+    assert "other commands" in reader.texts(".skipped")[0]
+    reader.reload()
+    assert "other commands" in reader.texts(".skipped")[0]
+    reader.click("#undo")
+    assert reader.texts(".skipped") == []
+
+
+def test_step_that_went_wrong_can_be_started_again_with_a_button(reader):
+    reader.click("#tab-exercises")
+    reader.fill("#student", "Ada")
+    reader.click(".exercise[data-id=kill-leader]")
+    reader.click(".question button")
+    for index in (0, 2, 1):
+        reader.click("#card .run", index)
+    reader.click("#ex-check")
+    assert "labctl ex retry" in shown_text(reader, "#card")
+    reader.reload()
+    reader.click("#ex-retry")
+    assert reader.texts("#card .printout, #card .run[data-outcome=done]") == []
+    for index in range(3):
+        reader.click("#card .run", index)
+    reader.click("#ex-next")
+    assert "Step 2" in reader.texts("#card h2")[0]
+    reader.click("#ex-all")
+    assert reader.page.evaluate("document.querySelector('#student').value") == "Ada"
 
 
 def test_no_server_stays_selected_when_the_lab_is_gone(reader):

@@ -17,20 +17,6 @@ import { printout } from "./terminal.js";
  */
 /** @typedef {{id: number, title: string, cards: Card[]}} Chapter */
 
-/**
- * The needed commands that a lab has not run, or not in this order.
- * @param {string[]} needs
- * @param {string[]} done
- */
-function skippedCommands(needs, done) {
-  let from = 0;
-  return needs.filter((command) => {
-    const index = done.indexOf(command, from);
-    if (index >= 0) from = index + 1;
-    return index < 0;
-  });
-}
-
 export class CoursePane {
   #chapters = el("select", { id: "chapters", "data-label": "chapter", onchange: (event) => this.#turnTo(Number(event.target.value), 0) });
   #card = el("div", { id: "chapter", class: "prose", onclick: (event) => this.#onClick(event) });
@@ -58,6 +44,7 @@ export class CoursePane {
     this.lab = lab;
     this.startExercise = startExercise;
     this.#results = new CourseResults(lab);
+    lab.addEventListener("change", () => this.checkLab());
   }
 
   /** @returns {Chapter[]} */
@@ -120,47 +107,54 @@ export class CoursePane {
     lab.savePlace();
     this.#chapters.scrollIntoView({ block: "nearest" }); // on a phone, the page scrolls instead of the card
     const start = this.#card.querySelector("[data-start]")?.getAttribute("data-start");
-    if (!start || isBack) this.#offerCatchUp(isBack);
+    if (!start || isBack) this.checkLab();
     else if (lab.place.exercise && !leaveExercise) this.#offerLab(start);
     else this.#prepareLab(start);
   }
 
-  /**
-   * If the lab is behind or ahead of the card, say so. Catching up starts afresh, because the order of commands matters.
-   * @param {boolean} isBack
-   */
-  #offerCatchUp(isBack) {
+  /** If the lab is not the one that the card describes, say so once it is idle. */
+  checkLab() {
     const { lab } = this;
-    const { session, stage } = lab.app;
-    const { needs, leaves } = this.#chapter.cards[lab.place.card];
-    const drawn = this.#drawn;
-    /** @param {Job} job */
-    const catchUp = async (job) => {
+    lab.app.session.idle.then(() => {
+      const mismatch = lab.place.exercise ? null : this.#mismatch();
+      this.#card.querySelector(".skipped")?.remove();
+      if (!mismatch) return;
+      const offer = el("blockquote", { class: "offer skipped" }, el("span", {}, ...mismatch.message), button({}, () => {
+        offer.remove();
+        this.#catchUp();
+      }, mismatch.action));
+      this.#card.prepend(offer);
+    });
+  }
+
+  /** @returns {{message: (string | Element)[], action: string} | null} */
+  #mismatch() {
+    const { needs = [], leaves = [] } = this.#chapter.cards[this.lab.place.card] ?? {};
+    if (!needs.length) return null;
+    const done = new URLSearchParams(this.lab.app.session.link).getAll("do");
+    if (done.some((command, index) => command !== leaves[index])) {
+      const describesLab = this.#card.querySelector(`${COMMAND}, .outcome`);
+      return describesLab && { message: [t("course.ahead")], action: t("course.rewind") };
+    }
+    const skipped = needs.slice(done.length);
+    if (!skipped.length) return null;
+    const commands = el("code", {}, skipped.length > 1 ? `${skipped[0]} …` : skipped[0]);
+    return { message: [`${t("course.skipped")} `, commands], action: t("course.catch-up") };
+  }
+
+  /** Make the card's lab. This starts afresh, because the order of the commands matters. */
+  #catchUp() {
+    const { lab } = this;
+    const { needs } = this.#chapter.cards[lab.place.card];
+    this.#results.forget(this.#card);
+    lab.queue(async (job) => {
       await this.#clearLab(job);
       for (const command of needs) {
         if (!lab.waiting) await lab.execute(job, `labctl ${command}`, { quiet: true });
       }
-      this.#courseLink = session.link;
-    };
-    session.idle.then(() => {
-      const hasCommands = Boolean(this.#card.querySelector(COMMAND));
-      if (!needs.length || (isBack && !hasCommands)) return;
-      if (lab.place.exercise || drawn !== this.#drawn || this.#card.querySelector(".skipped")) return;
-      const done = new URLSearchParams(session.link).getAll("do");
-      const skipped = skippedCommands(needs, done);
-      const hasOtherCommands = done.some((command, index) => command !== leaves[index]);
-      // A reader who goes forward knows about their own commands.
-      const isAhead = hasCommands && hasOtherCommands && (isBack || (!skipped.length && session.link === this.#courseLink));
-      if (!isAhead && !skipped.length) return;
-      const message = isAhead ? [t("course.ahead")] : [`${t("course.skipped")} `, el("code", {}, skipped.length > 1 ? `${skipped[0]} …` : skipped[0])];
-      const offer = el("blockquote", { class: "offer skipped" }, el("span", {}, ...message), button({}, () => {
-        offer.remove();
-        this.#results.forget(this.#card);
-        lab.queue(catchUp);
-        stage.reveal();
-      }, t(isAhead ? "course.rewind" : "course.catch-up")));
-      this.#card.prepend(offer);
+      this.#courseLink = lab.app.session.link;
     });
+    lab.app.stage.reveal();
   }
 
   /** @param {string} start */

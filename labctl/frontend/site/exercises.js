@@ -15,6 +15,7 @@ import { printout } from "./terminal.js";
  * @typedef {object} Card
  * @property {string} id
  * @property {number} attempt
+ * @property {string} student
  * @property {string} title
  * @property {number} step
  * @property {number} steps
@@ -43,7 +44,7 @@ function markView([passed, title, score, most, details, reply, isWrong]) {
 }
 
 /** @param {string} line It can be read while the student predicts, and run afterwards. */
-const lockedCommand = (line) => el("button", { type: "button", class: "run", disabled: true, title: t("ex.predict-first") }, line);
+const lockedCommand = (line) => el("button", { type: "button", class: "run", disabled: true }, line);
 
 export class ExercisesPane {
   #student = el("input", { id: "student", type: "text", autocomplete: "name", required: true });
@@ -117,6 +118,7 @@ export class ExercisesPane {
     const isTyping = document.activeElement?.id === "ex-partners";
     const step = `${card?.id} ${card?.step}`;
     this.#studentLabel.hidden = Boolean(card?.title);
+    this.#student.value ||= card?.student ?? "";
     box.replaceChildren(...(card?.title ? this.#stepOf(card) : this.#list()));
     if (step === this.#drawnStep) this.#scrollToNews();
     else this.#scrollToStart();
@@ -224,7 +226,6 @@ export class ExercisesPane {
         lab.place.outcomes[key] = isDone ? "done" : "failed";
         this.#nextRefused = false;
         delete lab.place.printouts[key];
-        delete lab.place.printouts[checkKey]; // its marks are out of date
         const { stage } = lab.app;
         if (stage.player.playing) stage.reveal();
       };
@@ -232,6 +233,8 @@ export class ExercisesPane {
       return [button({ class: "run", "data-outcome": lab.place.outcomes[key] ?? "" }, run, line), this.#printoutOf(key)];
     };
     const hasUnseenVerdicts = card.previous.length > 0 && !lab.place.outcomes[`${card.attempt} ${card.step - 1} check`];
+    const hasPredicted = card.questions.every(({ answer }) => answer);
+    const isChecked = lab.terminal.history.at(-1) === "labctl ex check"; // any later command outdates its text
     const files = card.files.map(([name, line]) => button({}, () => lab.run(line), name));
     return [
       el("div", { class: "title-row" },
@@ -241,11 +244,13 @@ export class ExercisesPane {
       el("p", {}, ...prose(card.text)),
       ...card.first.flatMap(command),
       ...card.questions.map((question) => this.#questionForm(question)),
-      ...(card.questions.every(({ answer }) => answer) ? card.commands.flatMap(command) : card.commands.map(lockedCommand)),
+      ...(hasPredicted ? card.commands.flatMap(command) : card.commands.map(lockedCommand)),
+      !hasPredicted && card.commands.length ? el("p", { class: "note" }, t("ex.predict-first")) : "",
       files.length ? el("details", {}, el("summary", {}, t("ex.files")), el("div", { class: "buttons" }, ...files)) : "",
       ...card.hints.map((hint) => el("blockquote", {}, ...prose(hint))),
       ...card.marks.map(markView),
-      this.#printoutOf(checkKey),
+      isChecked ? this.#printoutOf(checkKey) : "",
+      (isChecked || this.#nextRefused) && this.#keysOf(card).some((key) => key !== checkKey) ? this.#retryButton(card) : "",
       el("div", { class: "buttons pinned-actions" },
         this.#nextRefused && el("blockquote", { role: "status" }, t("ex.unfinished")),
         action("check"), card.cost !== null && action("hint", t("ex.hint", card)),
@@ -253,6 +258,29 @@ export class ExercisesPane {
       partnersField("ex-partners", card.id),
       storageNotice(),
     ];
+  }
+
+  /**
+   * The keys of the step's buttons that have been used.
+   * @param {Card} card
+   */
+  #keysOf(card) {
+    return Object.keys(this.lab.place.outcomes).filter((key) => key.startsWith(`${card.attempt} ${card.step} `));
+  }
+
+  /** @param {Card} card */
+  #retryButton(card) {
+    const { lab } = this;
+    /** @param {number} code */
+    const onExit = (code) => {
+      if (code !== 0) return;
+      this.#nextRefused = false;
+      for (const key of this.#keysOf(card)) {
+        delete lab.place.outcomes[key];
+        delete lab.place.printouts[key];
+      }
+    };
+    return button({ id: "ex-retry" }, singleClick(() => lab.run("labctl ex retry --yes", { quiet: true, onExit })), t("ex.retry"));
   }
 
   /** @param {Question} question */

@@ -109,6 +109,7 @@ export class LabScreen {
       if (!job.isCurrent()) return;
       lab.showAddress();
       this.#drawEmpty();
+      this.course.checkLab();
     }).then(() => visit === this.#opened && stage.overlay.querySelector("#loading")?.remove());
   }
 
