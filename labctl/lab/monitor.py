@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from labctl.config.topology import Topology
 from labctl.console.line import STORY, Line
-from labctl.errors import CONFLICT, USAGE, LabError
+from labctl.errors import CONFLICT, TIMED_OUT, LabError
 from labctl.events.cluster_state import (
     ClusterState,
     NodeState,
@@ -197,11 +197,11 @@ class EventMonitor:
             clock.sleep(poll_s)
 
     def check_exceptions(self) -> None:
-        """Raise LabError if a running server's code has raised an exception."""
+        """End a wait that a server's exception dooms, with a timeout's exit code."""
         for sid, (place, error) in self.exceptions.items():
             if sid in self.expected:
                 why = f"{place}: {error}"
-                raise LabError.of("source.raised", USAGE, sid=sid, why=why)
+                raise LabError.of("source.raised", TIMED_OUT, sid=sid, why=why)
 
     def narrate_pending(self) -> None:
         """Narrate the events that are still held back, for a stop in a debugger.

@@ -7,7 +7,7 @@ import sys
 
 import pytest
 
-from labctl.errors import INTERRUPTED, USAGE
+from labctl.errors import INTERRUPTED, TIMED_OUT, USAGE
 from labctl.simlab.checkpoint import read_files
 from tests.docs.examples import blocks
 from tools.harness.labs import ROOT, labs
@@ -175,7 +175,7 @@ def test_exception_in_a_process_ends_the_wait_and_can_be_corrected(checkout, nam
     place = checkout.insert(file, anchor, mistake)
     checkout.run(f"up --runtime process --base-port {checkout.cli.base_port}")
     code, output = checkout.run("kill leader")
-    assert code == USAGE, output
+    assert code == TIMED_OUT, output
     cited = f"raised an exception at {place}: AssertionError"
     assert cited in output
     status = checkout.run("status")[1]
