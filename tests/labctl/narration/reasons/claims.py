@@ -674,7 +674,8 @@ def quorum(c, leader, epoch):
 
 @claim("quorum: no")
 def no_quorum(c):
-    return not any(_has_quorum(c, leader) for leader in c.facts.leaders())
+    need = max(c.facts.majority, c.facts.need)  # a changed rule may ask for more
+    return all(len(c.facts.supporters_of(sid)) < need for sid in c.facts.leaders())
 
 
 @claim("<#> of <#> voters live, need <#>")
