@@ -663,19 +663,21 @@ def is_following(c, sid, leader, epoch):
     return node.serving and (node.leader, node.epoch) == (leader, epoch)
 
 
-def _has_quorum(c, leader):
-    return len(c.facts.supporters_of(leader)) >= c.facts.majority
+def _serving_count(c, leader):
+    """A follower that is still synchronizing is not part of the quorum."""
+    return sum(c.facts.nodes[sid].serving for sid in c.facts.supporters_of(leader))
 
 
 @claim("quorum: yes · <N> leads epoch <#>")
 def quorum(c, leader, epoch):
-    return is_leading(c, leader, epoch) and _has_quorum(c, leader)
+    has_quorum = _serving_count(c, leader) >= c.facts.majority
+    return is_leading(c, leader, epoch) and has_quorum
 
 
 @claim("quorum: no")
 def no_quorum(c):
     need = max(c.facts.majority, c.facts.need)  # a changed rule may ask for more
-    return all(len(c.facts.supporters_of(sid)) < need for sid in c.facts.leaders())
+    return all(_serving_count(c, sid) < need for sid in c.facts.leaders())
 
 
 @claim("<#> of <#> voters live, need <#>")
