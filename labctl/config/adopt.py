@@ -27,6 +27,7 @@ from labctl.system.ports import is_loopback, is_port_in_use
 from node.config import (
     METRICS_PORT,
     PROMETHEUS_PROVIDER,
+    Config,
     ConfigError,
     UnsupportedConfigError,
     load_config,
@@ -67,10 +68,10 @@ def matches(pattern: str) -> list[Path]:
     return [Path(name) for name in names]
 
 
-def check(path: Path) -> None:
-    """Validate a configuration with the node's own parser before starting it."""
+def check(path: Path) -> Config:
+    """Read a configuration with the node's own parser; raise LabError if it refuses."""
     try:
-        load_config(str(path))
+        return load_config(str(path))
     except ConfigError as error:
         key = "not-here" if isinstance(error, UnsupportedConfigError) else "refused"
         reason = Text(f"doctor.{key}", {"why": str(error)})

@@ -65,11 +65,9 @@ class LocalFiles(Runtime):
 
     def txn_logs(self, sid: int) -> list[bytes]:
         """Read the log files below the folder that zoo.cfg names."""
-        from node.config import ConfigError  # `status` does not need it
-
         try:
             _, logs = self._data_folders(sid)
-        except ConfigError:
+        except LabError:
             return []
         return log_files(logs / "version-2")
 
@@ -107,9 +105,9 @@ class LocalFiles(Runtime):
 
     def _data_folders(self, sid: int) -> tuple[Path, Path]:
         """Return dataDir and dataLogDir, as the node's own zoo.cfg names them."""
-        from node.config import load_config
+        from labctl.config import adopt  # `status` does not need it
 
-        config = load_config(str(self.node_folder(sid) / "zoo.cfg"))
+        config = adopt.check(self.node_folder(sid) / "zoo.cfg")
         return Path(config.data_dir), Path(config.data_log_dir)
 
 

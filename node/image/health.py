@@ -52,8 +52,11 @@ def _config(path: str) -> Config:
     """Read zoo.cfg, even if its member list does not include this server (yet)."""
     try:
         return load_config(path)
-    except ConfigError:
-        text = without_members(decode_settings(Path(path).read_bytes()))
+    except ConfigError as error:
+        try:
+            text = without_members(decode_settings(Path(path).read_bytes()))
+        except ValueError:
+            raise error from None
         client_port = "" if "clientPort=" in text else f"clientPort={CLIENT_PORT}\n"
         standalone = "standaloneEnabled=true\n"  # or a list of nobody would be refused
         return read_config(path, f"{text}\n{client_port}{standalone}")

@@ -7,7 +7,7 @@ the two images.  Each variable is applied, rejected, or reported as having no ef
 import difflib
 import re
 import shlex
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from typing import NamedTuple
 
 from node.config_keys import JVM_ONLY, JVM_PROPERTIES, find_key
@@ -27,7 +27,7 @@ from node.image.dialects import (
     refused_confluent_variable,
 )
 from node.image.members import ImageError, members, resolve_identity, server_lines
-from node.properties import parse_properties
+from node.properties import PropertiesError, parse_properties
 
 _PROMETHEUS_PROVIDER = (
     "org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider"
@@ -117,9 +117,23 @@ def read(
         if not any(re.search(rf"[=;:]{port}(;|$)", line) for line in ports):
             warnings.append("ZOO_PORT has no effect: another setting has the port")
     lines += [*extra, *server_lines(servers)]
+    _check_escapes(lines)
     return GeneratedConfig(
         tuple(lines), own.sid, data_dir, tuple(warnings), login_config.jaas
     )
+
+
+def _check_escapes(lines: Iterable[str]) -> None:
+    """Raise ImageError for a line that zoo.cfg cannot hold, such as a Windows path."""
+    for line in lines:
+        try:
+            parse_properties(line)
+        except PropertiesError:
+            key = line.partition("=")[0]  # the value may be a password
+            raise ImageError(
+                rf"{key} has \u, which starts an escape in zoo.cfg:"
+                r" write / in a path, and \\ for a backslash"
+            ) from None
 
 
 def _official_port(environment: Mapping[str, str]) -> int:
@@ -177,7 +191,7 @@ def _parse_jvm_flags(environment: Mapping[str, str]) -> tuple[list[str], list[st
     """Split JVM flags into `-Dzookeeper.KEY=VALUE` settings and JVM-only flags."""
     lines, jvm_warnings = [], []
     for name in _JVM_VARIABLES:
-        for flag in shlex.split(environment.get(name, "")):
+        for flag in _split_flags(environment.get(name, "")):
             key, _, value = flag.removeprefix("-D").partition("=")
             known = find_key(key)
             is_zookeeper_key = key.startswith("zookeeper.") or key in JVM_PROPERTIES
@@ -189,6 +203,13 @@ def _parse_jvm_flags(environment: Mapping[str, str]) -> tuple[list[str], list[st
                     f"{name}: {shown} has no effect here: there is no JVM"
                 )
     return lines, jvm_warnings
+
+
+def _split_flags(text: str) -> list[str]:
+    try:
+        return shlex.split(text)
+    except ValueError:  # an unpaired quote, which zkServer.sh passes on unchanged
+        return text.split()
 
 
 def lab_variable_warnings(environment: Mapping[str, str]) -> Iterator[str]:

@@ -5,11 +5,13 @@ import shutil
 
 import pytest
 
+from labctl.errors import ENVIRONMENT, USAGE
 from tools.harness.labs import sample_config_files
 
 pytestmark = pytest.mark.e2e
 
 EDIT = "maxClientCnxns=7"
+MALFORMED_EDIT = "ssl.keyStore.location=C:\\users\\key.jks\n"  # \u starts an escape
 RUNTIMES = ["sim", "process", pytest.param("docker", marks=pytest.mark.docker)]
 
 
@@ -31,6 +33,12 @@ def replaced(sid, *changes):
     return [f"n{sid}'s zoo.cfg was replaced, which changes these lines:", *changes]
 
 
+def assert_refuses_the_malformed_file(result, path):
+    assert result.returncode in (USAGE, ENVIRONMENT), result
+    assert str(path) in result.stderr
+    assert "Malformed" in result.stderr
+
+
 @pytest.mark.parametrize("runtime", RUNTIMES)
 def test_up_keeps_edits(cli, runtime):
     cli.runtime = runtime
@@ -41,6 +49,29 @@ def test_up_keeps_edits(cli, runtime):
         (paths[0].parents[1] / "lab.json").unlink()
     assert remarks(cli, "up") == []
     assert all(EDIT in path.read_text() for path in paths)
+
+
+@pytest.mark.interop
+@pytest.mark.parametrize("runtime", RUNTIMES[1:])
+def test_java_server_with_a_malformed_edit_starts_once_it_is_corrected(cli, runtime):
+    cli.runtime = runtime
+    cli.up("--impl", "2=java")
+    cli.ok("kill", "2")
+    (path,) = cli.home.glob("labs/*/n2/zoo.cfg")
+    original = path.read_text()
+    path.write_text(original + MALFORMED_EDIT)
+    assert_refuses_the_malformed_file(cli.run("start", "2"), path)
+    path.write_text(original)
+    assert "3/3 voters" in cli.ok("up")
+
+
+def test_wipe_refuses_a_malformed_config_and_keeps_the_data(lab_cli):
+    lab_cli.ok("kill", "2")
+    path = lab_cli.home / "labs/default/n2/zoo.cfg"
+    path.write_text(path.read_text() + MALFORMED_EDIT)
+    result = lab_cli.run("wipe", "2", "--out-of-model", "--yes")
+    assert_refuses_the_malformed_file(result, path)
+    assert list(path.parent.glob("data/version-2/snapshot.*"))
 
 
 def test_up_writes_a_deleted_config_and_myid_again(lab_cli):

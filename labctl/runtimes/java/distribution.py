@@ -113,7 +113,12 @@ def jvm_arguments(config: Path) -> list[str]:
 
     Our node reads some keys from zoo.cfg that Java reads only from its command line.
     """
-    settings = parse_properties(decode_settings(config.read_bytes()))
+    try:
+        settings = parse_properties(decode_settings(config.read_bytes()))
+    except ValueError as error:
+        params = {"path": config, "why": error}
+        hint = "lab.unreadable.cfg"
+        raise LabError.of("lab.unreadable", ENVIRONMENT, hint, **params) from error
     properties = [setting for setting in settings if setting.key in JVM_PROPERTIES]
     return [
         "-Xmx1000m",  # as zkServer.sh; the next three make it start small and quickly

@@ -135,6 +135,7 @@ SERVERS = "server.1=0.0.0.0:2888:3888 server.2=zoo2:2888:3888"
         {"ZOO_PORT": "x"},
         {"ZOO_TICK_TIME": "soon"},
         {"ZOO_CFG_EXTRA": "electionAlg=1"},
+        {"ZOO_CFG_EXTRA": r"ssl.keyStore.location=C:\users\key.jks"},
     ],
     ids=" ".join,
 )
@@ -158,7 +159,7 @@ def test_a_refusal_to_start_is_reported_as_the_cause(variables, tmp_path):
 
 
 def test_the_entry_points_notes_are_understood_and_are_no_findings(tmp_path, capsys):
-    variables = dict.fromkeys(FOLDERS, str(tmp_path))
+    variables = dict.fromkeys(FOLDERS, tmp_path.as_posix())
     variables |= dict.fromkeys(
         (
             "ZOO_LOG_DIR",
@@ -175,7 +176,7 @@ def test_the_entry_points_notes_are_understood_and_are_no_findings(tmp_path, cap
         "ZOO_PORT": "2182",
     }
     prepare(variables, "zoo2")
-    (tmp_path / "zoo.cfg").write_text(f"dataDir={tmp_path}\n")
+    (tmp_path / "zoo.cfg").write_text(f"dataDir={tmp_path.as_posix()}\n")
     prepare(variables, "zoo2")
     log = capsys.readouterr().err
     assert len(log.splitlines()) == 12

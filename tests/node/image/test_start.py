@@ -284,6 +284,12 @@ def test_health_fails_without_a_listener_or_a_zoo_cfg(tmp_path: Path) -> None:
     assert health(str(tmp_path / "missing.cfg"))[0] == SILENT
 
 
+def test_health_names_the_line_of_a_malformed_zoo_cfg(tmp_path: Path) -> None:
+    config = tmp_path / "zoo.cfg"
+    config.write_text("clientPort=1\ndataDir=C:\\users\n")
+    assert health(str(config)) == (SILENT, f"{config}:2: Malformed \\uxxxx encoding.")
+
+
 @pytest.mark.parametrize(("words", "code"), [([], 1), (["alive"], 0)])
 def test_without_a_quorum_the_alive_check_passes_and_the_default_check_fails(
     fake_server: Callable[[str], str], words: list[str], code: int

@@ -143,6 +143,19 @@ def test_zookeeper_properties_in_jvmflags_become_settings() -> None:
     assert [text.split()[1] for text in generated.warnings] == ["-Xmx1g"]
 
 
+def test_unpaired_quote_in_jvmflags_is_an_ordinary_character() -> None:
+    generated = read_with_three_servers(
+        JVMFLAGS="-Dzookeeper.ssl.keyStore.password=it's -Dzookeeper.snapCount=12"
+    )
+    assert generated.lines[:2] == ("ssl.keyStore.password=it's", "snapCount=12")
+
+
+def test_malformed_escape_is_refused_without_showing_the_value() -> None:
+    with pytest.raises(ImageError, match=r"^ssl\.keyStore\.password has") as caught:
+        read({"ZOO_CFG_EXTRA": r"ssl.keyStore.password=top\usecret"})
+    assert "secret" not in str(caught.value)
+
+
 # --- Bitnami's ----------------------------------------------------------------------
 
 
