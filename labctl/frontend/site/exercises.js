@@ -205,6 +205,7 @@ export class ExercisesPane {
   #stepOf(card) {
     const { lab } = this;
     const checkKey = `${card.attempt} ${card.step} check`;
+    const submitKey = `${card.attempt} ${card.step} submit`;
     /** @type {(name: string, label?: string) => HTMLElement} */
     const action = (name, label = t(`do.ex.${name}`)) => {
       /** @param {number} code */
@@ -212,7 +213,8 @@ export class ExercisesPane {
         this.#nextRefused = name === "next" && code !== 0;
         if (name === "check" && code === 0) lab.place.outcomes[checkKey] = "done";
       };
-      const options = { quiet: true, download: name === "submit", onExit, ...(name === "check" && this.#printBelow(card, checkKey)) };
+      const textKey = { check: checkKey, submit: submitKey }[name];
+      const options = { quiet: true, download: name === "submit", onExit, ...(textKey && this.#printBelow(card, textKey)) };
       const line = () => commandLine(["ex", name, ...(name === "submit" ? partnerOptions(card.id) : [])]);
       return button({ id: `ex-${name}` }, singleClick(() => lab.run(line(), options)), label);
     };
@@ -234,7 +236,8 @@ export class ExercisesPane {
     };
     const hasUnseenVerdicts = card.previous.length > 0 && !lab.place.outcomes[`${card.attempt} ${card.step - 1} check`];
     const hasPredicted = card.questions.every(({ answer }) => answer);
-    const isChecked = lab.terminal.history.at(-1) === "labctl ex check"; // any later command outdates its text
+    const lastCommand = lab.terminal.history.at(-1) ?? ""; // any later command outdates the text of Check or Save
+    const isChecked = lastCommand === "labctl ex check";
     const files = card.files.map(([name, line]) => button({}, () => lab.run(line), name));
     return [
       el("div", { class: "title-row" },
@@ -250,6 +253,7 @@ export class ExercisesPane {
       ...card.hints.map((hint) => el("blockquote", {}, ...prose(hint))),
       ...card.marks.map(markView),
       isChecked ? this.#printoutOf(checkKey) : "",
+      lastCommand.startsWith("labctl ex submit") ? this.#printoutOf(submitKey) : "",
       (isChecked || this.#nextRefused) && this.#keysOf(card).some((key) => key !== checkKey) ? this.#retryButton(card) : "",
       el("div", { class: "buttons pinned-actions" },
         this.#nextRefused && el("blockquote", { role: "status" }, t("ex.unfinished")),
