@@ -94,12 +94,15 @@ def _add_needed_commands(cards: list[dict[str, Any]]) -> None:
             is_automatic = True
         leaves_lab = bool(lines) and lines[0].startswith(("up", "ex start", "sim"))
         card["needs"] = [] if is_automatic or leaves_lab else list(commands)
-        for args in map(shlex.split, lines):
+        card["steps"] = [0] * len(lines)  # each button's place in `leaves`, from 1
+        for index, args in enumerate(map(shlex.split, lines)):
             command = parse(args).command
             if args[0] in ("up", "sim", "ex"):
                 commands = []
+                card["steps"] = [0] * len(lines)
             if command and command.scriptable and command.changes_lab:
                 commands.append(join_command(args))
+                card["steps"][index] = len(commands)
                 is_automatic = False
         card["leaves"] = list(commands)
 

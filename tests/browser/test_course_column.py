@@ -111,6 +111,69 @@ def test_card_notices_the_readers_own_move_also_after_a_reload(reader):
     assert reader.texts(".skipped") == []
 
 
+def test_card_ticks_what_was_typed_or_caught_up_and_notices_an_undo(reader):
+    predict_the_partition(reader)
+    first, second = reader.texts("#chapter > .run")
+    reader.click("#chapter > .run")
+    reader.type(second.removeprefix("labctl "))
+    assert reader.texts(".run[data-outcome=done]") == [first, second]
+    assert VERDICT in shown_text(reader)
+    assert reader.texts(".skipped") == []
+    reader.click("#undo")
+    assert "other commands" in reader.texts(".skipped")[0]
+
+    for _ in range(3):
+        reader.click("#card-next")
+    reader.click(".skipped button")
+    for _ in range(2):
+        reader.click("#card-back")
+    write = reader.texts("#chapter > .run")[0]
+    assert "create" in write
+    assert write in reader.texts(".run[data-outcome=done]")
+
+
+def test_answer_unfolds_after_its_commands_and_an_earlier_card_warns(reader):
+    reader.page.evaluate(
+        "chapters.value = 1, chapters.dispatchEvent(new Event('change'))"
+    )
+
+    def turn_to(heading, direction):
+        while reader.texts("#chapter h2") != [heading]:
+            reader.click(f"#card-{direction}")
+
+    turn_to("Kill the leader", "next")
+    for index in range(4):
+        reader.click("#chapter > .run", index)
+    turn_to("A new case", "next")
+    reader.click(".prediction button")
+    for index in range(3):
+        assert reader.texts("#chapter details[open]") == []
+        reader.click("#chapter > .run", index)
+    assert "The answer is “n4”." in shown_text(reader)
+    assert "Go on to find out" not in shown_text(reader)
+    assert is_inside(reader, ".outcome", "#chapter")
+
+    while 'labctl do "create /a 1"' not in reader.texts("#chapter > .run"):
+        reader.click("#card-back")
+    assert "other commands" in reader.texts(".skipped")[0], "five servers are shown"
+    reader.click("#chapter > .run", 2)  # its long output scrolls the card
+    assert is_inside(reader, ".skipped", ".panes")
+    assert (
+        box_of(reader.page, ".skipped")["top"] > box_of(reader.page, "#chapters")["top"]
+    )
+
+
+def test_saving_an_unfinished_exercise_says_so_on_its_card(reader):
+    reader.click("#tab-exercises")
+    reader.fill("#student", "Ada")
+    reader.click(".exercise[data-id=kill-leader]")
+    reader.click(".question button")
+    reader.click("#ex-submit")
+    assert "kill-leader-Ada.sub.gz" in shown_text(reader, "#card")
+    assert "not finished" in shown_text(reader, "#card")
+    assert is_inside(reader, ".printout", "#view-exercises")
+
+
 def test_step_that_went_wrong_can_be_started_again_with_a_button(reader):
     reader.click("#tab-exercises")
     reader.fill("#student", "Ada")

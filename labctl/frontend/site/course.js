@@ -1,30 +1,28 @@
 // The course, one card at a time. labctl/site/chapters.py makes the cards from the Markdown.
+/** @import {CardLab} from "./course-match.js" */
 /** @import {Lab} from "./lab.js" */
 /** @import {Job, Span} from "./session.js" */
 import { button, el, openDialog } from "../core/dom.js";
 import { language, t } from "../core/i18n.js";
+import { alreadyRun, commandsBefore, hasDiverged } from "./course-match.js";
 import { CourseResults } from "./course-results.js";
-import { COMMAND, hasSkippedCommand, holdBack, lastCommands } from "./explanations.js";
+import { COMMAND, hasSkippedCommand, holdBack, lastCommands, openAnswer } from "./explanations.js";
 import { readSetting, writeSetting } from "./storage.js";
 import { printout } from "./terminal.js";
 
-/**
- * @typedef {object} Card
- * @property {string} heading
- * @property {string} html
- * @property {string[]} needs The commands that made the lab that it describes.
- * @property {string[]} leaves The commands that made the lab once its own have run.
- */
+/** @typedef {CardLab & {heading: string, html: string}} Card */
 /** @typedef {{id: number, title: string, cards: Card[]}} Chapter */
 
 export class CoursePane {
   #chapters = el("select", { id: "chapters", "data-label": "chapter", onchange: (event) => this.#turnTo(Number(event.target.value), 0) });
+  /** It is outside the card, so that it stays in view when the card scrolls. */
+  #warning = el("div", { id: "lab-warning", class: "prose" });
   #card = el("div", { id: "chapter", class: "prose", onclick: (event) => this.#onClick(event) });
   #count = el("span", { class: "note" });
   #previous = button({ id: "card-back", "data-text": "back" }, () => this.#turn(-1));
   #next = button({ id: "card-next", class: "primary" }, () => this.#turn(1));
   element = el("div", { class: "reading" },
-    this.#chapters, this.#card, el("div", { class: "pager" }, this.#previous, this.#count, this.#next));
+    this.#chapters, this.#warning, this.#card, el("div", { class: "pager" }, this.#previous, this.#count, this.#next));
   #drawn = "";
   /** The lab's link after the course's last command. Any other lab has the reader's own work in it. */
   #courseLink = "";
@@ -72,6 +70,7 @@ export class CoursePane {
     const isLast = place.card === cards.length - 1;
     this.#chapters.replaceChildren(...chapters.map(({ id, title }) => el("option", { value: String(id) }, title)));
     this.#chapters.selectedIndex = position;
+    this.#warning.replaceChildren();
     this.#card.innerHTML = cards[place.card].html; // our own, rendered when the site was built
     this.#card.prepend(cards[place.card].heading && el("h2", {}, cards[place.card].heading));
     this.#drawPredictions();
@@ -112,44 +111,47 @@ export class CoursePane {
     else this.#prepareLab(start);
   }
 
-  /** If the lab is not the one that the card describes, say so once it is idle. */
+  /** Once the lab is idle, tick the commands that it has run, and warn if it is not the lab that the card describes. */
   checkLab() {
     const { lab } = this;
     lab.app.session.idle.then(() => {
-      const mismatch = lab.place.exercise ? null : this.#mismatch();
-      this.#card.querySelector(".skipped")?.remove();
-      if (!mismatch) return;
-      const offer = el("blockquote", { class: "offer skipped" }, el("span", {}, ...mismatch.message), button({}, () => {
-        offer.remove();
-        this.#catchUp();
-      }, mismatch.action));
-      this.#card.prepend(offer);
+      const card = this.#chapter.cards[lab.place.card];
+      this.#warning.replaceChildren();
+      if (!card || lab.place.exercise) return;
+      const done = new URLSearchParams(lab.app.session.link).getAll("do");
+      const buttons = /** @type {HTMLElement[]} */ ([...this.#card.querySelectorAll(".run:not(.inline)")]);
+      const hasRun = alreadyRun(card, done);
+      const unticked = buttons.filter((command, index) => hasRun[index] && !command.dataset.outcome);
+      for (const command of unticked) this.#results.setOutcome(command, "done");
+      if (unticked.length) this.#explainFinished();
+
+      const [first, ...others] = card.needs.slice(done.length);
+      if (hasDiverged(card, done, buttons.map(({ dataset }) => dataset.outcome === "done"))) {
+        const describesLab = this.#card.querySelector(`${COMMAND}, .outcome`);
+        if (describesLab) this.#warn([t("course.ahead")], t("course.rewind"));
+      } else if (first) {
+        this.#warn([`${t("course.skipped")} `, el("code", {}, others.length ? `${first} …` : first)], t("course.catch-up"));
+      }
     });
   }
 
-  /** @returns {{message: (string | Element)[], action: string} | null} */
-  #mismatch() {
-    const { needs = [], leaves = [] } = this.#chapter.cards[this.lab.place.card] ?? {};
-    if (!needs.length) return null;
-    const done = new URLSearchParams(this.lab.app.session.link).getAll("do");
-    if (done.some((command, index) => command !== leaves[index])) {
-      const describesLab = this.#card.querySelector(`${COMMAND}, .outcome`);
-      return describesLab && { message: [t("course.ahead")], action: t("course.rewind") };
-    }
-    const skipped = needs.slice(done.length);
-    if (!skipped.length) return null;
-    const commands = el("code", {}, skipped.length > 1 ? `${skipped[0]} …` : skipped[0]);
-    return { message: [`${t("course.skipped")} `, commands], action: t("course.catch-up") };
+  /**
+   * @param {(string | Element)[]} message
+   * @param {string} action
+   */
+  #warn(message, action) {
+    this.#warning.append(el("blockquote", { class: "offer skipped" }, el("span", {}, ...message), button({}, () => this.#catchUp(), action)));
   }
 
   /** Make the card's lab. This starts afresh, because the order of the commands matters. */
   #catchUp() {
     const { lab } = this;
-    const { needs } = this.#chapter.cards[lab.place.card];
+    const commands = commandsBefore(this.#chapter.cards[lab.place.card]);
+    this.#warning.replaceChildren();
     this.#results.forget(this.#card);
     lab.queue(async (job) => {
       await this.#clearLab(job);
-      for (const command of needs) {
+      for (const command of commands) {
         if (!lab.waiting) await lab.execute(job, `labctl ${command}`, { quiet: true });
       }
       this.#courseLink = lab.app.session.link;
@@ -248,6 +250,12 @@ export class CoursePane {
       this.#explain(...this.#explainable.keys());
       this.#next.focus({ preventScroll: true });
     });
+    openAnswer(this.#card);
+  }
+
+  #explainFinished() {
+    const blocks = [...this.#explainable.keys()].filter((last) => last.matches("[data-outcome]"));
+    this.#explain(...blocks.filter((last) => !hasSkippedCommand(last)));
   }
 
   /** @param {Element[]} commands */
@@ -264,10 +272,9 @@ export class CoursePane {
    * @param {Element} command
    */
   #showResult(command) {
-    const verdict = () => this.#card.querySelector(":scope > .outcome:not(.held, :empty)");
+    const verdict = () => this.#card.querySelector(":scope > .outcome:not(.held, :empty), details[open] > .outcome");
     const shownBefore = verdict();
-    const blocks = [...this.#explainable.keys()].filter((last) => last.matches("[data-outcome]"));
-    this.#explain(...blocks.filter((last) => !hasSkippedCommand(last)));
+    this.#explainFinished();
     const newVerdict = shownBefore ? null : verdict();
     if (this.#card.scrollHeight > this.#card.clientHeight) {
       this.#card.scrollTop += command.getBoundingClientRect().top - this.#card.getBoundingClientRect().top;

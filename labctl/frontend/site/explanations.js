@@ -33,6 +33,15 @@ export function holdBack(card, command, onSkip) {
 }
 
 /**
+ * Unfold the answer to a prediction once the commands between the two have run.
+ * @param {Element} card
+ */
+export function openAnswer(card) {
+  if (card.querySelector(`${COMMAND}:not([data-outcome], [data-afresh])`)) return;
+  card.querySelector(".prediction ~ .run ~ details")?.setAttribute("open", "");
+}
+
+/**
  * Whether a command of the block that ends with this one has not run. `up` may be left out.
  * @param {Element} last
  */

@@ -147,12 +147,15 @@ def test_every_button_of_a_chapter_ends_as_its_card_expects(index, tmp_path):
             for start in re.findall(r'data-start="(.*?)"', card):
                 run("down --yes")
                 assert start == "down" or run(start)["code"] == 0
+            steps = iter(item["steps"])
             for attributes, line in commands_on(card):
                 if "afresh" in attributes:
                     run("down --yes")
                 code = re.search(r'data-code="(\d+)"', attributes)
                 result = run(line)
                 assert result["code"] == (int(code[1]) if code else 0), (line, result)
+                if "inline" not in attributes and (step := next(steps)):
+                    assert commands_in_link() == item["leaves"][:step]
             if item["needs"]:
                 assert commands_in_link() == item["leaves"]
 
