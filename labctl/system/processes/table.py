@@ -118,7 +118,8 @@ def environment_variable(pid: int, name: str) -> str:
 
 def find_listener(port: int) -> tuple[int, str] | None:
     """Return the pid and name of the process that listens on a TCP port, if visible."""
-    with suppress(psutil.Error, OSError):
+    # On Windows, psutil raises RuntimeError if it cannot read the table of sockets.
+    with suppress(psutil.Error, OSError, RuntimeError):
         for pid, listening_port in _listening_sockets():
             if pid and listening_port == port:
                 return pid, psutil.Process(pid).name()

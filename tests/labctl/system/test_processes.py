@@ -108,6 +108,15 @@ def test_own_listener_is_found_without_root_privileges(monkeypatch):
     assert pid == os.getpid()
 
 
+def test_listener_is_unknown_when_windows_cannot_list_its_sockets(monkeypatch):
+    def fail(_kind):
+        raise RuntimeError("GetExtendedTcpTable failed")
+
+    monkeypatch.setattr(psutil, "net_connections", fail)
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        assert table.find_listener(server.getsockname()[1]) is None
+
+
 @LINUX_ONLY
 @pytest.mark.parametrize("record", ['{"pid": %d, "boot": "b"}', "spoilt %d"])
 def test_down_deletes_nothing_when_it_cannot_list_processes(
