@@ -118,9 +118,12 @@ def test_card_ticks_what_was_typed_or_caught_up_and_notices_an_undo(reader):
     reader.type(second.removeprefix("labctl "))
     assert reader.texts(".run[data-outcome=done]") == [first, second]
     assert VERDICT in shown_text(reader)
+    assert is_inside(reader, ".outcome", "#chapter")
     assert reader.texts(".skipped") == []
     reader.click("#undo")
     assert "other commands" in reader.texts(".skipped")[0]
+    reader.click(".skipped button")
+    assert len(reader.texts(".server")) == 3
 
     for _ in range(3):
         reader.click("#card-next")

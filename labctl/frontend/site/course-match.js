@@ -35,13 +35,15 @@ export function alreadyRun({ leaves, steps }, done) {
  */
 export function hasDiverged({ needs, leaves, steps }, done, ticked) {
   const shared = sharedLength(done, leaves);
-  return (needs.length > 0 && shared < done.length) || steps.some((step, index) => ticked[index] && step > shared);
+  const lastTicked = Math.max(0, ...steps.filter((_, index) => ticked[index]));
+  const describesLab = needs.length > 0 || lastTicked > 0;
+  return describesLab && (shared < done.length || shared < lastTicked);
 }
 
 /**
- * The commands that make the lab on which the card's first button runs.
+ * The commands that make the lab on which the card's buttons run. For a card that makes its own, that is its `up`.
  * @param {CardLab} card
  */
-export function commandsBefore({ needs, leaves, steps }) {
-  return needs.length ? needs : leaves.slice(0, (steps.find(Boolean) ?? 1) - 1);
+export function commandsBefore({ needs, leaves }) {
+  return needs.length ? needs : leaves.slice(0, 1);
 }

@@ -123,7 +123,8 @@ export class CoursePane {
       const hasRun = alreadyRun(card, done);
       const unticked = buttons.filter((command, index) => hasRun[index] && !command.dataset.outcome);
       for (const command of unticked) this.#results.setOutcome(command, "done");
-      if (unticked.length) this.#explainFinished();
+      const verdict = unticked.length ? this.#explainFinished() : null;
+      if (this.#hasScrollBar) verdict?.scrollIntoView({ block: "nearest" });
 
       const [first, ...others] = card.needs.slice(done.length);
       if (hasDiverged(card, done, buttons.map(({ dataset }) => dataset.outcome === "done"))) {
@@ -253,9 +254,18 @@ export class CoursePane {
     openAnswer(this.#card);
   }
 
+  /** Explain the blocks of commands that have run, and return the verdict that this uncovers, if any. */
   #explainFinished() {
+    const verdict = () => this.#card.querySelector(":scope > .outcome:not(.held, :empty), details[open] > .outcome");
+    const shownBefore = verdict();
     const blocks = [...this.#explainable.keys()].filter((last) => last.matches("[data-outcome]"));
     this.#explain(...blocks.filter((last) => !hasSkippedCommand(last)));
+    return shownBefore ? null : verdict();
+  }
+
+  /** On a phone, the page scrolls instead. */
+  get #hasScrollBar() {
+    return this.#card.scrollHeight > this.#card.clientHeight;
   }
 
   /** @param {Element[]} commands */
@@ -272,11 +282,8 @@ export class CoursePane {
    * @param {Element} command
    */
   #showResult(command) {
-    const verdict = () => this.#card.querySelector(":scope > .outcome:not(.held, :empty), details[open] > .outcome");
-    const shownBefore = verdict();
-    this.#explainFinished();
-    const newVerdict = shownBefore ? null : verdict();
-    if (this.#card.scrollHeight > this.#card.clientHeight) {
+    const newVerdict = this.#explainFinished();
+    if (this.#hasScrollBar) {
       this.#card.scrollTop += command.getBoundingClientRect().top - this.#card.getBoundingClientRect().top;
       newVerdict?.scrollIntoView({ block: "nearest" });
     } else if (!matchMedia("(min-width: 861px)").matches) {

@@ -20,7 +20,8 @@ test("`up` does not count as run because another lab began with it", () => {
 test("a card that makes its own lab minds another one only once it has ticks", () => {
   assert.equal(hasDiverged(OWN_LAB, ["up --nodes 5"], [false, false, false]), false);
   assert.equal(hasDiverged(OWN_LAB, ["up --nodes 5"], [true, true, true]), true);
-  assert.equal(hasDiverged(OWN_LAB, CONTINUES.leaves, [true, true, true]), false);
+  assert.equal(hasDiverged(OWN_LAB, OWN_LAB.leaves, [true, true, true]), false);
+  assert.equal(hasDiverged(OWN_LAB, [...OWN_LAB.leaves, "kill leader"], [true, true, true]), true);
 });
 
 test("a card that continues a lab notices another command and an undo", () => {
@@ -29,8 +30,7 @@ test("a card that continues a lab notices another command and an undo", () => {
   assert.equal(hasDiverged(CONTINUES, CONTINUES.needs, [true, false]), true);
 });
 
-test("rewinding makes the lab on which the first button runs", () => {
-  assert.deepEqual(commandsBefore(OWN_LAB), []);
+test("rewinding makes the lab on which the buttons run", () => {
+  assert.deepEqual(commandsBefore(OWN_LAB), ["up"]);
   assert.deepEqual(commandsBefore(CONTINUES), CONTINUES.needs);
-  assert.deepEqual(commandsBefore({ needs: [], leaves: ["up", "kill 1"], steps: [0, 2] }), ["up"]);
 });
