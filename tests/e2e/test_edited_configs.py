@@ -33,8 +33,8 @@ def replaced(sid, *changes):
     return [f"n{sid}'s zoo.cfg was replaced, which changes these lines:", *changes]
 
 
-def assert_refuses_the_malformed_file(result, path):
-    assert result.returncode in (USAGE, ENVIRONMENT), result
+def assert_refuses_the_malformed_file(result, path, exit_code):
+    assert result.returncode == exit_code, result
     assert str(path) in result.stderr
     assert "Malformed" in result.stderr
 
@@ -60,7 +60,8 @@ def test_java_server_with_a_malformed_edit_starts_once_it_is_corrected(cli, runt
     (path,) = cli.home.glob("labs/*/n2/zoo.cfg")
     original = path.read_text()
     path.write_text(original + MALFORMED_EDIT)
-    assert_refuses_the_malformed_file(cli.run("start", "2"), path)
+    exit_code = USAGE if runtime == "process" else ENVIRONMENT
+    assert_refuses_the_malformed_file(cli.run("start", "2"), path, exit_code)
     path.write_text(original)
     assert "3/3 voters" in cli.ok("up")
 
@@ -70,7 +71,7 @@ def test_wipe_refuses_a_malformed_config_and_keeps_the_data(lab_cli):
     path = lab_cli.home / "labs/default/n2/zoo.cfg"
     path.write_text(path.read_text() + MALFORMED_EDIT)
     result = lab_cli.run("wipe", "2", "--out-of-model", "--yes")
-    assert_refuses_the_malformed_file(result, path)
+    assert_refuses_the_malformed_file(result, path, USAGE)
     assert list(path.parent.glob("data/version-2/snapshot.*"))
 
 
