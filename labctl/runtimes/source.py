@@ -1,5 +1,8 @@
 """The files that make up a server, and a digest that tells their versions apart."""
 
+import os
+from glob import glob
+
 from labctl.shipped import SHIPPED
 
 _IMAGE_FILES = ("Dockerfile", "node/image/pinned.txt", "node/image/setup.sh")
@@ -7,9 +10,9 @@ _IMAGE_FILES = ("Dockerfile", "node/image/pinned.txt", "node/image/setup.sh")
 
 def source_files() -> dict[str, bytes]:
     """Return the files by path, the same in every kind of installation."""
-    # An editor's lock files, such as .#rules.py, are not modules.
-    modules = (SHIPPED / "node").rglob("[!.]*.py")
-    names = [*_IMAGE_FILES, *(path.relative_to(SHIPPED).as_posix() for path in modules)]
+    # Unlike Path.rglob, this is fast, and skips an editor's locks such as .#rules.py.
+    modules = glob("node/**/*.py", root_dir=SHIPPED, recursive=True)  # noqa: PTH207
+    names = [*_IMAGE_FILES, *(path.replace(os.sep, "/") for path in modules)]
     return {
         name: (SHIPPED / name).read_bytes().replace(b"\r\n", b"\n")
         for name in sorted(names)

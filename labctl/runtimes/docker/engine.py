@@ -42,6 +42,8 @@ _KNOWN_ERRORS: Mapping[str, str] = {
     "no such image": "docker.image-gone",
 }
 _FULL_ID_PATTERN = re.compile(r"\b([0-9a-f]{12})[0-9a-f]{52}\b")
+# By URL. A command connects several times, and an engine is slow to tell its version.
+_api_versions: dict[str, str] = {}
 
 
 def connect(url: str = "") -> DockerClient:
@@ -54,6 +56,7 @@ def connect(url: str = "") -> DockerClient:
 
 def _open_client(url: str) -> DockerClient:
     parameters = _connection_parameters(url)
+    parameters["version"] = _api_versions.pop(url, "auto")  # forgotten on a failure
     if hasattr(docker.transport, "NpipeSocket"):  # only on Windows
         from labctl.runtimes.docker.named_pipe import keep_open_for_readers
 
@@ -66,6 +69,7 @@ def _open_client(url: str) -> DockerClient:
         client.ping()
     except docker.errors.APIError as error:  # Desktop's proxy, without its engine
         raise _no_engine_error(error) from error
+    _api_versions[url] = client.api.api_version
     return client
 
 

@@ -33,7 +33,7 @@ class Desktop(BaseHTTPRequestHandler):
         if "/images/json" in self.path:
             self._answer(200, self.server.images)
         elif "/images/" not in self.path:
-            self._answer(200, {"ApiVersion": "1.54"})
+            self._answer(200, {"ApiVersion": self.server.api_version})
         elif self.server.images and self.server.is_awake:
             self._answer(200, IMAGE)
         else:
@@ -61,7 +61,9 @@ class Desktop(BaseHTTPRequestHandler):
 def desktop(monkeypatch, tmp_path):
     with ThreadingHTTPServer(("127.0.0.1", 0), Desktop) as server:
         server.images, server.builders, server.is_awake = [IMAGE], [], False
+        server.api_version = "1.54"
         server.url = f"tcp://127.0.0.1:{server.server_port}"
+        monkeypatch.setattr(engine, "_api_versions", {})  # a port may be reused
         monkeypatch.setenv("DOCKER_HOST", server.url)
         monkeypatch.setenv("LABCTL_HOME", str(tmp_path))
         threading.Thread(target=server.serve_forever, args=(0.01,)).start()
@@ -118,6 +120,21 @@ def test_connection_that_breaks_at_any_request_leads_to_processes(
     with pytest.raises(LabError, match="the pipe has been ended") as raised:
         chosen_runtime(monkeypatch, "docker")
     assert raised.value.code == ENVIRONMENT
+
+
+def test_api_version_is_remembered_until_a_connection_fails(desktop, monkeypatch):
+    def version():
+        with closing(engine.connect()) as client:
+            return client.api.api_version
+
+    assert version() == "1.54"
+    desktop.api_version = "1.55"
+    assert version() == "1.54"
+    failures = iter([True])
+    break_responses(monkeypatch, PipeError, lambda: next(failures, False))
+    with pytest.raises(LabError):
+        version()
+    assert version() == "1.55"
 
 
 def test_our_own_failure_is_not_blamed_on_the_engine(tmp_path):
