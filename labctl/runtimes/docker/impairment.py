@@ -38,7 +38,8 @@ _ENVIRONMENT = {
 def script(impairments: Impairments, address: Callable[[int], str]) -> str:
     """Return the iptables and tc commands that set exactly these network faults.
 
-    `address` returns a peer's address, or "" if it currently has none.
+    `address` returns a peer's address, or "" if it currently has none. The
+    commands run on the engine's host, which may have a shell but no tools such as grep.
     """
     sids = [
         int(entry["to"]) for entry in impairments if entry["action"] in (CUT, DELAY)
@@ -52,7 +53,9 @@ def script(impairments: Impairments, address: Callable[[int], str]) -> str:
     lines = [
         "set -e",
         # Undoing must succeed on a host that lacks iptables, where no chain exists.
-        f"old=$(iptables -w -S {_CHAIN_NAME} 2>/dev/null | grep -c '^-A') || true",
+        "old=0",
+        f"for word in $(iptables -w -S {_CHAIN_NAME} 2>/dev/null);"
+        ' do [ "$word" != -A ] || old=$((old + 1)); done',
     ]
     drop_rules = [
         f"iptables -w -A {_CHAIN_NAME} -d {peers[entry['to']]} -j DROP"

@@ -1,5 +1,6 @@
 """Firewall rules and resource limits for real faults on containers."""
 
+import shutil
 import subprocess
 
 import pytest
@@ -28,16 +29,20 @@ def test_script_without_faults_removes_delays_and_adds_nothing() -> None:
 
 
 @pytest.mark.system
-def test_rules_are_replaced_without_ever_opening_a_cut_that_stays() -> None:
+def test_rules_are_replaced_without_ever_opening_a_cut_that_stays(tmp_path):
+    prefix = in_own_network()
+    (tmp_path / "iptables").symlink_to(shutil.which("iptables"))
+
     def rules_for(*faults):
         return script(faults, ADDRESSES.__getitem__)
 
     list_rules = "command iptables -S QUORUMLAB"
     count_after_each_call = (
         'iptables() { command iptables "$@" || return;'
-        f" {list_rules} | grep -c 10.0.0.2 >&3 || true; }}"
+        f" {list_rules} | {shutil.which('grep')} -c 10.0.0.2 >&3 || true; }}"
     )
     steps = [
+        f"PATH={tmp_path}",  # an engine's host may lack even the usual tools
         rules_for(cut(1), cut(2)),
         "exec 3>&2",
         count_after_each_call,
@@ -46,7 +51,7 @@ def test_rules_are_replaced_without_ever_opening_a_cut_that_stays() -> None:
         rules_for(),
         f"echo none; {list_rules}",
     ]
-    command = [*in_own_network(), "sh", "-c", "\n".join(steps)]
+    command = [*prefix, "sh", "-c", "\n".join(steps)]
     run = subprocess.run(command, capture_output=True, text=True, check=True)
     assert set(run.stderr.split()) == {"1", "2"}
     assert run.stdout.partition("one\n")[2].splitlines() == [
