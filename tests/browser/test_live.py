@@ -17,7 +17,7 @@ from tests.browser.test_exported_page import (
     screenshot_path,
     text_content_js,
 )
-from tests.e2e.test_labctl_node_faults import silent_client
+from tests.e2e.test_labctl_node_faults import stepped_client
 from tests.vectors.client import CREATE, create
 from tools.harness.browser.chromium import Page, missing_chinese_font
 from tools.harness.browser.live import LiveServer, live_server
@@ -337,9 +337,9 @@ def test_link_can_be_cut_and_healed_by_clicking(page: Page) -> None:
 
 
 def test_held_messages_can_be_delivered_by_clicking(page: Page, cli: Cli) -> None:
-    with silent_client(cli, 2) as client:
-        page.evaluate("void quorumlab.run(['step', '0'])")
-        wait_for_command_output(page)
+    page.evaluate("void quorumlab.run(['step', '0'])")
+    wait_for_command_output(page)
+    with stepped_client(cli, 2) as client:
         client.ask("create", CREATE, create("/stepped", b""), wait=False)
         page.until(
             f"{HELD_MESSAGES_JS}.filter((m) => m.type === 'PROPOSAL').length === 2"

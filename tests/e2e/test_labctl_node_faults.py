@@ -24,11 +24,19 @@ def client_of(cli: Cli, sid: int) -> KazooClient:
     return client
 
 
-def silent_client(cli: Cli, sid: int) -> Client:
-    """Return a client that neither pings nor times out, for use in step mode."""
+def stepped_client(cli: Cli, sid: int) -> Client:
+    """Open a session in step mode, for a client that neither pings nor times out.
+
+    A session opened earlier needs one follower's ACK only, and the other's could
+    turn up among the messages that a test steps through.
+    """
     server: Any = SimpleNamespace(ports=SimpleNamespace(client=cli.base_port + sid - 1))
-    client = Client(server, timeout_ms=40_000)
+    client = Client.start_handshake(server, timeout_ms=40_000)
     client.link.settimeout(60)
+    for _ in range(6):  # PROPOSAL, ACK and COMMIT, for each follower
+        wait_for(lambda: held_messages(cli), "a message of the new session waits")
+        cli.ok("step", "1")
+    client.finish()
     return client
 
 
@@ -180,8 +188,8 @@ def test_clock_skew_affects_only_ctime(lab_cli: Cli) -> None:
 
 @pytest.mark.slow
 def test_write_can_be_stepped_from_proposal_to_commit(lab_cli: Cli) -> None:
-    with silent_client(lab_cli, 2) as client:
-        assert "hold their messages" in lab_cli.ok("step")
+    assert "hold their messages" in lab_cli.ok("step")
+    with stepped_client(lab_cli, 2) as client:
         client.ask("create", CREATE, create("/by-hand", b""), wait=False)
         proposal = wait_for_held_message(lab_cli, "PROPOSAL")
         assert "create /by-hand" in proposal["content"]

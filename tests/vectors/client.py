@@ -54,13 +54,13 @@ class Client(RecordingConnection):
         self.finish()
 
     @classmethod
-    def start_handshake(cls, server: Server) -> Self:
+    def start_handshake(cls, server: Server, timeout_ms: int = 10_000) -> Self:
         """Send the handshake and do not wait for the answer."""
         client = cls.__new__(cls)
-        client._dial(server)
+        client._dial(server, timeout_ms)
         return client
 
-    def _dial(self, server: Server, timeout_ms: int = 10_000) -> None:
+    def _dial(self, server: Server, timeout_ms: int) -> None:
         link = socket.create_connection((LOOPBACK, server.ports.client))
         super().__init__(link, "client")
         self.xid = 0
