@@ -15,8 +15,11 @@ from tests.docker import engine
 from tests.docs.shell import installed, run
 from tools.harness.pages import ROOT
 
+# The label keeps workers from sharing layers: removing an image also removes its
+# untagged parents, which another worker's build may just have taken from the cache.
 _BASE_DOCKERFILE = """
 FROM {base}
+LABEL test-worker={worker}
 COPY pip /opt/pip/pip
 COPY index /opt/index
 ENV PYTHONPATH=/opt/pip PIP_INDEX_URL=file:///opt/index PIP_DISABLE_PIP_VERSION_CHECK=1
@@ -44,7 +47,7 @@ def base_with_pip(folder: Path) -> Iterator[str]:
     (wheel,) = project.iterdir()
     (project / "index.html").write_text(f'<a href="{wheel.name}">{wheel.name}</a>')
     (folder / "Dockerfile").write_text(
-        _BASE_DOCKERFILE.format(base=engine.base_image())
+        _BASE_DOCKERFILE.format(base=engine.base_image(), worker=os.getpid())
     )
     name = f"quorumlab-test:pip-{os.getpid()}"
     run(["docker", "build", "--force-rm", "-t", name, "."], folder)
