@@ -16,8 +16,8 @@ from types import ModuleType
 from typing import Any, NoReturn
 
 from labctl.i18n.text import Text
-from labctl.usercode.budget import TICK_NAME, Budget, OutOfSteps, instrument
 from labctl.usercode.source import CodeError, Source
+from node.usercode.budget import TICK_NAME, Budget, OutOfSteps, instrument
 
 STEPS_MAX = 100_000  # loop iterations and function calls, in one call of ours
 _MODULE_NAME = "student"

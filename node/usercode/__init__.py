@@ -1,0 +1,1 @@
+"""Runs a student's Python file under a step budget, in labctl or inside a server."""
