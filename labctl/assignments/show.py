@@ -6,8 +6,8 @@ from typing import Any
 from labctl.assignments.report import Cost, Failure, Report, Status
 from labctl.console.console import Console
 from labctl.i18n.text import Text
-from labctl.usercode.program import printable
 from labctl.usercode.source import Source
+from node.usercode.runner import printable
 
 
 def lines(report: Report, source: Source) -> Iterator[Text]:

@@ -13,12 +13,12 @@ from itertools import groupby
 from typing import Any, NamedTuple
 
 from labctl.i18n.text import Text
-from labctl.usercode.program import Program, printable
+from labctl.usercode.program import Program
 from labctl.usercode.source import CodeError, Source, is_stub
 from node import rules
+from node.usercode.runner import UNREPEATABLE_MODULES, printable
 from node.zxid import EPOCH_MAX, show
 
-_REFUSED_MODULES = dict.fromkeys(("time", "datetime", "secrets", "uuid"))
 _VOTE_COMPARISONS_MAX = 300  # comparisons of the same two votes during one command
 _SHOWN_ZXIDS_MAX = 16
 
@@ -137,7 +137,7 @@ class StudentRules:
     @classmethod
     def load(cls, source: Source) -> "StudentRules":
         """Run a student's file; CodeError if that fails."""
-        program = Program(source, _REFUSED_MODULES)
+        program = Program(source, UNREPEATABLE_MODULES)
         stubs = {name for name, node in source.functions().items() if is_stub(node)}
         rule_names = tuple(n for n in RULES if n in program.names and n not in stubs)
         # The student's functions may call the ones that are still ours.

@@ -14,8 +14,8 @@ from labctl.assignments.recipes.runtime.client import multi_results
 from labctl.assignments.recipes.runtime.exceptions import ERROR_BY_CODE
 from labctl.assignments.recipes.runtime.stat import ZnodeStat
 from labctl.clients.grammar import EPHEMERAL, SEQUENTIAL, Command
-from labctl.usercode.program import printable
 from labctl.usercode.source import Source
+from node.usercode.runner import printable
 from node.wire.client import Err
 
 _METHODS = {"children": "get_children", "multi": "commit"}

@@ -46,8 +46,8 @@ from labctl.assignments.recipes.world import (
     RunStep,
 )
 from labctl.clients.grammar import SEQUENTIAL
-from labctl.usercode.program import printable
 from labctl.usercode.source import Source
+from node.usercode.runner import printable
 from node.wire.client import EventType
 from simulator.single_server import is_child_watch
 

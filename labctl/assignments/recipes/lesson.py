@@ -25,7 +25,7 @@ from labctl.assignments.recipes.student import StudentRecipe
 from labctl.assignments.recipes.world import ACT, CRASH, EXPIRE, LOCAL, RunStep
 from labctl.assignments.report import Call, Failure, Step
 from labctl.i18n.text import Text
-from labctl.usercode.program import printable
+from node.usercode.runner import printable
 
 _ENDLESS_STEPS_SHOWN = 10  # shown of a run that never ends
 _THREAD_KEYS = {CONNECTION_THREAD: "listener", CALLBACK_THREAD: "callback"}

@@ -17,7 +17,7 @@ from labctl.assignments.recipes.actions import (
 )
 from labctl.assignments.recipes.scenarios import Scenario
 from labctl.i18n.text import Text
-from labctl.usercode.program import printable
+from node.usercode.runner import printable
 
 NAMES = "ABC"  # of the student's clients
 ADMIN = "admin"  # our client, which changes the configuration

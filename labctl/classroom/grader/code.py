@@ -18,9 +18,9 @@ from labctl.classroom.grader.limits import cpu_limit
 from labctl.classroom.journal import CodeAttached, CodeChecked
 from labctl.errors import LabError
 from labctl.i18n.text import Text
-from labctl.usercode.program import printable
 from labctl.usercode.source import CodeError
 from node.events import Record
+from node.usercode.runner import printable
 
 _REPLAY_CPU_S = 300.0  # a full pass takes about a tenth of this
 

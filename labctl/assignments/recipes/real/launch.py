@@ -13,8 +13,8 @@ from labctl.assignments.recipes.real.plan import Outcome, Plan
 from labctl.errors import INCONCLUSIVE, USAGE, LabError
 from labctl.i18n.text import Text
 from labctl.shipped import our_environment, python
-from labctl.usercode.program import printable
 from labctl.usercode.source import Source
+from node.usercode.runner import printable
 
 _TIME_LIMIT_S = 600
 

@@ -23,9 +23,10 @@ from labctl.assignments.recipes.actions import (
 )
 from labctl.clients.grammar import Command
 from labctl.i18n.text import Text
-from labctl.usercode.program import SuspendProgram, describe_error
+from labctl.usercode.program import SuspendProgram
 from labctl.usercode.source import CodeError
 from node.usercode.budget import TICK_NAME
+from node.usercode.runner import describe_error
 
 Steps = Generator[Any, Any, Any]  # yields each Pause, and is sent its Reply
 CURRENT: ContextVar["Process"] = ContextVar("process")

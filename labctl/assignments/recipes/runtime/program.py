@@ -23,8 +23,9 @@ from labctl.assignments.recipes.runtime.process import (
 from labctl.assignments.recipes.runtime.rewrite import rewrite
 from labctl.assignments.recipes.runtime.stat import NeedsAllFields, names_in
 from labctl.assignments.recipes.specs import BadValue, Spec
-from labctl.usercode.program import STEPS_MAX, Program, SuspendProgram
+from labctl.usercode.program import Program, SuspendProgram
 from labctl.usercode.source import Source
+from node.usercode.runner import STEPS_MAX
 
 # Yields a client's inputs, and may look at the client before each.
 Driver = Callable[[Process], Iterator[Input]]
