@@ -22,6 +22,7 @@ from typing import Any, NamedTuple
 from node import fault_events, login_events, service_events
 
 SCHEMA_VERSION = 2
+BY_CODE = "code"  # as a reason: a student's election did it
 
 
 # --- the life of the process ------------------------------------------------
@@ -116,6 +117,7 @@ class ElectionStarted(NamedTuple):
     leader: int  # its own id; -2^63 for an observer
     zxid: int
     peer_epoch: int
+    code: str = ""  # the student's file that runs this election; it may send any vote
 
 
 class NotificationSent(NamedTuple):
@@ -149,8 +151,8 @@ class VoteChanged(NamedTuple):
     round: int
     old_leader: int
     new_leader: int
-    because: str  # newer epoch | newer zxid | higher id | newer round
-    heard_from: int
+    because: str  # newer epoch | newer zxid | higher id | newer round | code
+    heard_from: int  # its own id if a student's code was not handling a vote
     old_zxid: int
     new_zxid: int
     old_epoch: int
@@ -186,7 +188,7 @@ class ElectionDecided(NamedTuple):
     votes: tuple[int, ...]
     need: int
     voters: int
-    how: str  # vote: a majority chose | join: found an established leader
+    how: str  # vote: a majority chose | join: found an established leader | code
     took_ms: int
 
 

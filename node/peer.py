@@ -46,7 +46,7 @@ class Boot(NamedTuple):
     """The event that starts a peer, after recovery."""
 
 
-Event = on.Event | election.Event | Boot
+Event = on.Event | election.VoteReceived | Boot
 Effect = do.Effect | election.Effect
 
 
@@ -110,7 +110,9 @@ class Peer:
                 return self._pass_to_role(self.role, event, now_ms)
             case election.VoteReceived() if self._reports_newer_config(event):
                 return self._adopt_newer_config(event, now_ms)
-            case election.VoteReceived() | TimerFired("resend" | "finalize"):
+            case election.VoteReceived():
+                return self._pass_to_election(event)
+            case TimerFired(name) if self.election.has_timer(name):
                 return self._pass_to_election(event)
             case TimerFired("read-only"):
                 return self._serve_read_only()
@@ -119,8 +121,6 @@ class Peer:
             case Boot():
                 changed = note(StateChanged("", "LOOKING", "start"))
                 return [changed, *self._start_election(now_ms)]
-            case election.Start():
-                raise AssertionError("elections are started here, by nobody else")
             case on.Listening() if isinstance(self.role, Leader):
                 return self._apply_transitions(self.role.start(), now_ms)
             case on.ListenFailed():

@@ -68,3 +68,24 @@ class ExceptionRaised(NamedTuple):
 
     place: str  # node/rules.py:68
     error: str  # its type and message
+
+
+class ElectionCodeFailed(NamedTuple):
+    """A student's election raised an exception, looped or flooded; the server exits."""
+
+    file: str
+    line: int  # 0: unknown
+    kind: str  # raised | endless | decided-twice | vote-flood | timer-flood | …
+    call: str  # the method that was running, if that matters
+    detail: str
+
+    @property
+    def place(self) -> str:
+        """The file, with the line if that is known."""
+        return f"{self.file}:{self.line}" if self.line else self.file
+
+
+class ElectionCodePrinted(NamedTuple):
+    """A student's election called `print`."""
+
+    text: str = ""  # the default keeps it out of a simulated run's digest

@@ -5,11 +5,13 @@ from io import StringIO
 from itertools import count
 from pathlib import Path
 from tempfile import TemporaryDirectory
+from typing import NamedTuple
 
 from labctl.assignments import show
 from labctl.assignments.check import TRACKS, check
 from labctl.assignments.recipes.constants import SETUP_COMMAND
 from labctl.assignments.report import Failure, Report, Status
+from labctl.assignments.track import filename_of
 from labctl.console.progress_bar import progress_bar
 from labctl.console.streams import redirected
 from labctl.errors import ASKED_FALSE, CONFLICT, DONE, USAGE, CodeTooLarge, LabError
@@ -29,10 +31,10 @@ ReportCallback = Callable[[Source, Report], None]
 
 
 def write_starter(ctx: Context, name: str) -> None:
-    """Write NAME.py into the current folder; never overwrite a file."""
+    """Write a starter file into the current folder; never overwrite a file."""
     if name not in TRACKS:
         raise LabError.of("code.unknown", USAGE, name=name, names=tuple(TRACKS))
-    path = Path(f"{name}.py")
+    path = Path(filename_of(name))
     try:
         write_new(path, TRACKS[name].starter(ctx.console.page_lang).encode())
     except FileExistsError:
@@ -42,12 +44,13 @@ def write_starter(ctx: Context, name: str) -> None:
 
 
 def check_file(
-    ctx: Context, source: Source, on_report: ReportCallback, *, real: bool = False
+    ctx: Context, path: Path, on_report: ReportCallback, *, real: bool = False
 ) -> int:
     """Check a file, report, and replay any failure in a lab; return the exit code."""
+    source = read_source(path)
     with progress_bar(ctx.console) as progress:
         report = check(source, progress)
-    _show_report(ctx, source, report, on_report, real=real)
+    _show_report(ctx, _Checked(path, source, report), on_report, real=real)
     return DONE if report.status is Status.PASSED else ASKED_FALSE
 
 
@@ -63,11 +66,17 @@ def watch_file(
         except _FileChanged:
             source = _reread(path, source)
             continue
-        _show_report(ctx, source, report, on_report, real=real)
+        _show_report(ctx, _Checked(path, source, report), on_report, real=real)
         ctx.console.print(Text("code.watching", {"path": str(path)}))
         while (saved_source := _reread(path, source)) == source:
             clock.sleep(_POLL_S)
         source = saved_source
+
+
+class _Checked(NamedTuple):
+    path: Path
+    source: Source
+    report: Report
 
 
 class _FileChanged(Exception):
@@ -97,20 +106,16 @@ def _reread(path: Path, last: Source) -> Source:
 
 
 def _show_report(
-    ctx: Context,
-    source: Source,
-    report: Report,
-    on_report: ReportCallback,
-    *,
-    real: bool,
+    ctx: Context, checked: _Checked, on_report: ReportCallback, *, real: bool
 ) -> None:
+    path, source, report = checked
     console = ctx.console
     for line in show.lines(report, source):
         console.print(line)
     if real:
         report = _confirm(ctx, source, report)
     if report.failure and report.failure.commands:
-        _open_lab(ctx, source, report.failure)
+        _open_lab(ctx, path, source, report.failure)
     on_report(source, report)
     if console.prints_json:
         console.document(show.document(report, console))
@@ -134,12 +139,13 @@ def _confirm(ctx: Context, source: Source, report: Report) -> Report:
 
 
 def _runs_student_code(script: Script) -> bool:
-    """Return whether the lab was created by `labctl code check` or with `--rules`."""
+    """Return whether the lab was created by `labctl code check` or on such a file."""
     second_args = script.commands[1].args if len(script.commands) > 1 else ()
-    return bool(script.rules) or second_args[: len(SETUP_COMMAND)] == SETUP_COMMAND
+    is_recipe = second_args[: len(SETUP_COMMAND)] == SETUP_COMMAND
+    return bool(script.rules or script.elections) or is_recipe
 
 
-def _open_lab(ctx: Context, source: Source, failure: Failure) -> None:
+def _open_lab(ctx: Context, path: Path, source: Source, failure: Failure) -> None:
     """Replay the failing run in a lab; only a lab from an earlier check is replaced."""
     name = ctx.options.lab or (ctx.lab if ctx.caller.sandbox else LAB)
     folder = lab_folder(name)
@@ -150,14 +156,15 @@ def _open_lab(ctx: Context, source: Source, failure: Failure) -> None:
             return
         commands.append(["down", "--yes"])
     caller = ctx.caller._replace(lab=name, mute=True, restoring=True)
-    if not failure.uses_rules:  # like kazoo, a recipe's client renews its session
+    if not failure.runs_on_servers:  # like kazoo, a recipe's client renews its session
         caller = caller._replace(stored_input="")
     with TemporaryDirectory() as temporary, redirected("", StringIO(), StringIO()):
-        path = Path(temporary, source.filename)  # the lab keeps a copy of its own
-        path.write_text(source.without(failure.replaced).text, encoding="utf-8")
+        if failure.uses_rules:
+            path = Path(temporary, source.filename)  # the lab keeps a copy of its own
+            path.write_text(source.without(failure.replaced).text, encoding="utf-8")
         commands += failure.lab_commands(str(path))
         for args in commands:
             ctx.run_nested(args, caller)
     if (folder / "lab.json").exists():
-        key = "code.lab-open" if failure.uses_rules else "recipes.lab-open"
+        key = "code.lab-open" if failure.runs_on_servers else "recipes.lab-open"
         ctx.console.print(Text(key, {"name": name}))

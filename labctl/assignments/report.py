@@ -49,6 +49,13 @@ class Decision(NamedTuple):
     steps: tuple[int, ...]  # in which a server asked for it, from 1
 
 
+class Messages(NamedTuple):
+    """The votes that one server sent and received in an election."""
+
+    heading: Text
+    lines: tuple[Text, ...]
+
+
 class Failure(NamedTuple):
     """The reason why a student's file failed its check."""
 
@@ -63,10 +70,17 @@ class Failure(NamedTuple):
     seed: int = 1
     uses_rules: bool = False  # the lab's servers must run the student's file
     replaced: tuple[str, ...] = ()  # its functions that ours stand in for in this run
-    setting: Text | None = None  # how this run differs from a plain one at its start
+    setting: Text | None = None  # how this run began, or what came of its mistake
     plan: Any = None  # of a recipe: the steps, to repeat them on real servers
     frames: tuple[Frame, ...] = ()  # of a recipe: the start, each step, and the end
     decision: Decision | None = None  # of rules
+    messages: tuple[Messages, ...] = ()  # of an election
+    election_nodes: str | None = None  # of an election: those that run it; "": all
+
+    @property
+    def runs_on_servers(self) -> bool:
+        """Whether the student's code is part of the servers, not of their clients."""
+        return self.uses_rules or self.election_nodes is not None
 
     @property
     def note(self) -> Text | None:
@@ -81,7 +95,14 @@ class Failure(NamedTuple):
         up_command += ["--runtime", "sim", "--seed", str(self.seed)]
         if self.uses_rules:
             up_command += ["--rules", path]
+        if self.election_nodes is not None:
+            up_command += election_option(self.election_nodes, path)
         return [up_command, *commands]
+
+
+def election_option(nodes: str, path: str) -> list[str]:
+    """Return the arguments of `up` that run a file on these nodes, or on all."""
+    return ["--election", f"{nodes}={path}" if nodes else path]
 
 
 class Cost(NamedTuple):
@@ -105,6 +126,8 @@ class Report(NamedTuple):
     stages: tuple[str, ...] = ()  # those of `Track.stages` that the file passes
     cost: Cost | None = None  # of a recipe that passes
     is_confirmed: bool | None = None  # whether real kazoo failed too, if it was asked
+    stage_lines: tuple[Text, ...] = ()  # where stages are taken in order
+    next_step: Text | None = None  # a command to try after a pass
 
 
 def error_report(error: CodeError, written: tuple[str, ...] = ()) -> Report:

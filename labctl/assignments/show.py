@@ -12,6 +12,7 @@ from node.usercode.runner import printable
 
 def lines(report: Report, source: Source) -> Iterator[Text]:
     """Yield the lines of the human-readable report."""
+    yield from report.stage_lines
     if report.status is Status.EMPTY:
         yield Text("code.empty", {"file": source.filename})
     elif report.failure is None:
@@ -20,6 +21,8 @@ def lines(report: Report, source: Source) -> Iterator[Text]:
         if report.cost:
             yield Text("code.cost", {"cost": report.cost.text})
         yield Text("code.no-proof")
+        if report.next_step:
+            yield Text("code.next", {"command": report.next_step})
     else:
         yield from _failure_lines(report.failure, source)
 
@@ -36,6 +39,9 @@ def _failure_lines(failure: Failure, source: Source) -> Iterator[Text]:
             key,
             {"number": f"{number:>2}", "action": step.action, "remark": step.remark},
         )
+    for messages in failure.messages:
+        yield Text("code.messages", {"heading": messages.heading})
+        yield from (Text("code.message", {"text": line}) for line in messages.lines)
     if failure.note:
         yield Text("code.note", {"text": failure.note})
     if failure.call:
@@ -66,6 +72,7 @@ def document(report: Report, console: Console) -> dict[str, Any]:
         "v": 1,
         "status": report.status.value,
         "written": list(report.written),
+        "stages": list(report.stages),
         "failure": details,
         "cost": _cost_document(report.cost) if report.cost else None,
     }

@@ -15,7 +15,7 @@ def no_progress(_done: int, _total: int) -> None:
 
 
 class Track(NamedTuple):
-    """One assignment: `rules`, or one recipe."""
+    """One assignment: `rules`, `server-election`, or one recipe."""
 
     name: str  # as in `labctl code new NAME`
     functions: tuple[str, ...]  # a file that defines one of these is for this track
@@ -26,3 +26,8 @@ class Track(NamedTuple):
     # untrusted: ValueError if they are malformed or incomplete.
     replay: Callable[[Answers, Progress], Report]
     stages: tuple[str, ...]  # the parts that an exercise can give points for
+
+
+def filename_of(track: str) -> str:
+    """Return the name of the student's file for an assignment."""
+    return f"{track.replace('-', '_')}.py"

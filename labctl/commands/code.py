@@ -11,7 +11,16 @@ from labctl.execution.context import Context
 from labctl.execution.declaration import Command, command
 from labctl.execution.params import Traits
 
-_ASSIGNMENTS = ("rules", "counter", "watcher", "lock", "election", "fencing", "reader")
+_ASSIGNMENTS = (
+    "rules",
+    "counter",
+    "watcher",
+    "lock",
+    "election",
+    "fencing",
+    "reader",
+    "server-election",
+)
 
 CODE_GROUP = Command(name="code", example="labctl code new rules", topic="learn")
 
@@ -41,7 +50,6 @@ def check(
     """Search for a short run that breaks a file."""
     from labctl.assignments.assignment import check_file, watch_file
     from labctl.classroom.attempts.code_checks import record_and_show
-    from labctl.usercode.source import read_source
 
     if real:
         from labctl.assignments.recipes.real.launch import require_kazoo
@@ -51,4 +59,4 @@ def check(
     if watch:
         watch_file(ctx, file, on_report, real=real)
         return DONE
-    return check_file(ctx, read_source(file), on_report, real=real)
+    return check_file(ctx, file, on_report, real=real)

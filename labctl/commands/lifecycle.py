@@ -34,7 +34,9 @@ PlantedBug = Annotated[
     common=1,
     creates_lab=True,
     needs_machine=lambda values: (
-        values["runtime"] not in ("auto", "sim") or values["rules"]
+        values["runtime"] not in ("auto", "sim")
+        or values["rules"]
+        or values["election"]
     ),
     rerun="events",  # it may name the student's files and ports
 )
@@ -53,6 +55,7 @@ def up(
     seed: int | None = None,
     bug: PlantedBug = None,
     rules: Annotated[Path | None, typer.Option(metavar="FILE")] = None,
+    election: Annotated[str | None, typer.Option(metavar="[NODES=]FILE")] = None,
 ) -> int:
     """Create a lab, or start those of its nodes that are down."""
     from labctl.config.topology import PATIENT_SETTINGS, LabSpec, traits
@@ -67,7 +70,16 @@ def up(
         replay_up(ctx.lab, console, together=bool(together))
         return DONE
     chosen = None if runtime == "auto" else runtime
-    spec = LabSpec(nodes, observers, chosen, base_port, config, dynamic, impl=impl)
+    spec = LabSpec(
+        nodes,
+        observers,
+        chosen,
+        base_port,
+        config,
+        dynamic,
+        impl=impl,
+        election=election,
+    )
     if file is not None:
         from labctl.config.lab_file import read_lab_file  # it imports YAML
 
@@ -90,6 +102,8 @@ def up(
     is_new_simulation = is_new and traits(spec.runtime).virtual_time
     if rules is not None and (bug or not is_new_simulation):
         raise LabError.of("rules.new-lab", USAGE)
+    if election is not None and (bug or rules):
+        raise LabError.of("election.alone", USAGE)
     if is_new:
         check_free(ctx.folder)
     if is_new_simulation:
@@ -114,8 +128,8 @@ def _new_script(
     ctx: Context, seed: int | None, bug: str | None, rules: Path | None
 ) -> "Script":
     """Return an empty command script for a new simulated lab, with its seed and bug."""
+    from labctl.config.code_store import store_source
     from labctl.runtimes.sim_script import Script
-    from labctl.simlab.student_rules import store_source
     from labctl.usercode.source import read_source
 
     if has_server_data(ctx.folder):  # of a lab that lost its lab.json

@@ -16,7 +16,8 @@ from labctl.system.ports import LOOPBACK, is_port_in_use
 # 1: the earliest files lack the fields after `sync_limit_s`.
 # 2: Java servers.  A lab that never had one is still written as 1.
 # 3: the namespace and image of a Kubernetes lab.  Other labs keep their format.
-FORMAT_VERSION = 3
+# 4: a student's election.  Other labs keep their format.
+FORMAT_VERSION = 4
 PYTHON, JAVA = "python", "java"
 VOTER, OBSERVER = "participant", "observer"
 SIM = "sim"  # the runtime in virtual time
@@ -40,15 +41,22 @@ class Traits(NamedTuple):
     leaves_resources: bool = True  # processes or containers may outlive the folder
     forwarded: bool = False  # a port forwarder binds its ports, even for stopped nodes
     virtual_time: bool = False  # a lab is a seed and a script, run inside labctl
+    runs_election: bool = False  # it can give a server the file of `up --election`
 
 
 _TRAITS = {
-    "docker": Traits(),
+    "docker": Traits(runs_election=True),
     COMPOSE: Traits(),
     "swarm": Traits(),
     "kubernetes": Traits(forwarded=True),
-    "process": Traits(local=True),
-    SIM: Traits(local=True, has_ports=False, leaves_resources=False, virtual_time=True),
+    "process": Traits(local=True, runs_election=True),
+    SIM: Traits(
+        local=True,
+        has_ports=False,
+        leaves_resources=False,
+        virtual_time=True,
+        runs_election=True,
+    ),
 }
 CONTAINERS = tuple(name for name, runtime in _TRAITS.items() if not runtime.local)
 
@@ -72,6 +80,13 @@ class Node(NamedTuple):
     host: str = LOOPBACK  # where its ports are published; the engine may be remote
     impl: str = PYTHON
     distribution: str = ""  # of Java, a folder or an image; kept for a swap back
+    election_path: str = ""  # of a student's file; also kept for a swap back
+
+    @property
+    def election_file(self) -> str:
+        """The name of the student's file that the node runs, if any."""
+        is_used = self.election_path and self.impl != JAVA
+        return Path(self.election_path).name if is_used else ""
 
     def host_ports(self, runtime: str) -> tuple[int, ...]:
         """Return the ports that the node uses on the host, for this runtime."""
@@ -125,6 +140,16 @@ class Topology(NamedTuple):
         """The ids of the nodes that run Apache ZooKeeper."""
         return tuple(node.sid for node in self.nodes if node.impl == JAVA)
 
+    @property
+    def election_path(self) -> str:
+        """The path of the file given to `up --election`, if any."""
+        return next(filter(None, (node.election_path for node in self.nodes)), "")
+
+    @property
+    def election_file(self) -> str:
+        """The name of that file, if a node runs it."""
+        return next(filter(None, (node.election_file for node in self.nodes)), "")
+
     def require_python(self, sids: Iterable[int], feature: str) -> None:
         """Raise LabError if one of these nodes runs Java, which lacks the feature."""
         for sid in sorted({*sids} & {*self.java}):
@@ -175,6 +200,7 @@ class LabSpec(NamedTuple):
     dynamic: bool | None = None
     settings: Mapping[str, str] | None = None  # more lines for every zoo.cfg
     impl: Sequence[str] | None = None  # as typed: 2=java
+    election: str | None = None  # as typed: 1,3=server_election.py
 
 
 def plan(spec: LabSpec, lab: str, runtime: str, folder: Path) -> Topology:
@@ -287,8 +313,12 @@ def to_json(topology: Topology, indent: int | None = None) -> str:
     """Serialize a topology as JSON, in the oldest format that can hold it."""
     document = topology._asdict()
     document["nodes"] = [node._asdict() for node in topology.nodes]
-    if topology.namespace:
+    if topology.election_path:
         return json.dumps({"v": FORMAT_VERSION, **document}, indent=indent)
+    for node in document["nodes"]:
+        del node["election_path"]
+    if topology.namespace:
+        return json.dumps({"v": 3, **document}, indent=indent)
     del document["namespace"], document["image"]
     if any(node.distribution for node in topology.nodes):
         return json.dumps({"v": 2, **document}, indent=indent)

@@ -60,6 +60,7 @@ class Ballots(NamedTuple):
     # Every (voter, round, candidate) that it received in this election. None if the
     # events may be incomplete: the start was not seen, or they come from Java's log.
     seen: frozenset[tuple[int, int, int]] | None = None
+    code: str = ""  # the student's file that runs this election
 
     def never_received(self, sid: int, votes: Iterable[int]) -> tuple[int, ...]:
         """Return the voters whose current vote never reached node `sid`."""
@@ -73,8 +74,10 @@ class Ballots(NamedTuple):
 def reason_for(event: events.VoteChanged) -> str:
     """Return why a vote changed, from the two votes rather than the server's claim.
 
-    One of: newer epoch, newer zxid, higher id, newer round, changed rule.
+    One of: newer epoch, newer zxid, higher id, newer round, changed rule, code.
     """
+    if event.because == events.BY_CODE:
+        return events.BY_CODE
     new = Ballot(event.new_leader, event.new_epoch, event.new_zxid, event.round)
     old = Ballot(event.old_leader, event.old_epoch, event.old_zxid, event.round)
     if advantage := new.advantage_over(old):
@@ -87,7 +90,8 @@ def advance_ballots(ballots: Ballots, record: events.Record) -> Ballots:
     event = record.event
     match event:
         case events.ElectionStarted():
-            fresh = Ballots(seen=None if record.src.endswith(".java") else frozenset())
+            is_java = record.src.endswith(".java")
+            fresh = Ballots(seen=None if is_java else frozenset(), code=event.code)
             return _add_vote_change(fresh, record, _ballot(event, LOOKING), "itself")
         case events.VoteChanged(new_leader=leader):
             vote = Ballot(leader, event.new_epoch, event.new_zxid, event.round)

@@ -202,6 +202,7 @@ def _as_server(peer: NodeState, cluster: ClusterState) -> Server:
         quorum=peer.quorum,
         abstains=peer.is_standalone or bool(peer.quorum and not peer.voter),
         is_odd=peer.sid in cluster.odd,
+        election_file=peer.ballots.code,
         sync_limit_s=peer.sync_limit_s,
     )
 

@@ -56,6 +56,7 @@ class Server(NamedTuple):
     abstains: bool = False  # its own file gives it no vote in the ensemble
     is_odd: bool = False  # its files disagree with the others'
     sync_limit_s: float = 0.0  # 0: unknown
+    election_file: str = ""  # a student's, which runs its election
 
     @property
     def server_id(self) -> int:
@@ -133,6 +134,13 @@ class Backoff(NamedTuple):
     servers: tuple[int, ...]
 
 
+class Undecided(NamedTuple):
+    """Servers do not serve, no fault is in their way, and a student's code elects."""
+
+    servers: tuple[int, ...]
+    file: str
+
+
 class Hindered(NamedTuple):
     """Servers do not serve yet, and a fault that slows them may be the cause."""
 
@@ -156,7 +164,7 @@ Stall = (
     | FullDisks
     | Abstentions
 )
-Wait = Stall | UnheardVotes | Hindered | Misconfigured | Backoff
+Wait = Stall | UnheardVotes | Hindered | Misconfigured | Undecided | Backoff
 
 
 class Uncounted(NamedTuple):
@@ -301,7 +309,7 @@ def _verdict_of(ensemble: "_Ensemble") -> Verdict:
     if committer is None:
         wait = ensemble.stall() or ensemble.unheard_votes()
     wait = wait or ensemble.hindered(committer) or ensemble.misconfigured(committer)
-    wait = wait or ensemble.backoff(committer)
+    wait = wait or ensemble.undecided() or ensemble.backoff(committer)
     return Verdict(
         by=quorum,
         sync_limit_s=ensemble.sync_limit_s(wait),
@@ -609,6 +617,18 @@ class _Ensemble:
         odd = tuple(s.sid for s in running if s.is_odd and s.state != STANDALONE)
         could_serve = committer is not None or self.suffice(self.running)
         return Misconfigured(absent, odd) if absent and odd and could_serve else None
+
+    def undecided(self) -> Undecided | None:
+        """Return the servers that reach a quorum, and wait for a student's election."""
+        file = next(filter(None, (s.election_file for s in self.running.values())), "")
+        if not file:
+            return None
+        absent = []
+        for sid, server in self.running.items():
+            side = self._reached_by(sid)
+            if not server.serving and self.suffice(side) and not self.obstacles(side):
+                absent.append(sid)
+        return Undecided(tuple(absent), file) if absent else None
 
     def backoff(self, committer: int | None) -> Backoff | None:
         """Return the servers that only have to ask again."""

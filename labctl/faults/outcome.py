@@ -19,6 +19,7 @@ from labctl.events.settled import (
 )
 from labctl.faults import stepping
 from labctl.faults.active import faults
+from labctl.faults.stuck_election import StuckElection
 from labctl.faults.timeouts import describe_active_faults
 from labctl.i18n.text import Text, text_or_literal
 from labctl.lab.monitor import EventMonitor
@@ -149,6 +150,7 @@ def settle(  # noqa: PLR0913  (the last three are optional keywords)
     is_partial = connected_groups(monitor.cluster, blocked_links) is None
     sync_limit_s = lab.sync_limit_s
     standstill, impasse = Standstill(lab), Impasse(lab)
+    stuck = StuckElection(lab, monitor)
     # Every node has noticed by syncLimit; allow one more tick to settle.
     unchanged_s = sync_limit_s * 1.2 + 1.0 if is_partial else 0.0
     limit_s = SETTLE_TIMEOUT_S + sync_limit_s + unchanged_s + extra_s
@@ -172,6 +174,8 @@ def settle(  # noqa: PLR0913  (the last three are optional keywords)
         is_settled = now - settled_since_s >= max(stable_s, unchanged_s)
         if has_ended or is_settled:
             return True
+        if cluster is last_unsettled and not is_partial:
+            stuck.check(cluster)
         return standstill.is_reached(cluster) or impasse.is_reached(cluster)
 
     if _wait(monitor, done, limit_s):
@@ -183,6 +187,8 @@ def settle(  # noqa: PLR0913  (the last three are optional keywords)
         lab.console.print(Text("settle.never", {"limit": int(limit_s)}))
         return False
     lab.conclude()
+    if stuck.file:
+        raise stuck.error(monitor.cluster)
     raise _unsettled_error(lab, monitor.cluster, int(limit_s))
 
 

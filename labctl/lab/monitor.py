@@ -24,7 +24,7 @@ from typing import NamedTuple
 from labctl.config.server_config import STANDALONE_ROLE
 from labctl.config.topology import Topology
 from labctl.console.line import STORY, Line
-from labctl.errors import CONFLICT, TIMED_OUT, LabError
+from labctl.errors import CONFLICT, TIMED_OUT, LabError, StartFailed
 from labctl.events.cluster_state import (
     ClusterState,
     NodeState,
@@ -50,6 +50,7 @@ from labctl.lab.status import NodeView, shared_quorum
 from labctl.lab.wire_tap import Wiretap
 from labctl.narration.narrator.java import JavaLog
 from labctl.narration.narrator.narrate import narrate
+from labctl.narration.student_election import stop_text
 from labctl.runtimes.base import DOWN, PAUSED, LineTail, Runtime
 from labctl.runtimes.exits import exit_cause
 from labctl.runtimes.java.streams import EventTail
@@ -66,7 +67,7 @@ from node.events import (
     TxnsCommitted,
 )
 from node.members import PARTICIPANT
-from node.service_events import ExceptionRaised
+from node.service_events import ElectionCodeFailed, ExceptionRaised
 
 _REORDER_WINDOW_MS = 60.0  # a slower stream may still deliver earlier events
 _POLL_S = 0.02
@@ -135,6 +136,7 @@ class EventMonitor:
         self.elections = 0  # how many times a voter began to vote
         self.losses: dict[int, Record] = {}  # the first that each node reported
         self.exceptions: dict[int, ExceptionRaised] = {}  # since each node's start
+        self.code_failures: list[Record] = []  # of a student's election; not yet raised
         self.next_check_s = 0.0
         self.noted_ms = 0.0  # when this command's latest action began
         self.checked: set[str] = set()  # ids of starts, stops and outside actions
@@ -218,10 +220,16 @@ class EventMonitor:
                 params = {"what": what, "left": round(deadline - now)}
                 self.hooks.on_long_wait(Text("long-wait", params))
                 what = None
+            if now > explain_at_s and self.runtime.topology.election_path:
+                poll_s = max(poll_s, _LIVENESS_CHECK_S)  # a check simulates many stalls
             clock.sleep(poll_s)
 
     def check_exceptions(self) -> None:
         """End a wait that a server's exception dooms, with a timeout's exit code."""
+        if self.code_failures:
+            record = self.code_failures.pop(0)
+            hint = Text("election.failed.hint", {"file": record.event.file})
+            raise StartFailed(stop_text(record.node, record.event), hint, TIMED_OUT)
         for sid, (place, error) in self.exceptions.items():
             if sid in self.expected:
                 why = f"{place}: {error}"
@@ -342,6 +350,8 @@ class EventMonitor:
                 self.losses.setdefault(record.node, record)
             if isinstance(record.event, ExceptionRaised):
                 self.exceptions.setdefault(record.node, record.event)
+            if isinstance(record.event, ElectionCodeFailed):
+                self.code_failures.append(record)
             if isinstance(record.event, NodeStarted):
                 self.exceptions.pop(record.node, None)
             self.cluster = advance(self.cluster, record)

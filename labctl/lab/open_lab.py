@@ -16,7 +16,7 @@ from labctl.console.line import STORY, WIRE
 from labctl.errors import NO_MATCH, LabError
 from labctl.events.fault_kinds import EVERY_MESSAGE, Effect
 from labctl.events.lab_events import LabOpened, QuorumRuleChanged, network_fault
-from labctl.events.verdict import Verdict
+from labctl.events.verdict import Undecided, Verdict
 from labctl.i18n.quoting import lab_option
 from labctl.i18n.text import Text
 from labctl.lab.admin import AdminClient, admin_client
@@ -66,6 +66,7 @@ class OpenLab:
         self.command_id = ""  # of the latest command
         self.settles = True  # False: a change returns without waiting for its outcome
         self.suffix = lab_option(folder.name)
+        self._has_read_election = False
 
     @classmethod
     def at(cls, topology: Topology, folder: Path, console: Console) -> "OpenLab":
@@ -110,7 +111,17 @@ class OpenLab:
         """Make the nodes that start next run the current source."""
         from labctl.console.progress import print_progress
 
+        self.update_election()
         print_progress(servers.update_code(self.runtime), self.console)
+
+    def update_election(self) -> None:
+        """Read a student's election for the next starts, once for each command."""
+        if self.topology.election_path and not self._has_read_election:
+            from labctl.config.election_files import update_copies
+
+            for message in update_copies(self.topology, self.folder):
+                self.console.print(message)
+            self._has_read_election = True
 
     def start_node(self, sid: int) -> None:
         """Start a node that is down, with the faults that it should have."""
@@ -325,7 +336,10 @@ class OpenLab:
             self.console.print(mixed)
         if disk_message := self.full_disk(views):
             self.console.print(disk_message)
-        self.console.print(self._next_step_hint(views, status))
+        if isinstance(status.wait, Undecided):
+            self.console.print(Text("next.code-check", {"file": status.wait.file}))
+        else:
+            self.console.print(self._next_step_hint(views, status))
         return views
 
     def _spare_voters(self, views: Sequence[NodeView], status: Verdict) -> Text | None:

@@ -279,6 +279,7 @@ def _as_server(view: NodeView) -> Server:
         quorum=view.quorum,
         abstains=view.role != PARTICIPANT,
         is_odd=view.is_odd,
+        election_file=view.node.election_file,
         sync_limit_s=view.sync_limit_s,
     )
     if view.answer is None:

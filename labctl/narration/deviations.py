@@ -14,6 +14,8 @@ def deviation(cluster: ClusterState, sid: int, event: object) -> Text | None:
     peer = cluster.peers[sid]
     cluster, sid = cluster.seen_by(sid), cluster.server_id(sid)
     match event:
+        case events.ElectionDecided(how=events.BY_CODE):
+            return None  # it need not follow these rules; `code check` judges it
         case events.ElectionDecided() if peer.ballots.seen is None:
             # Votes may be missing from the recording, so check only the size.
             return _wrong_quorum_size(cluster, event.need, event.voters)

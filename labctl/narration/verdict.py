@@ -9,6 +9,7 @@ from labctl.events.verdict import (
     SilentFollowers,
     SilentLeader,
     SlowCommits,
+    Undecided,
     Verdict,
     Wait,
 )
@@ -98,6 +99,8 @@ def _joined(first: Text, second: Text) -> Text:
 def repair_text(verdict: Verdict, start: Text | None = None) -> Text | None:
     """Return advice that restores the service; None if there is nothing to advise."""
     repair = verdict.repair
+    if isinstance(verdict.wait, Undecided):
+        return Text("why.repair.code", {"file": verdict.wait.file})
     if verdict.can_commit:
         return None
     if any(repair):

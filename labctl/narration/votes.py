@@ -11,6 +11,8 @@ from labctl.events.participants import last_election
 from labctl.i18n.text import CATALOG, Text
 from labctl.narration.counting import count_text
 from labctl.narration.deviations import deviation, with_deviation
+from labctl.narration.student_election import support_text
+from node.events import BY_CODE
 from node.zxid import show
 
 
@@ -61,7 +63,10 @@ class VoteMatrix(Result):
             time_text = f"t+{(row.at_ms - rows[0].at_ms) / 1000:.2f}"
             cells = [_format_cell(row, sid) for sid in voters]
             table.add_row(
-                time_text, str(row.round), *cells, console.text(_change_reason(row))
+                time_text,
+                str(row.round),
+                *cells,
+                console.text(_change_reason(row, cluster)),
             )
         console.show(table)
         for sid in voters:
@@ -70,6 +75,9 @@ class VoteMatrix(Result):
                 params["have"] = len(decision.votes)
                 includes_leader = decision.leader in decision.votes
                 key = "votes.decided" if includes_leader else "votes.decided-others"
+                if decision.how == BY_CODE:
+                    key = "votes.decided-code"
+                    params["support"] = support_text(decision)
                 tally_text = Text(key, params)
                 problem = deviation(cluster, sid, decision)
                 console.print(
@@ -92,14 +100,25 @@ def _format_cell(row: VoteRow, sid: int) -> str:
     return f"{mark}n{row.votes[sid]}" if row.votes[sid] is not None else f"{mark}-"
 
 
-def _change_reason(row: VoteRow) -> Text:
+def _change_reason(row: VoteRow, cluster: ClusterState) -> Text:
     vote = row.change.vote
     params = {**vote._asdict(), "voter": row.voter, "from": row.change.heard_from}
     params["zxid"] = show(vote.zxid)
     if vote.candidate is None:
         return Text("rule.no-candidate", params)
+    if cluster.peers[row.voter].ballots.code:
+        return Text(f"rule.code.{_occasion(row)}", params)
     key = f"rule.{row.change.because.replace(' ', '-')}"
     return Text(key if key in CATALOG else "rule.better", params)
+
+
+def _occasion(row: VoteRow) -> str:
+    """Return when a student's code took up a vote; its reason is unknown."""
+    if row.change.because != BY_CODE:
+        return "start"
+    if row.change.heard_from is None:
+        return "decision"
+    return "alone" if row.change.heard_from == row.voter else "heard"
 
 
 def _row_to_json(row: VoteRow) -> dict[str, Any]:

@@ -1,5 +1,6 @@
 """Explain the state of a node or of the lab, from the timeline of a recording."""
 
+import itertools
 from typing import NamedTuple
 
 from labctl.console.glyphs import state_label
@@ -9,11 +10,12 @@ from labctl.events.cluster_state import ClusterState
 from labctl.events.lab_events import FaultSet, NodeEnded, NodePaused, reporter_of
 from labctl.events.participants import participants
 from labctl.events.states import LEADING, LOOKING, STANDALONE
-from labctl.events.verdict import Backoff, Misconfigured
+from labctl.events.verdict import Backoff, Misconfigured, Undecided
 from labctl.i18n.text import Text
 from labctl.narration.counting import count_text
 from labctl.narration.deviations import deviation, with_deviation
 from labctl.narration.reach import absent_voters, minority_text, obstacles
+from labctl.narration.student_election import account_of, support_text
 from labctl.narration.summary import comparison
 from labctl.narration.timeline import Timeline
 from labctl.narration.verdict import explanation, repair_text, wait_text
@@ -107,7 +109,7 @@ def _with_verdict(reason: Reason, cluster: ClusterState) -> Reason:
     verdict = cluster.verdict()
     waiting = wait_text(verdict)
     wait = verdict.wait
-    if isinstance(wait, Backoff | Misconfigured) and reason.sid not in (
+    if isinstance(wait, Backoff | Misconfigured | Undecided) and reason.sid not in (
         None,
         *wait.servers,
     ):
@@ -158,6 +160,10 @@ def explain_lab(timeline: Timeline) -> Reason:
         reason = explain_event(timeline, number)
     else:
         reason = Reason(None, 0, explanation(verdict))
+    if isinstance(verdict.wait, Undecided):
+        waiting = [cluster.peers[sid] for sid in verdict.wait.servers]
+        accounts = (account_of(p.sid, p.ballots) for p in waiting if p.ballots.changes)
+        reason = reason._replace(rules=tuple(itertools.chain(*accounts)))
     return _with_verdict(reason._replace(sid=None, state=explanation(verdict)), cluster)
 
 
@@ -211,6 +217,8 @@ def received_votes(cluster: ClusterState, sid: int) -> tuple[CastVote, ...]:
 def vote_comparisons(cluster: ClusterState, sid: int) -> tuple[Text, ...]:
     """Explain why this node's vote beats each rival, and list the missing votes."""
     election = cluster.peers[sid].ballots
+    if election.code:
+        return account_of(sid, election)
     decision = election.decided
     if decision is not None and decision.how == "join" and decision.leader != sid:
         params = {"leader": decision.leader, "have": len(decision.votes)}
@@ -245,6 +253,8 @@ def _why_vote_wins(best: Ballot, other: Ballot) -> Text:
 def _describe_tally(cluster: ClusterState, record: Record) -> Text | None:
     event = record.event
     match event:
+        case events.ElectionDecided(how=events.BY_CODE):
+            return support_text(event)
         case events.ElectionDecided() | events.QuorumAgreed():
             votes = event.votes
         case events.LeaderEstablished():

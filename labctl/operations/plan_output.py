@@ -39,6 +39,9 @@ def print_plan(lab: OpenLab, *, together: bool) -> None:
         for note in adoption_notes(topology):
             console.print(note)
     _print_java_nodes(topology, console)
+    if sids := tuple(node.sid for node in topology.nodes if node.election_file):
+        params = {"nodes": sids, "file": topology.election_file}
+        console.print(Text("plan.election", params))
     if len(topology.voters) % 2 == 0:
         console.print(Text("plan.even", {"n": len(topology.voters)}))
 

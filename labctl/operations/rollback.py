@@ -24,8 +24,8 @@ def rolled_back_on_failure(
 ) -> Iterator[None]:
     """Stop these nodes if the block fails or gets Ctrl-C, and remove a fresh lab.
 
-    In an existing lab, a server that exits or cannot join is an outcome to look into.
-    The others go on running then.
+    In an existing lab, or with a student's election, a server that exits or cannot
+    join is an outcome to look into. The others go on running then.
     """
     # A lab may have lost its lab.json, and have its data: those are not ours to undo.
     is_new = fresh and not has_server_data(lab.folder)
@@ -33,7 +33,11 @@ def rolled_back_on_failure(
         yield
     except BaseException as error:
         is_outcome = isinstance(error, NotSettled | StartFailed)
-        if is_outcome and not fresh and revision.applies(3):
+        if (
+            is_outcome
+            and (lab.topology.election_path or not fresh)
+            and revision.applies(3)
+        ):
             raise
         with _ignoring_ctrl_c():
             _roll_back(lab, sids, fresh=is_new)

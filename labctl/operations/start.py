@@ -15,6 +15,7 @@ from labctl.events.settled import has_started_voting, settled
 from labctl.faults.active import blocked_links
 from labctl.faults.outcome import Impasse, Standstill
 from labctl.faults.stepping import is_step_mode
+from labctl.faults.stuck_election import StuckElection
 from labctl.i18n.text import Text
 from labctl.lab.fault_sync import starting_with_faults
 from labctl.lab.monitor import EventMonitor
@@ -92,6 +93,7 @@ def _await_start(
     links = blocked_links(lab)
     must_settle = _waits_for_outcome(lab) and must_settle
     standstill, impasse = Standstill(lab), Impasse(lab)
+    stuck = StuckElection(lab, monitor)
 
     def done(cluster: ClusterState) -> bool:
         monitor.check_exceptions()
@@ -101,11 +103,17 @@ def _await_start(
             return died
         if not must_settle or settled(cluster, links):
             return True
+        stuck.check(cluster)
         return standstill.is_reached(cluster) or impasse.is_reached(cluster)
 
     what = Text("long-wait.start", {"nodes": tuple(sids)})
-    if monitor.until(done, STEP_LIMIT_S, what=what) or _stalled_by_bug():
-        return None
+    try:
+        if monitor.until(done, STEP_LIMIT_S, what=what) or _stalled_by_bug():
+            return None
+    except NotSettled as error:
+        return error
+    if stuck.file:
+        return stuck.error(monitor.cluster)
     params = {"nodes": tuple(sids), "limit": int(STEP_LIMIT_S), "lab": lab.suffix}
     usual = "start.apart.hint" if monitor.cluster.odd else "start.slow.hint"
     hint = exception_hint(lab.runtime) or Text(usual, params)

@@ -69,6 +69,7 @@ def start_missing(lab: OpenLab, *, together: bool) -> list[NodeView]:
         if together:
             console.print(Text("up.already.together", {"lab": lab.suffix}))
         return lab.conclude()
+    lab.update_election()  # first, so that a refused file changes nothing
     console.print(Text("up.missing", {"lab": topology.lab, "nodes": tuple(missing)}))
     if isinstance(lab.runtime, PreparedStarts):
         lab.runtime.cancel_prepared_starts()
@@ -111,7 +112,11 @@ def start_servers(
     status = verdict(views)
     if not status.quorum:
         have = len(status.backers)
-        hint = "up.no-quorum.hint" if fresh else "settle.why"
+        hint = (
+            "up.no-quorum.hint"
+            if fresh and not lab.topology.election_path
+            else "settle.why"
+        )
         raise NotSettled.of(
             "up.no-quorum", TIMED_OUT, hint, have=have, need=status.need
         )

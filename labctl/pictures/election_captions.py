@@ -7,12 +7,14 @@ from labctl.events.ballots import reason_for
 from labctl.events.cluster_state import ClusterState, NodeState
 from labctl.events.settled import leader_of
 from labctl.events.states import LEADING, LOOKING, OBSERVING
+from labctl.narration.student_election import failure_text, support_text
 from labctl.pictures.frames import current_vote
 from labctl.pictures.stuck_captions import reachable_voters, stuck_caption
 from labctl.pictures.write_captions import Caption, caption
 from labctl.pictures.writes import Writes
 from node import events
 from node.events import Record
+from node.service_events import ElectionCodeFailed
 
 _RULE_BY_REASON = {
     "higher id": "id",
@@ -87,6 +89,10 @@ class ElectionCaptions:
     ) -> Caption | None:
         if len(self.state.peers) == 1:
             return None
+        if isinstance(event, ElectionCodeFailed):
+            return caption("code.failed", node=sid, why=failure_text(event))
+        if sid in self.state.peers and self.state.peers[sid].ballots.code:
+            return self._student_caption(sid, event)
         match event:
             case events.ElectionStarted() | events.VoteChanged() if (
                 "caption.unheard" in self.reported
@@ -111,6 +117,21 @@ class ElectionCaptions:
                 return caption("joined", why, node=sid, leader=leader)
             case _:
                 return None
+
+    def _student_caption(self, sid: int, event: object) -> Caption | None:
+        """Caption what a student's code did, but not the later turns of a loop."""
+        match event:
+            case events.ElectionStarted(code=file):
+                result = caption("code.start", node=sid, file=file)
+            case events.VoteChanged(old_leader=old, new_leader=new) if old != new:
+                result = caption("code.vote", node=sid, old=old, leader=new)
+            case events.ElectionDecided(leader=leader):
+                why = support_text(event)
+                result = caption("code.decision", node=sid, leader=leader, why=why)
+            case _:
+                return None
+        step = result.what.key, sid, result.what.params.get("leader")
+        return result if self._is_first_report(step) else None
 
     def _vote_change_caption(
         self, sid: int, event: events.VoteChanged, writes: Writes

@@ -15,6 +15,8 @@ def stuck_caption(state: ClusterState, sid: int, event: object) -> Caption | Non
     match event:
         case events.NotificationTimedOut() if state.peers[sid].state == LOOKING:
             return _too_few_heard_caption(state, state.peers[sid])
+        case events.ElectionDecided(how=events.BY_CODE):
+            return None  # the captions below give ZooKeeper's reasons
         case events.ElectionDecided(leader=leader) if leader in state.peers:
             if not state.peers[leader].up:
                 return caption("chose-crashed", node=sid, leader=leader)

@@ -17,6 +17,7 @@ from labctl.i18n.text import Text, text
 from labctl.narration.answer import answer_lines
 from labctl.narration.failures import join_failures
 from labctl.narration.outside import outside_actions, outside_outages
+from labctl.narration.student_election import stop_text
 from labctl.narration.summary import Summary
 from labctl.narration.timeline import Timeline
 from labctl.narration.why import (
@@ -28,7 +29,7 @@ from labctl.narration.why import (
     explain_node,
 )
 from node.events import LeaderLost, LearnerLost, NodeStarted, Record
-from node.service_events import ExceptionRaised
+from node.service_events import ElectionCodeFailed, ExceptionRaised
 from node.zxid import show
 
 if TYPE_CHECKING:  # a saved run needs no lab
@@ -85,17 +86,17 @@ def reasons(timeline: Timeline, targets: Sequence[str], event: int) -> list[Reas
 
 def _exceptions(records: Sequence[Record], only_sid: int | None) -> list[Text]:
     """Cite the first exception that each server has raised since it started."""
-    raised: dict[int, ExceptionRaised] = {}
+    raised: dict[int, Text] = {}
     for record in records:
-        if isinstance(record.event, ExceptionRaised):
-            raised.setdefault(record.node, record.event)
-        elif isinstance(record.event, NodeStarted):
-            raised.pop(record.node, None)
-    return [
-        Text("source.raised", {"sid": sid, "why": f"{place}: {error}"})
-        for sid, (place, error) in sorted(raised.items())
-        if only_sid in (None, sid)
-    ]
+        sid, event = record.node, record.event
+        if isinstance(event, ExceptionRaised):
+            why = f"{event.place}: {event.error}"
+            raised.setdefault(sid, Text("source.raised", {"sid": sid, "why": why}))
+        elif isinstance(event, ElectionCodeFailed):
+            raised[sid] = stop_text(sid, event)
+        elif isinstance(event, NodeStarted):
+            raised.pop(sid, None)
+    return [raised[sid] for sid in sorted(raised) if only_sid in (None, sid)]
 
 
 def _unknown_cause(chain: Sequence[ChainStep]) -> list[Text]:

@@ -27,6 +27,7 @@ FORMAT_VERSION = 4
 EXPIRY_MARKER = "# fails on expiry"
 # The format that each marker needs.
 _MARKER_VERSIONS = {EXPIRY_MARKER: 2, revision.MARKERS[2]: 3, revision.MARKERS[3]: 4}
+_ELECTION_VERSION = 4
 _EVENTS_SETTING = re.compile(
     r"^quorumlab\.events=(.+)[/\\]n\d+[/\\]events\.jsonl", re.MULTILINE
 )
@@ -50,7 +51,18 @@ class Script(NamedTuple):
     origin_ms: float = 0.0  # when its recording begins; 0: when all of them do
     version: str = ""  # of the labctl that made the digests
     commands: tuple[ScriptEntry, ...] = ()
-    rules: str = ""  # of `up --rules`: see `labctl.simlab.student_rules`
+    rules: str = ""  # of `up --rules`: see `labctl.config.code_store`
+
+    @property
+    def elections(self) -> set[str]:
+        """The references of each version of the file given to `up --election`."""
+        files = (file for entry in self.commands for file in entry.files.items())
+        return {text for name, text in files if name.endswith("/election")}
+
+    @property
+    def changes_servers(self) -> bool:
+        """Whether the servers run a planted bug or a student's code."""
+        return bool(self.bug or self.rules or self.elections)
 
     def begins_with(self, prefix: "Script") -> bool:
         """Return whether this script equals or extends `prefix`."""
@@ -103,11 +115,13 @@ def read_script(folder: Path) -> Script:
 
 def write_script(folder: Path, script: Script) -> None:
     """Write the lab's script."""
-    versions = (
+    versions = [
         version
         for marker, version in _MARKER_VERSIONS.items()
         if any(marker in entry.stdin for entry in script.commands)
-    )
+    ]
+    if script.elections:
+        versions.append(_ELECTION_VERSION)
     document: dict[str, Any] = {"v": max(versions, default=1), **script._asdict()}
     document["verbs"] = [entry._asdict() for entry in document.pop("commands")]
     for entry in document["verbs"]:

@@ -10,9 +10,11 @@ from labctl.events.recording import Parser
 from labctl.lab import runs
 from labctl.narration.timeline import Timeline
 from labctl.runtimes.sim_script import Script
+from labctl.simlab.election import StoredElection
 from labctl.simlab.simulation import Replay, Simulation
 from labctl.usercode.rules import StudentRules
 from simulator.lab.machine import VirtualMachine
+from simulator.lab.server import ElectionLoader
 
 
 class ResidentLabs:
@@ -23,6 +25,7 @@ class ResidentLabs:
         self.limit_s = limit_s
         self.runs_checkers = False  # whether the simulator's checkers run
         self.rules: StudentRules | None = None  # stand in for a script's stored rules
+        self.election_loader: ElectionLoader = StoredElection
         self.parser = Parser()
         self.cleanup = ExitStack()
         weakref.finalize(self, self.cleanup.close)
@@ -48,6 +51,7 @@ class ResidentLabs:
         simulation.stays_in_memory = True
         simulation.runs_checkers = self.runs_checkers
         simulation.rules_override = self.rules
+        simulation.election_loader = self.election_loader
         simulation.limit_s = self.limit_s
         return simulation
 

@@ -18,6 +18,7 @@ from pathlib import Path
 from typing import NoReturn
 
 from labctl.config import topology
+from labctl.config.code_store import stored_source
 from labctl.config.rewrites import reporting_rewrites
 from labctl.console.console import Console
 from labctl.console.streams import redirected
@@ -45,8 +46,9 @@ from labctl.runtimes.sim_script import (
     relocated,
     write_script,
 )
-from labctl.simlab import checkpoint, student_rules
+from labctl.simlab import checkpoint
 from labctl.simlab.digest import digest_of
+from labctl.simlab.election import StoredElection
 from labctl.system import clock, revision
 from labctl.system.atomic import replacing_file, write_atomically
 from labctl.system.lock import locked
@@ -58,7 +60,7 @@ from node import VERSION
 from simulator.bugs.bug import patched
 from simulator.lab.budget import WorkBudget, WorkLimitExceeded
 from simulator.lab.machine import TimeLimitExceeded, VirtualMachine
-from simulator.lab.server import ServerProcess
+from simulator.lab.server import ElectionLoader, ServerProcess
 
 Replay = Callable[[Sequence[str], str], int]  # runs a command again, with its input
 TYPING_S = 0.25  # passes after each command: nobody types the next one sooner
@@ -68,7 +70,7 @@ _WORK_PER_SERVER = 70_000
 _WORK_PER_SERVER_WITH_RULES = 7000
 _WORK_PER_SERVER_FIRST_UP = 7000  # its replay is silent; nine servers need about 800
 _EVENT_LOGS = ("lab.jsonl", "n*/events.jsonl")
-_CONFIG_FILE_PATTERN = re.compile(r"lab\.json|n\d+/(zoo\.cfg|data/myid)")
+_CONFIG_FILE_PATTERN = re.compile(r"lab\.json|n\d+/(zoo\.cfg|data/myid|election)")
 
 
 class Simulation:
@@ -83,6 +85,7 @@ class Simulation:
         self.cache = checkpoint.CheckpointCache()  # and so do its checkpoints then
         self.runs_checkers = False
         self.rules_override: StudentRules | None = None  # instead of the stored ones
+        self.election_loader: ElectionLoader = StoredElection
         self.limit_s = math.inf  # of virtual time for one command
 
     @contextmanager
@@ -219,11 +222,12 @@ class Simulation:
             with self.rules_override.installed():
                 yield
         else:
+            source = stored_source(script.rules)
             try:
-                with student_rules.load(script.rules).installed():
+                with StudentRules.load(source).installed():
                     yield
             except CodeError as error:
-                raise student_rules.as_lab_error(error, script.rules) from None
+                raise error.as_lab_error(source.filename) from None
 
     @contextmanager
     def _work_budget(self) -> Iterator[None]:
@@ -244,7 +248,7 @@ class Simulation:
     @property
     def _checks_source(self) -> bool:
         """Whether this is a user's own lab, with servers that should be correct."""
-        return not (self.stays_in_memory or self.script.bug or self.script.rules)
+        return not (self.stays_in_memory or self.script.changes_servers)
 
     def _on_source_error(
         self, handle: Callable[[LabError], None]
@@ -272,7 +276,7 @@ class Simulation:
         return outcome
 
     def _run(
-        self, entry: ScriptEntry, action: Callable[[], int]
+        self, entry: ScriptEntry, action: Callable[[], int], *, is_replay: bool = False
     ) -> tuple[ScriptEntry | None, int | LabError]:
         """Run a command; return its script entry (None if read-only) and outcome."""
         machine = self.machine
@@ -281,7 +285,7 @@ class Simulation:
         sizes = self._log_sizes()
         began_s = machine.now_s
         machine.deadline_s = began_s + self.limit_s
-        virtual_clock = clock.VirtualClock(machine)
+        virtual_clock = clock.VirtualClock(machine, is_replay=is_replay)
         outcome: int | LabError
         with clock.use_clock(virtual_clock):
             try:
@@ -310,6 +314,8 @@ class Simulation:
         """Restore the simulation and the folder to the state after this script."""
         if self.machine is not None and self.script == script:
             return
+        for reference in script.elections:
+            stored_source(reference)  # without it, a replay would rewrite the run
         self.close()
         (self.folder / "sim").mkdir(parents=True, exist_ok=True)
         if self.stays_in_memory:
@@ -344,6 +350,7 @@ class Simulation:
     def _new_machine(self, script: Script) -> VirtualMachine:
         machine = VirtualMachine(script.seed, script.origin_ms)
         machine.may_hasten_syncs = revision.applies
+        machine.election_loader = self.election_loader
         if script.bug or script.rules:
             machine.start_monitor(strict=bool(script.rules))
         if self.runs_checkers:
@@ -370,7 +377,7 @@ class Simulation:
             self._work_budget() if is_limited else nullcontext(),
         ):
             try:
-                finished_entry, outcome = self._run(entry, action)
+                finished_entry, outcome = self._run(entry, action, is_replay=True)
             except WorkLimitExceeded:
                 _abort(LabError.of("source.endless", TIMED_OUT))
         if errors and finished_entry != entry:  # else the recorded run had them too

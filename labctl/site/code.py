@@ -9,6 +9,7 @@ from typing import Any
 
 from labctl.assignments.check import TRACKS, check
 from labctl.assignments.report import Failure, Report
+from labctl.assignments.track import filename_of
 from labctl.classroom.attempts import attempt
 from labctl.classroom.attempts.code_checks import record_check
 from labctl.classroom.exercises import library
@@ -57,8 +58,8 @@ def exercise_of(track: str) -> str:
 
 
 def _check(track: str, code: str, box: Sandbox) -> Json:
-    """Check the editor's code; replay a failing run of rules in the browser's lab."""
-    source = Source(code, f"{track}.py")
+    """Check the editor's code; replay the servers' failing run in the browser's lab."""
+    source = Source(code, filename_of(track))
     if len(code.encode(errors="replace")) > SIZE_MAX:
         limit_kb = SIZE_MAX // 1024
         raise CodeTooLarge.of(
@@ -68,7 +69,7 @@ def _check(track: str, code: str, box: Sandbox) -> Json:
     with box.entered():
         record_check(source, report)
     commands = []
-    if report.failure and report.failure.commands and report.failure.uses_rules:
+    if report.failure and report.failure.commands and report.failure.runs_on_servers:
         code = source.without(report.failure.replaced).text
         Path(source.filename).write_text(code, encoding="utf-8", errors="replace")
         commands = report.failure.lab_commands(source.filename)
@@ -96,6 +97,8 @@ def _report_json(report: Report, positions: list[int]) -> Json:
         "status": report.status.value,
         "written": report.written,
         "tried": _translations_of(report.search_summary),
+        "stages": _plain(report.stage_lines),
+        "nextStep": _translations_of(report.next_step),
         "cost": _translations_of(report.cost.text if report.cost else None),
     }
     return lesson | (_failure(report.failure, positions) if report.failure else {})
@@ -115,6 +118,7 @@ def _failure(failure: Failure, positions: list[int]) -> Json:
             }
             for step in failure.steps
         ],
+        "messages": _plain(failure.messages),
         "note": _translations_of(failure.note),
         "call": _translations_of(call.text if call else None),
         "printed": call.printed if call else failure.printed,

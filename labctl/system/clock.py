@@ -78,8 +78,9 @@ class Clock:
 class VirtualClock(Clock):
     """The clock of one command in a simulated lab; it also records its input."""
 
-    def __init__(self, machine: "VirtualMachine") -> None:
+    def __init__(self, machine: "VirtualMachine", *, is_replay: bool = False) -> None:
         self.machine = machine
+        self.is_replay = is_replay
         self.input_lines: list[str] = []
         self.files: dict[str, str] = {}
 

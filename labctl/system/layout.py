@@ -49,7 +49,7 @@ LAB = Layout(
         r"sim/(script\.json|still\.json|key|busy|\d+\.snapshot|backup/\d+)",
         rf"{_NODE}/zoo\.cfg(\.bak|\.container|\.dynamic\.(next|[0-9a-f]+))?(\.tmp)?",
         rf"{_NODE}/(node\.log|stderr\.log|events\.jsonl|(run|seen|started)\.json)",
-        rf"{_NODE}/(held|silent|paused|collected|conf\.tar)",
+        rf"{_NODE}/(held|silent|paused|collected|conf\.tar|election(\.py)?)",
         rf"{_NODE}/java/(simplelogger\.properties|logback\.xml|log4j\.properties)",
         rf"{_NODE}/data/(myid|version-2/{SERVER_DATA})",
         _TEMPORARY,

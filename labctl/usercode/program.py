@@ -6,7 +6,7 @@ from typing import NoReturn
 
 from labctl.i18n.text import Text
 from labctl.usercode.source import CodeError, Source
-from node.usercode.runner import CodeFailure, Runner
+from node.usercode.runner import Runner, compile_file
 
 
 class SuspendProgram(BaseException):
@@ -21,7 +21,8 @@ class Program(Runner):
     ) -> None:
         """Run the file's top level; CodeError if that fails."""
         self.source = source
-        super().__init__(self._parse(), source.filename, modules)
+        code = compile_file(self._parse(), source.filename)
+        super().__init__(code, source.filename, modules)
 
     def _parse(self) -> ast.Module:
         return self.source.parse()
@@ -32,12 +33,8 @@ class Program(Runner):
         if isinstance(error, CodeError):
             error.printed = tuple(self.printed)
             raise error
-        failure = as_code_error(self._failure_of(what, error))
+        cause = self._failure_of(what, error)
+        params = {"call": cause.call, "detail": cause.detail}
+        failure = CodeError(Text(f"code.{cause.kind}", params), cause.line)
         failure.printed = tuple(self.printed)
         raise failure from error
-
-
-def as_code_error(failure: CodeFailure) -> CodeError:
-    """Put a failure into words."""
-    params = {"call": failure.call, "detail": failure.detail}
-    return CodeError(Text(f"code.{failure.kind}", params), failure.line)

@@ -29,6 +29,12 @@ class CodeError(BaseException):
         self.hint = hint
         self.printed: tuple[str, ...] = ()  # by the call that failed
 
+    def as_lab_error(self, filename: str) -> LabError:
+        """Return the error for a command, citing the line."""
+        place = f"{filename}:{self.line}" if self.line else filename
+        message = Text("code.at", {"place": place, "message": self.message})
+        return LabError(message, self.hint, USAGE)
+
 
 class Source(NamedTuple):
     """The text of a student's file, and the name to cite it by."""
@@ -59,6 +65,11 @@ class Source(NamedTuple):
         body = self.parse().body
         return {node.name: node for node in body if isinstance(node, ast.FunctionDef)}
 
+    def classes(self) -> dict[str, ast.ClassDef]:
+        """Return the top-level classes by name."""
+        body = self.parse().body
+        return {node.name: node for node in body if isinstance(node, ast.ClassDef)}
+
     def without(self, names: Sequence[str]) -> "Source":
         """Return the source with these functions deleted, keeping its line numbers."""
         if not names:
@@ -78,13 +89,13 @@ def is_stub(function: ast.FunctionDef) -> bool:
     )
 
 
-def read_source(path: Path) -> Source:
+def read_source(path: Path, track: str = "rules") -> Source:
     """Read a student's file in any common encoding; LabError if it is unusable."""
     try:
         with path.open("rb") as file:
             data = file.read(SIZE_MAX + 1)
     except OSError as error:
-        raise _unreadable_file_error(path, error) from None
+        raise _unreadable_file_error(path, error, track) from None
     if len(data) > SIZE_MAX:
         raise CodeTooLarge.of(
             "code.too-large", USAGE, path=str(path), kb=SIZE_MAX // 1024
@@ -92,10 +103,14 @@ def read_source(path: Path) -> Source:
     return Source(decode_text(data), path.name)
 
 
-def _unreadable_file_error(path: Path, error: OSError) -> LabError:
+def _unreadable_file_error(path: Path, error: OSError, track: str) -> LabError:
     """Return the error for an unreadable file, with a similar name if there is one."""
     failure = LabError.of(
-        "code.unreadable", USAGE, path=str(path), why=root_cause_text(error)
+        "code.unreadable",
+        USAGE,
+        path=str(path),
+        why=root_cause_text(error),
+        track=track,
     )
     with suppress(OSError):
         files = {file.stem: file for file in path.parent.glob("*.py") if file != path}

@@ -121,6 +121,10 @@ class Election:
         """
         return self.membership.committed.quorum.candidates
 
+    def has_timer(self, name: str) -> bool:
+        """Return whether a timer is the election's; roles have timers too."""
+        return name in ("resend", "finalize")
+
     def handle(self, event: Event) -> list[Effect]:
         """Advance by one event and return the effects, in order."""
         match event:

@@ -8,6 +8,7 @@ import os
 import sys
 import time
 from collections.abc import Callable, Mapping
+from pathlib import Path
 from random import Random, SystemRandom
 from typing import NoReturn, TypeVar
 
@@ -16,6 +17,7 @@ from node.faults.node_faults import NodeFaults
 from node.shell.storage import StoreOwner, open_store
 from node.shell.timers import monotonic_ms
 from node.storage.store import Store
+from node.usercode.actions import ElectionCode
 
 T = TypeVar("T")
 
@@ -35,6 +37,13 @@ class SystemServices:
     ) -> Store:
         """Open the store in the directories that zoo.cfg names."""
         return open_store(config, owner, faults)
+
+    def load_election(self, config: Config, filename: str) -> ElectionCode:
+        """Return the student's election that a lab has put beside zoo.cfg."""
+        from node.usercode.election import ElectionProgram  # few servers need it
+
+        text = Path(config.path).with_name("election.py").read_text("utf-8")
+        return ElectionProgram(text, filename, config.my_id, tuple(config.servers))
 
     def run_in_thread(self, job: Callable[[], T], done: Callable[[T], None]) -> None:
         """Run a job in a thread; the event loop passes its result to `done`."""

@@ -107,6 +107,10 @@ class ElectionPort:
         self.last: dict[int, tuple[Notification, tuple[str, ...]]] = {}
         self.dial_tasks: dict[int, asyncio.Task[None]] = {}
         self.ungreeted_links: dict[_Link, None] = {}  # oldest first
+        # Dialing a higher id again cancels its call back. ZooKeeper's election backs
+        # off and needs no pause here; one that repeats at a fixed rate does.
+        self.call_back_wait_s = 0.0
+        self.yielded_at_s: dict[int, float] = {}
         self.server: Listeners | None = None
         self.move_task: asyncio.Task[None] | None = None
 
@@ -176,8 +180,14 @@ class ElectionPort:
         link = self.links.get(to)
         if link is not None:
             link.send(notification, cause)
-        elif to in self.directory:
+        elif to in self.directory and not self._awaits_call_back(to):
             self._start_dialing(to, self.directory.election_addresses(to))
+
+    def _awaits_call_back(self, sid: int) -> bool:
+        if sid not in self.yielded_at_s:
+            return False
+        waited_s = asyncio.get_running_loop().time() - self.yielded_at_s[sid]
+        return waited_s < self.call_back_wait_s
 
     def close(self) -> None:
         """Close the listener and all connections."""
@@ -250,6 +260,7 @@ class ElectionPort:
             old.disconnect()
         link.sid = sid
         self.links[sid] = link
+        self.yielded_at_s.pop(sid, None)
         self.ungreeted_links.pop(link, None)
         connected_event_id = self.publish(note(PeerConnected(sid), EXTERNAL_CAUSE))
         if sid in self.last and self.last[sid][0].state == self.owner.peer.state:
@@ -302,6 +313,7 @@ class _Link(asyncio.Protocol):
             self.transport.write(self.port.sockets.greeting)
         if self.dialed_sid > self.port.sid:
             self.port.publish(note(ConnectionYielded(self.dialed_sid), EXTERNAL_CAUSE))
+            self.port.yielded_at_s[self.dialed_sid] = loop.time()
             self.disconnect()
             return
         self.port.established(self, self.dialed_sid)

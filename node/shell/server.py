@@ -126,6 +126,17 @@ class Node:
         self.fault_commands = self._fault_commands() if lab else {}
         restore(self.fault_commands, system.variables.get("QUORUMLAB_FAULTS", ""))
         self._init_admin()
+        if lab and "QUORUMLAB_ELECTION" in system.variables:
+            self._use_student_election()
+
+    def _use_student_election(self) -> None:
+        from node.shell.student_election import GuardedElection  # few servers need it
+
+        self.election_port.call_back_wait_s = self.election_port.connect_timeout_s
+        peer = self.peer
+        peer.election = GuardedElection(
+            self.config, peer.member, self.system, self.stop
+        )
 
     def _init_admin(self) -> None:
         """Set up the four-letter words, the AdminServer and the metrics port."""

@@ -13,7 +13,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from inspect import currentframe
 from traceback import walk_tb
-from types import ModuleType
+from types import CodeType, ModuleType
 from typing import Any, NoReturn
 
 from node.usercode.budget import TICK_NAME, Budget, OutOfSteps, instrument
@@ -34,6 +34,14 @@ class CodeFailure(BaseException):
     line: int  # 0: unknown
     call: str = ""
     detail: str = ""
+    printed: tuple[str, ...] = ()  # by the call that failed
+
+
+def compile_file(tree: ast.Module, filename: str) -> CodeType:
+    """Compile a student's file so that it counts its steps."""
+    with warnings.catch_warnings(action="ignore"):
+        name = f"<student {filename}>"
+        return compile(instrument(tree), name, "exec", dont_inherit=True)
 
 
 class Runner:
@@ -41,7 +49,7 @@ class Runner:
 
     def __init__(
         self,
-        tree: ast.Module,
+        code: CodeType,
         filename: str,
         modules: Mapping[str, object | None] | None = None,
     ) -> None:
@@ -56,12 +64,10 @@ class Runner:
         self._budget = Budget()
         self._random = random.Random(0)
         self._modules = {"random": self._random, **(modules or {})}
-        self._filename = f"<student {filename}>"
+        self._code = code
+        self._filename = code.co_filename
         self._builtins = vars(builtins) | self._replaced_builtins()
         self.names: dict[str, Any] = {}
-        with warnings.catch_warnings(action="ignore"):
-            tree = instrument(tree)
-            self._code = compile(tree, self._filename, "exec", dont_inherit=True)
         self.restart()
 
     def restart(self) -> None:
@@ -107,7 +113,9 @@ class Runner:
         return frame.f_lineno if frame is not None else 0
 
     def _raise_code_error(self, what: str, error: BaseException) -> NoReturn:
-        raise self._failure_of(what, error)
+        failure = self._failure_of(what, error)
+        failure.printed = tuple(self.printed)
+        raise failure
 
     def _failure_of(self, what: str, error: BaseException) -> CodeFailure:
         if isinstance(error, CodeFailure):

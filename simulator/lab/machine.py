@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 from node.quorum import Majority
 from simulator.lab import EPOCH_MS
 from simulator.lab.budget import WorkBudget
-from simulator.lab.server import ServerProcess
+from simulator.lab.server import ElectionLoader, ServerProcess
 from simulator.lab.sockets import Process
 from simulator.network import Network
 from simulator.scheduler import US_PER_S, Scheduler
@@ -48,6 +48,7 @@ class VirtualMachine:
         self.process: Callable[..., ServerProcess] = ServerProcess
         self.lab_checker: LabChecker | None = None
         self.monitor: Monitor | None = None
+        self.election_loader: ElectionLoader | None = None
         # Whether a repair shortens a sync in progress; a stored run may predate that.
         self.may_hasten_syncs: Callable[[], bool] = lambda: True
 
@@ -87,6 +88,7 @@ class VirtualMachine:
         variables = {**variables, "QUORUMLAB_BOOT": self.token(4)}
         self.servers[sid] = self.process(self.network, folder, variables, self.stamp_s)
         self.servers[sid].may_hasten_syncs = self.may_hasten_syncs
+        self.servers[sid].election_loader = self.election_loader
         if self.monitor is not None:
             self.servers[sid].on_node = self.monitor.attach
 

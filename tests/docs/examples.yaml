@@ -18,6 +18,8 @@ placeholders: {NAME: ann, ID: kill-leader, N: 2, VALUE: 1, A-B: 1-2, KEY: tickTi
 # The first matching pattern applies; for a block, that of its first line.
 simulated:
   labctl up *--rules *: {after: [code new rules]}
+  labctl up --election *:
+    {after: [], files: {server_election.py: tests/data/elections/right/eager.txt}}
   labctl up*: {after: []}
   labctl down: {add: [--yes]}
   labctl down --yes --lab sim: {after: [up --lab sim]}
@@ -29,6 +31,7 @@ simulated:
   labctl deliver *: {after: [up, do --async --later "create /a 1", step, send]}
   labctl undo --lab code: {after: [up --lab code, kill 1 --lab code]}
   labctl why --lab code: {after: [up --lab code, kill 1 --lab code]}
+  labctl votes --lab code: {after: [up --lab code]}
   labctl undo*: {after: [up, kill 1, start 1, kill 3]}
   labctl send: {after: [up, do --async --later "create /a 1"]}
   labctl do "set /x *: {after: [up, do "create /x 0"]}

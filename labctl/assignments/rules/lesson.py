@@ -37,6 +37,7 @@ _MEANING_KEYS = {
     r"disk (?P<sid>\S+) --fsync-delay (?P<delay>\S+)": "disk-slow",
     r"crash ": "crashed",
     r"wipe ": "wiped",
+    r"cut .*--lose NOTIFICATION --count (?P<count>\d+)": "votes-lost",
     r"cut clients": "clients-cut",
     r"cut ": "cut",
     r"heal --all": "all-healed",
@@ -62,7 +63,7 @@ def lesson(student: StudentRules, trial: Trial) -> Failure:
     return Failure(
         kind=trial.harm.kind,
         summary=summary(trial),
-        steps=_steps(trial),
+        steps=steps_of(trial),
         call=_describe_call(student, trial, question) if question else None,
         hint=_hint(question) if question else None,
         commands=trial.commands[:-1] if is_unfinished else trial.commands,
@@ -104,7 +105,8 @@ def _hint(question: RuleCall) -> Text:
     return Text(key)
 
 
-def _steps(trial: Trial) -> tuple[Step, ...]:
+def steps_of(trial: Trial) -> tuple[Step, ...]:
+    """Return a trial's commands, each with its meaning and its effect."""
     steps = []
     previous = None
     for index, played in enumerate(trial.played):

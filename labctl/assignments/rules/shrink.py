@@ -1,6 +1,8 @@
 """Delta debugging: drops commands as long as the same kind of failure remains."""
 
+from collections.abc import Callable
 from contextlib import closing
+from functools import partial
 
 from labctl.assignments.rules.trial import Trial, TrialLabs
 from labctl.errors import LabError
@@ -13,10 +15,11 @@ _SHORT_SCRIPT_LENGTH = 12  # commands; from here on they are dropped one by one
 def shrink(student: StudentRules, trial: Trial) -> Trial:
     """Return a failing trial with as few commands as could be found."""
     with closing(TrialLabs()) as labs:
-        return _shrink(labs, student, trial)
+        return drop_commands(trial, partial(_try_commands, labs, student))
 
 
-def _shrink(labs: TrialLabs, student: StudentRules, trial: Trial) -> Trial:
+def drop_commands(trial: Trial, play: Callable[[tuple[str, ...]], Trial]) -> Trial:
+    """Shrink a failing trial; `play` tries a list of commands."""
     assert trial.harm is not None
     kind = trial.harm.kind
     tried_commands = {trial.commands}
@@ -28,7 +31,7 @@ def _shrink(labs: TrialLabs, student: StudentRules, trial: Trial) -> Trial:
             fewer_commands = trial.commands[:start] + trial.commands[start + size :]
             if fewer_commands not in tried_commands:
                 tried_commands.add(fewer_commands)
-                shorter = _try_commands(labs, student, fewer_commands)
+                shorter = play(fewer_commands)
                 fails_same_way = shorter.harm is not None and shorter.harm.kind == kind
                 if fails_same_way and len(shorter.played) < len(trial.played):
                     trial = shorter

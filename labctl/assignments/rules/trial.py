@@ -133,12 +133,13 @@ class _TrialRunner:
             played.append(self._unfinished_step(command))
             return error.verdict
         asked = tuple(self.student.asked)
-        played.append(TrialStep(command, succeeded, self._leaders(), asked))
+        played.append(TrialStep(command, succeeded, leaders_of(self.sandbox), asked))
         if self.sandbox.machine(self.sandbox.folder) is None:  # `up` timed out
             return Verdict(STARTUP_TIMEOUT, ())
         harm = self._find_violation()
         if harm is not None and harm.kind == "stalled" and self._await_recovery():
-            played.append(TrialStep(_RETRY_WAIT, True, self._leaders(), ()))  # noqa: FBT003
+            leaders = leaders_of(self.sandbox)
+            played.append(TrialStep(_RETRY_WAIT, True, leaders, ()))  # noqa: FBT003
             harm = self._find_violation()
         return harm
 
@@ -165,7 +166,7 @@ class _TrialRunner:
         with suppress(_OutOfWork):  # the lab is gone then, and the stall stands
             self._run(_RETRY_WAIT)
         machine = self.sandbox.machine(self.sandbox.folder)
-        if not self._leaders() or machine is None or machine.monitor is None:
+        if not leaders_of(self.sandbox) or machine is None or machine.monitor is None:
             return False
         del machine.monitor.verdicts["stalled"]
         return True
@@ -175,7 +176,7 @@ class _TrialRunner:
         roles = self._roles() if any("{" in command for command in commands) else {}
         for command in commands:
             yield command.format_map(roles)
-        if not all(node.peer.serving for node in self._running_nodes().values()):
+        if not all(node.peer.serving for node in nodes_of(self.sandbox).values()):
             yield _ELECTION_WAIT
 
     def _roles(self) -> dict[str, int]:
@@ -185,26 +186,30 @@ class _TrialRunner:
                 return 1 if self.student.ask("vote_beats", *votes) else -1
             return 1 if BUILT_IN["vote_beats"](*votes) else -1
 
-        leaders = [sid for sid, _ in self._leaders()[:1]]
-        others = sorted(self._running_nodes().keys() - leaders)
+        leaders = [sid for sid, _ in leaders_of(self.sandbox)[:1]]
+        others = sorted(nodes_of(self.sandbox).keys() - leaders)
         sids = [*leaders, *sorted(others, key=cmp_to_key(compare))]
         absent = [sid for sid in range(1, len(ROLES) + 1) if sid not in sids]
         return dict(zip(ROLES, [*sids, *absent], strict=True))
-
-    def _running_nodes(self) -> dict[int, Any]:
-        machine = self.sandbox.machine(self.sandbox.folder)
-        servers = sorted(machine.servers.items()) if machine else []
-        return {sid: server.node for sid, server in servers if server.node}
-
-    def _leaders(self) -> tuple[tuple[int, int], ...]:
-        return tuple(
-            (sid, node.peer.history.current_epoch)
-            for sid, node in self._running_nodes().items()
-            if node.peer.serving and node.peer.leader == sid
-        )
 
     def _find_violation(self) -> Verdict | None:
         machine = self.sandbox.machine(self.sandbox.folder)
         verdicts = machine.monitor.verdicts if machine and machine.monitor else {}
         harms = (v for _, v in verdicts.values() if v.kind not in _TOLERATED_VERDICTS)
         return next(harms, None)
+
+
+def nodes_of(sandbox: Sandbox) -> dict[int, Any]:
+    """Return the nodes that are up in a sandbox's lab, by id."""
+    machine = sandbox.machine(sandbox.folder)
+    servers = sorted(machine.servers.items()) if machine else []
+    return {sid: server.node for sid, server in servers if server.node}
+
+
+def leaders_of(sandbox: Sandbox) -> tuple[tuple[int, int], ...]:
+    """Return the id and the epoch of each node that serves as leader."""
+    return tuple(
+        (sid, node.peer.history.current_epoch)
+        for sid, node in nodes_of(sandbox).items()
+        if node.peer.serving and node.peer.leader == sid
+    )

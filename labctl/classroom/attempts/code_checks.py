@@ -5,6 +5,7 @@ from contextlib import suppress
 from labctl.assignments.check import track_of
 from labctl.assignments.report import Report
 from labctl.assignments.rules.track import TRACK as RULES_TRACK
+from labctl.assignments.track import filename_of
 from labctl.classroom.attempts import attempt
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.code_files import CheckedFile, store
@@ -76,5 +77,6 @@ def _other_step_notice(active: Attempt, track: str) -> Text:
     steps = active.exercise.steps
     current = steps.index(attempt.step_of(active)) + 1
     own = max(number for number, step in enumerate(steps, 1) if step.track == track)
-    params = {"own": own, "current": current, "track": steps[current - 1].track}
+    file = filename_of(steps[current - 1].track)
+    params = {"own": own, "current": current, "file": file}
     return Text("ex.code.later-step" if own > current else "ex.code.past-step", params)

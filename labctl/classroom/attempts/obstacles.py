@@ -5,6 +5,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
+from labctl.assignments.track import filename_of
 from labctl.classroom.exercises.exercise import FIRST_COMPARISON, Step, split_commands
 from labctl.classroom.journal import StepBegan, events_of
 from labctl.classroom.scoring.changes import (
@@ -58,8 +59,9 @@ def find_obstacle(
     """Return the first problem that blocks an unfinished step."""
     commands = split_commands(step.do, marks.variables)
     if step.track:
-        cause = Text("blocked.code", {"track": step.track})
-        is_new = not Path(f"{step.track}.py").exists()
+        file = filename_of(step.track)
+        cause = Text("blocked.code", {"file": file})
+        is_new = not Path(file).exists()
         return Obstacle(cause, commands if is_new else commands[-1:])
     if step.is_exhibit:
         return _on_track(commands)

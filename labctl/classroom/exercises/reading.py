@@ -39,6 +39,7 @@ SECTIONS = (
     (13, "Plant a bug", "bug-counting bug-replicas bug-sessions"),
     (14, "The nine decisions", "write-rules"),
     (15, "What your code must survive", "write-recipes"),
+    (16, "Five stages", "write-election"),
 )
 _COURSE_DIR = SHIPPED / "docs" / "course"
 _LEVEL_TERMS = ("zxid", "durability")  # levels are about losing a saved write

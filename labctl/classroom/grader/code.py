@@ -10,7 +10,7 @@ from functools import lru_cache
 from typing import NamedTuple
 
 from labctl.assignments.check import TRACKS
-from labctl.assignments.track import no_progress
+from labctl.assignments.track import filename_of, no_progress
 from labctl.classroom.attempts.code_files import attached_file, decisive_checks
 from labctl.classroom.exercises.exercise import Exercise
 from labctl.classroom.grader.code_process import answers_of
@@ -53,7 +53,7 @@ def verify_code_checks(
         file, problem = _replay_check(check, records, run_code=run_code)
         files.append(file)
         if problem is not None:
-            params = {"track": check.track, "why": problem}
+            params = {"file": filename_of(check.track), "why": problem}
             remarks.append(Text("grade.code.unconfirmed", params))
     if files:
         remarks.append(Text("grade.code.ran" if run_code else "grade.code.replayed"))

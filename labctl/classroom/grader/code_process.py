@@ -100,5 +100,5 @@ def check_in_this_process(track: str) -> None:
     source = Source(Path(_SOURCE_FILE).read_text(encoding="utf-8"), _SOURCE_FILE)
     answers_path = Path(_ANSWERS_FILE).absolute()
     report = TRACKS[track].check(source, no_progress)
-    if report.status in (Status.PASSED, Status.FAILED):
+    if report.stages or report.status in (Status.PASSED, Status.FAILED):
         answers_path.write_text(json.dumps(dict(report.answers)), encoding="utf-8")

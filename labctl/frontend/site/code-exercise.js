@@ -55,7 +55,7 @@ export function stepView(step, { exercise, track, hasFailed, submission, run, sh
   const submit = () => run("submit", ...partnerOptions(exercise));
   return [
     el("p", {}, local(done ? step.explanation : step.text)),
-    step.track !== track && el("p", {}, el("a", { href: `#code=${step.track}` }, t("code.other-track", step))),
+    step.track !== track && el("p", {}, el("a", { href: `#code=${step.track}` }, t("code.other-track", { file: fileOf(step.track) }))),
     el("ul", {}, ...step.marks.map(([passed, title, points]) =>
       el("li", { class: "score", "data-right": String(passed) }, el("b", {}, passed ? `✓ ${points}/${points}` : `○ 0/${points}`), local(title)))),
     hasFailed && step.track === track && step.marks.some(([passed]) => passed) && el("p", { class: "note" }, t("code.earlier")),
@@ -71,4 +71,9 @@ export function stepView(step, { exercise, track, hasFailed, submission, run, sh
       !done && !isLast && button({ id: "code-skip", class: "plain" }, skip, t("code.skip"))),
     partnersField("code-partners", exercise),
   ];
+}
+
+/** @param {string} track */
+export function fileOf(track) {
+  return `${track.replaceAll("-", "_")}.py`;
 }

@@ -11,7 +11,10 @@ import { local, t } from "../core/i18n.js";
  * @property {string[]} written
  * @property {Translated | null} tried
  * @property {Translated | null} [cost]
- * @property {boolean} hasRun A failing run of rules is in the tab's lab.
+ * @property {Translated[]} [stages] Those that have passed, and the next one.
+ * @property {Translated | null} [nextStep] A command for the terminal.
+ * @property {{heading: Translated, lines: Translated[]}[]} [messages] Of an election, by server.
+ * @property {boolean} hasRun A failing run of the servers is in the tab's lab.
  * @property {string} [kind] Of the violation.
  * @property {Translated} [summary]
  * @property {Frame[]} [frames] Of a recipe's failing run: its start, each step, and its end.
@@ -30,7 +33,7 @@ import { local, t } from "../core/i18n.js";
  * @param {(line: number) => void} goToLine
  */
 export function lessonView(lesson, goToLine) {
-  const { status, steps = [], printed = [], line = 0, call, hint, note } = lesson;
+  const { status, steps = [], printed = [], messages = [], stages = [], line = 0, call, hint, note } = lesson;
   if (status === "empty") return [el("p", {}, t("code.empty"))];
   if (status === "passed") {
     return [
@@ -38,9 +41,12 @@ export function lessonView(lesson, goToLine) {
       el("p", {}, t("code.tried", { tried: local(lesson.tried) })),
       ...(lesson.cost ? [el("p", {}, t("code.cost", { cost: local(lesson.cost) }))] : []),
       el("p", { class: "note" }, t("code.no-proof")),
+      ...stages.map((stage) => el("p", { class: "code-stage" }, local(stage))),
+      lesson.nextStep && el("p", {}, t("code.next-step"), " ", el("code", {}, local(lesson.nextStep))),
     ];
   }
   return [
+    stages.length > 0 && el("p", { class: "code-stage" }, local(stages.at(-1))),
     el("h2", {}, `✕ ${local(lesson.summary)}`),
     (line > 0 || Boolean(call)) && el("p", { class: "call" },
       line > 0 && button({ id: "code-line", class: "link-like" }, () => goToLine(line), t("code.line", { line })),
@@ -50,6 +56,10 @@ export function lessonView(lesson, goToLine) {
     note && el("p", { class: "note" }, local(note)),
     steps.length > 0 && el("ol", {}, ...steps.map(({ action, remark }) =>
       el("li", {}, el("code", {}, local(action)), remark && el("span", {}, local(remark))))),
+    ...messages.flatMap(({ heading, lines }) => [
+      el("p", {}, el("b", {}, local(heading))),
+      el("pre", {}, lines.map((text) => local(text)).join("\n")),
+    ]),
   ];
 }
 

@@ -1,4 +1,4 @@
-// The Code screen: write the server's rules or a recipe, check it, and watch the run that breaks it.
+// The Code screen: write a part of the server or a recipe, check it, and watch the run that breaks it.
 // The code stays in this browser's storage; the address names only the track.
 /** @import {Translated} from "../core/types.js" */
 /** @import {App} from "./app.js" */
@@ -10,7 +10,7 @@ import { button, el, fill, fillKeepingFocus, openDialog } from "../core/dom.js";
 import { local, onLanguageChange, t, translate } from "../core/i18n.js";
 import { standardMoves } from "../stage/moves.js";
 import { CodeEditor } from "./code-editor.js";
-import { startForm, stepView } from "./code-exercise.js";
+import { fileOf, startForm, stepView } from "./code-exercise.js";
 import { lessonView, markStep } from "./code-lesson.js";
 import { RecipeReplay, RulesReplay } from "./code-replay.js";
 import { base64Of, download } from "./files.js";
@@ -19,6 +19,7 @@ import { readSetting, requestPersistence, writeSetting } from "./storage.js";
 /** @param {Span[]} spans */
 const plainText = (spans) => spans.map(([text]) => text).join("").trimEnd();
 const OUTPUT_COLUMNS = 80;
+const SERVER_TRACKS = ["rules", "server-election"];
 const STUB = /^\s+\.\.\.\s*$/m;
 const STACK_OVERFLOW = /call stack|too much recursion/i; // as the browsers word it
 
@@ -281,7 +282,7 @@ export class CodeScreen {
 
   #openEditor() {
     const source = this.#saved ?? local(this.starter);
-    this.editor.open(source, `${this.track}.py`);
+    this.editor.open(source, fileOf(this.track));
     this.editor.textarea.disabled = this.#saved === null && !this.starter;
   }
 
@@ -294,7 +295,7 @@ export class CodeScreen {
   }
 
   #reset() {
-    if (!this.starter || !confirm(t("code.reset.sure", { track: this.track }))) return;
+    if (!this.starter || !confirm(t("code.reset.sure", { file: fileOf(this.track) }))) return;
     writeSetting(`code ${this.track}`, null);
     this.#clearLesson();
     this.#openEditor();
@@ -302,7 +303,7 @@ export class CodeScreen {
   }
 
   async #download() {
-    download(`${this.track}.py`, await base64Of(new Blob([this.editor.value])));
+    download(fileOf(this.track), await base64Of(new Blob([this.editor.value])));
   }
 
   #draw() {
@@ -334,7 +335,7 @@ export class CodeScreen {
 
   #introduction() {
     if (this.checking) return [el("h2", {}, t("code.checking")), el("p", { class: "note" }, t("code.checking.long"))];
-    const kind = this.track === "rules" ? "rules" : "recipe";
+    const kind = SERVER_TRACKS.includes(this.track) ? this.track : "recipe";
     let state = t(`code.${kind}.starter`);
     const isStepOpen = this.step?.track === this.track && this.step.marks.some(([passed]) => !passed);
     if (this.#saved !== null) state = t("code.edited");

@@ -15,7 +15,8 @@ from labctl.narration.narrator.narration import (
     story,
     turning,
 )
-from node import events
+from labctl.narration.student_election import failure_text, support_text
+from node import events, service_events
 from node.groups import parse_groups
 
 Notification = events.NotificationSent | events.NotificationReceived
@@ -26,6 +27,8 @@ def _narrate_election_started(
 ) -> Narration:
     if event.leader == NO_VOTE or not cluster.peers[sid].voter:
         return story("ElectionStarted", "ElectionStarted.observer")
+    if event.code:
+        return story("ElectionStarted", "ElectionStarted.code")
     quorum = {"need": cluster.effective_quorum_size, "voters": cluster.voter_count}
     if cluster.changed_rule:
         reason_key = "ElectionStarted.changed-rule"
@@ -43,6 +46,13 @@ def _vote_changed(
 ) -> Narration:
     if event.old_leader == NO_VOTE or not cluster.peers[sid].voter:
         return story("VoteChanged.observer", "VoteChanged.observer.why")
+    if event.because == events.BY_CODE:
+        why = (
+            "VoteChanged.code.alone" if event.heard_from == sid else "VoteChanged.code"
+        )
+        if event.new_leader == event.old_leader:
+            return detail("VoteChanged.same", why)
+        return story("VoteChanged", why)
     return story("VoteChanged", f"VoteChanged.{reason_for(event).replace(' ', '-')}")
 
 
@@ -85,6 +95,8 @@ def _election_decided(
     text_key = "ElectionDecided.observes" if is_observer else "ElectionDecided.follows"
     if event.state == LEADING:
         text_key = "ElectionDecided.leads"
+    if event.how == events.BY_CODE:
+        return turning(text_key, "ElectionDecided.code", support=support_text(event))
     if problem := deviation(cluster, sid, event):
         return turning(text_key, with_deviation(cluster, vote_count(event), problem))
     if event.state == LEADING and event.how != "join":
@@ -96,6 +108,11 @@ def _election_decided(
     else:
         reason = "ElectionDecided.join"
     return turning(text_key, reason, have=len(event.votes))
+
+
+def _code_failed(event: service_events.ElectionCodeFailed) -> Narration:
+    why = Text("code.at", {"place": event.place, "message": failure_text(event)})
+    return turning("ElectionCodeFailed", why)
 
 
 def _peer_lost(event: events.PeerLost) -> Narration:
@@ -133,6 +150,8 @@ NARRATORS: Narrators = {
     events.QuorumGrouped: _narrate_quorum_groups,
     events.QuorumAgreed: StatefulNarrator(_agreed),
     events.ElectionDecided: StatefulNarrator(_election_decided),
+    service_events.ElectionCodeFailed: _code_failed,
+    service_events.ElectionCodePrinted: story("ElectionCodePrinted", "as-is"),
     events.PeerConnected: detail("PeerConnected"),
     events.PeerLost: _peer_lost,
     events.PeerUnreachable: StatefulNarrator(_peer_unreachable),

@@ -70,7 +70,12 @@ def narrate(cluster: ClusterState, record: events.Record) -> Line | None:
         narration = narrator.narrate(cluster.seen_by(record.node), record.node, event)
     else:
         narration = narrator(event) if callable(narrator) else narrator
-    params = {"me": record.node, **_fields(event), **narration.params}
+    params = {
+        "me": record.node,
+        "src_line": record.src.rpartition(":")[2],
+        **_fields(event),
+        **narration.params,
+    }
     return Line(
         record.at_ms,
         _subject_sid(cluster, event) if is_lab_event else record.node,

@@ -162,6 +162,9 @@ class DockerRuntime(EngineRuntime, PreparedStarts):
         files = {"data/myid": b"%d\n" % sid}
         if sid in self.topology.java:
             files = java.files() | files
+        elif self.topology.node(sid).election_path:
+            election = self.node_folder(sid) / "election.py"
+            files["conf/election.py"] = election.read_bytes()
         if not saved_conf:
             files["conf/zoo.cfg"] = config_bytes(self.node_folder(sid) / "zoo.cfg")
         boot = os.urandom(4).hex()

@@ -21,7 +21,7 @@ every_language = pytest.mark.parametrize("lang", ["en", "zh"])
 CHAPTER_IDS = """
 why-zookeeper three-config-files election a-write recovery partitions sessions
 watches-and-locks guarantees client-faults observers membership simulation
-write-the-rules write-recipes
+write-the-rules write-recipes write-the-election
 """.split()
 PREDICTION = '<div class="prediction">'
 TERMINAL_TALK = re.compile(

@@ -1,0 +1,1 @@
+"""The `server-election` assignment: a student writes the whole leader election."""

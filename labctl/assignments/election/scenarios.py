@@ -1,0 +1,111 @@
+"""The runs that a student's election must survive, stage by stage.
+
+A scenario needs only what its stage and the earlier ones have introduced. Submissions
+store the code's actions under these names, so a released scenario must not change.
+"""
+
+from random import Random
+from typing import NamedTuple
+
+STAGES = ("agree", "arrive-late", "elect-again", "lose-votes", "meet-zookeeper")
+AGREE, ARRIVE_LATE, ELECT_AGAIN, LOSE_VOTES, MEET_ZOOKEEPER = STAGES
+_RANDOM_OUTAGES = 3
+# A follower gives up on its leader's port after 0.4 s, so long delays break any design.
+_DELAYS_MS = (20, 50, 100)
+
+
+class Scenario(NamedTuple):
+    """A list of commands that tests the student's election in one situation."""
+
+    stage: str
+    name: str
+    commands: tuple[str, ...]  # `up` first
+    nodes: str = ""  # those that run the file, as in `--election`; "": all
+
+
+def _scenario(stage: str, name: str, *lines: str, nodes: str = "") -> Scenario:
+    commands = [command.strip() for line in lines for command in line.split(";")]
+    return Scenario(stage, name, tuple(commands), nodes)
+
+
+def _lose(link: str, count: int) -> str:
+    return f'cut "{link}" --lose NOTIFICATION --count {count} --out-of-model'
+
+
+def random_scenario(seed: int, *, is_mixed: bool) -> Scenario:
+    """Return a random mix of kills, starts, writes and faults."""
+    rng = Random(seed)
+    sids = list(range(1, rng.choice((3, 3, 4, 5)) + 1))
+    lines = [f"up --nodes {len(sids)}"]
+    for number in range(_RANDOM_OUTAGES):
+        first, second, third = rng.sample(sids, 3)
+        preparations = (
+            f'kill {first}; do "create /k{number} 1"',
+            f'delay "{first}->{second}" {rng.choice(_DELAYS_MS)}ms',
+            f'delay "{first}->*" {rng.choice(_DELAYS_MS)}ms',
+            _lose(f"{first}->{second}", 1),
+        )
+        outages = (
+            "kill leader",
+            f"kill leader; kill {third}",
+            f"kill {second},{third}",
+        )
+        repairs = ("start down", "start down --together")
+        lines += map(rng.choice, (preparations, outages, repairs))
+    own = sorted(rng.sample(sids, rng.randint(1, len(sids) - 1))) if is_mixed else []
+    stage = MEET_ZOOKEEPER if is_mixed else LOSE_VOTES
+    nodes = ",".join(map(str, own))
+    return _scenario(stage, f"random run {seed}", *lines, nodes=nodes)
+
+
+SCENARIOS = (
+    _scenario(AGREE, "two of two", "up --nodes 2"),
+    _scenario(AGREE, "three of four", "up --nodes 4"),
+    _scenario(ARRIVE_LATE, "the third server", "up; restart 1"),
+    _scenario(ARRIVE_LATE, "two of five", "up --nodes 5; restart 1"),
+    _scenario(ELECT_AGAIN, "a newer epoch", "up; kill 2; kill 3; start 2; start 3"),
+    _scenario(
+        ELECT_AGAIN,
+        "a newer write",
+        'up; kill 3; do "create /a 1"; kill 2; start 3',
+    ),
+    _scenario(
+        ELECT_AGAIN,
+        "a longer log of an older epoch",
+        'up; do --async --later --session-timeout 40s --node 2 "create /a 1"',
+        'hold "2->*" --from PROPOSAL; send; kill 2; heal --all; kill 3; start 2',
+    ),
+    _scenario(
+        ELECT_AGAIN,
+        "the leader is left alone",
+        "up; kill 1,3; wait 1s; start 1; start 3; kill leader; start down",
+    ),
+    _scenario(
+        ELECT_AGAIN,
+        "one leader after another",
+        "up --nodes 5; kill leader; kill leader; kill leader; start down",
+    ),
+    _scenario(
+        ELECT_AGAIN,
+        "a vote is left over from an older round",
+        "up --nodes 5; kill 2,3,4,5; pause 1; start 4,5; kill 4; resume 1; start 2",
+    ),
+    _scenario(LOSE_VOTES, "both are lost", f"up; {_lose('1-3', 3)}; kill 2"),
+    _scenario(LOSE_VOTES, "answers are lost", f"up; {_lose('*->3', 3)}; restart 3"),
+    _scenario(LOSE_VOTES, "the leader is cut off", "up; partition 2 / 1,3; heal --all"),
+    *(random_scenario(seed, is_mixed=False) for seed in (1, 2, 3)),
+    _scenario(
+        MEET_ZOOKEEPER,
+        "it follows",
+        "up; kill 2; restart 1; start 2; restart 1",
+        nodes="1",
+    ),
+    _scenario(
+        MEET_ZOOKEEPER,
+        "it leads",
+        "up; kill 2; restart 1; start 2; kill 3; start 3",
+        nodes="3",
+    ),
+    _scenario(MEET_ZOOKEEPER, "it is joined", "up; kill 2; start 2", nodes="1,2"),
+    *(random_scenario(seed, is_mixed=True) for seed in (4, 5, 6)),
+)

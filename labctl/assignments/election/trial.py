@@ -1,0 +1,157 @@
+"""Plays a scenario on a simulated lab that runs a student's election."""
+
+import shlex
+from collections import defaultdict
+from collections.abc import Mapping
+from pathlib import Path
+from typing import NamedTuple
+
+from labctl.assignments.election.properties import Election, decision_in, violation_in
+from labctl.assignments.election.scenarios import AGREE, Scenario
+from labctl.assignments.report import election_option
+from labctl.assignments.rules.trial import SEED, Trial, TrialStep, leaders_of, nodes_of
+from labctl.errors import BUG, DONE, INTERRUPTED, EndlessSimulation
+from labctl.execution.sandbox import Sandbox
+from labctl.usercode.source import Source
+from node.events import ElectionStarted, NodeStarted, Record, decode
+from simulator.lab.server import ElectionLoader
+from simulator.monitor.verdict import Verdict
+
+NO_LEADER = "no-leader"
+LEFT_OUT = "left-out"
+GRACE = "wait 60s"  # follows any command that leaves servers waiting
+
+
+class ElectionRun(NamedTuple):
+    """A trial, with the evidence for its failure."""
+
+    trial: Trial
+    # By server: the election that broke a property, or else the last one.
+    elections: Mapping[int, Election] = {}
+    futile: tuple[Record, ...] = ()  # the decisions made during a final, failed wait
+
+
+def play(source: Source, load: ElectionLoader, scenario: Scenario) -> ElectionRun:
+    """Run a scenario's commands until a property is broken."""
+    with Sandbox(SEED) as sandbox:
+        sandbox.election_loader = load
+        path = sandbox.home / "code" / source.filename
+        path.parent.mkdir()
+        path.write_text(source.text, encoding="utf-8", errors="replace")
+        return _Runner(sandbox, scenario, path).play()
+
+
+class _Runner:
+    """One lab, and the events of its servers so far."""
+
+    def __init__(self, sandbox: Sandbox, scenario: Scenario, path: Path) -> None:
+        self.sandbox = sandbox
+        self.scenario = scenario
+        self.up_options = election_option(scenario.nodes, str(path))
+        self.played: list[TrialStep] = []
+        self.elections: defaultdict[int, list[list[Record]]] = defaultdict(list)
+        self.bytes_read: defaultdict[Path, int] = defaultdict(int)
+
+    def play(self) -> ElectionRun:
+        for command in self.scenario.commands:
+            try:
+                failed = self._step(command)
+                if not failed and self._waiting():
+                    failed = self._await_service()
+            except EndlessSimulation:
+                break  # the student's servers are throttled, so one of ours is looping
+            if failed:
+                return failed
+        return ElectionRun(Trial(tuple(self.played), None))
+
+    def _step(self, command: str) -> ElectionRun | None:
+        """Run a command; return the run if the student's code has made a mistake."""
+        args = shlex.split(command) + ([] if self.played else self.up_options)
+        result = self.sandbox.run(args, mute=True)
+        if result.code == INTERRUPTED:
+            raise KeyboardInterrupt
+        has_no_lab = self.sandbox.machine(self.sandbox.folder) is None
+        is_endless = isinstance(result.error, EndlessSimulation)
+        if result.error and (result.code == BUG or has_no_lab or is_endless):
+            raise result.error
+        leaders = leaders_of(self.sandbox)
+        self.played.append(TrialStep(command, result.code == DONE, leaders, ()))
+        self._read_events()
+        return self._first_mistake()
+
+    def _read_events(self) -> None:
+        for path in sorted(self.sandbox.folder.glob("n*/events.jsonl")):
+            data = path.read_bytes()[self.bytes_read[path] :]
+            self.bytes_read[path] += len(data)
+            for record in filter(None, map(decode, data.decode().split("\n"))):
+                elections = self.elections[record.node]
+                if isinstance(record.event, ElectionStarted | NodeStarted):
+                    elections.append([])
+                elections[-1].append(record)
+
+    def _first_mistake(self) -> ElectionRun | None:
+        mistakes = []
+        for sid in filter(self._is_judged, self.elections):
+            for election in self.elections[sid]:
+                if self._runs_code(sid) and (violation := violation_in(election)):
+                    kind, record = violation
+                    mistakes.append((record.at_ms, sid, kind, election))
+        if not mistakes:
+            return None
+        _, sid, kind, election = min(mistakes)
+        trial = Trial(tuple(self.played), Verdict(kind, (sid,)))
+        return ElectionRun(trial, {sid: election})
+
+    def _await_service(self) -> ElectionRun | None:
+        """Give the servers their time; return the run if some still do not serve."""
+        began_ms = self.sandbox.now_ms
+        if failed := self._step(GRACE):
+            return failed
+        if not (waiting := self._waiting()):
+            return None
+        kind = LEFT_OUT if leaders_of(self.sandbox) else NO_LEADER
+        elections = {sid: self.elections[sid][-1] for sid in nodes_of(self.sandbox)}
+        futile = []
+        for sid in waiting:
+            for election in self.elections[sid]:
+                decision = decision_in(election)
+                if decision and decision.at_ms > began_ms:
+                    futile.append(decision)
+                    elections[sid] = election  # it shows more than an unfinished one
+        trial = Trial(tuple(self.played), Verdict(kind, waiting))
+        return ElectionRun(trial, elections, tuple(futile))
+
+    def _waiting(self) -> tuple[int, ...]:
+        """Return the servers that are connected to a majority, and do not serve."""
+        nodes = nodes_of(self.sandbox)
+        machine = self.sandbox.machine(self.sandbox.folder)
+        assert machine is not None
+        running = [sid for sid in nodes if machine.servers[sid].backlog is None]
+        blocked = {
+            frozenset((sid, fault.to))
+            for sid in running
+            for fault in nodes[sid].link_faults.active.by_id.values()
+            if fault.action in ("cut", "hold")
+        }
+        epochs = [epoch for _, epoch in leaders_of(self.sandbox)]
+        waiting = []
+        for sid in filter(self._is_judged, running):
+            peer = nodes[sid].peer
+            side = [other for other in running if {sid, other} not in blocked]
+            # Zab keeps a server from a leader with an older epoch, whoever elected it.
+            may_join = not epochs or peer.history.accepted_epoch <= max(epochs)
+            if len(side) >= self._majority and may_join and not peer.serving:
+                waiting.append(sid)
+        return tuple(waiting)
+
+    @property
+    def _majority(self) -> int:
+        started: NodeStarted = self.elections[1][0][0].event
+        return len(started.voters) // 2 + 1
+
+    def _is_judged(self, sid: int) -> bool:
+        """Return False for a server that arrives late in the first stage."""
+        return self.scenario.stage != AGREE or sid <= self._majority
+
+    def _runs_code(self, sid: int) -> bool:
+        return not self.scenario.nodes or str(sid) in self.scenario.nodes.split(",")

@@ -1,0 +1,34 @@
+"""Stores the student code given to `up`, for later commands to reuse.
+
+The source is kept outside the lab's folder, under its hash: a simulated lab that was
+copied from someone else brings no code with it.
+"""
+
+import re
+from hashlib import sha256
+from pathlib import Path
+
+from labctl.errors import USAGE, LabError
+from labctl.system.atomic import write_atomically
+from labctl.system.home import home
+from labctl.usercode.source import Source
+
+
+def store_source(source: Source) -> str:
+    """Store a file, and return its reference: DIGEST/FILENAME."""
+    digest = sha256(source.text.encode()).hexdigest()
+    _path(digest).parent.mkdir(parents=True, exist_ok=True)
+    write_atomically(_path(digest), source.text.encode())
+    return f"{digest}/{source.filename}"
+
+
+def stored_source(reference: str) -> Source:
+    """Return a stored file; LabError if it is missing."""
+    digest, _, filename = reference.partition("/")
+    if not re.fullmatch(r"[0-9a-f]{64}", digest) or not _path(digest).is_file():
+        raise LabError.of("rules.missing", USAGE, hint="sim.anew", file=filename)
+    return Source(_path(digest).read_text("utf-8"), filename)
+
+
+def _path(digest: str) -> Path:
+    return home() / "rules" / f"{digest}.py"

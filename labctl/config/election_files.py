@@ -1,0 +1,77 @@
+"""`up --election`: which nodes run a student's file, and their copies of it.
+
+nN/election      the stored file's reference, which becomes QUORUMLAB_ELECTION
+nN/election.py   its text, which a real server reads beside its zoo.cfg
+"""
+
+import re
+from collections.abc import Iterator
+from pathlib import Path
+
+from labctl.config.code_store import store_source, stored_source
+from labctl.config.custom_settings import custom_settings
+from labctl.config.selectors import SelectableNode, select
+from labctl.config.topology import Topology
+from labctl.errors import USAGE, LabError
+from labctl.i18n.text import Text
+from labctl.system import clock
+from labctl.system.atomic import write_atomically
+from labctl.usercode.election import method_lines
+from labctl.usercode.source import CodeError, Source, read_source
+
+_OPTION_PATTERN = re.compile(r"(?:([n\d,-]+|all)=)?(.*)", re.DOTALL)
+_UNSUPPORTED_SETTINGS = ("group.", "weight.", "oraclePath")
+
+
+def with_election(topology: Topology, option: str, folder: Path) -> Topology:
+    """Apply `--election [NODES=]FILE`; LabError if this lab cannot run the file."""
+    keys = custom_settings(topology, folder)
+    is_weighted = any(key.startswith(_UNSUPPORTED_SETTINGS) for key in keys)
+    if topology.observers or topology.dynamic or is_weighted:
+        raise LabError.of("election.plain-voters", USAGE)
+    form = _OPTION_PATTERN.fullmatch(option)
+    assert form is not None
+    path = Path(form[2]).expanduser()
+    _read_election(path)
+    known = [SelectableNode(n.sid, n.voter, up=False, state="") for n in topology.nodes]
+    sids = select([form[1] or "all"], known)
+    nodes = (
+        node._replace(election_path=str(path.resolve()) if node.sid in sids else "")
+        for node in topology.nodes
+    )
+    return topology._replace(nodes=tuple(nodes))
+
+
+def update_copies(topology: Topology, folder: Path) -> Iterator[Text]:
+    """Give the nodes' next starts the file as it is now; yield what has changed."""
+    virtual_clock = clock.current_virtual()
+    if virtual_clock and virtual_clock.is_replay:
+        return  # the script has the references of that time
+    names = [f"n{node.sid}/election" for node in topology.nodes if node.election_path]
+    path = Path(topology.election_path)
+    first_copy = folder / names[0]
+    previous = first_copy.read_text("utf-8") if first_copy.exists() else ""
+    if previous and not path.exists():
+        source = stored_source(previous)
+        yield Text("election.gone", {"path": path})
+    else:
+        source = _read_election(path)
+    reference = store_source(source)
+    if previous not in ("", reference):
+        yield Text("election.edited", {"file": source.filename})
+    for name in names:
+        (folder / name).parent.mkdir(exist_ok=True)
+        write_atomically(folder / name, reference.encode())
+        if virtual_clock:
+            virtual_clock.files[name] = reference
+        else:
+            write_atomically(folder / f"{name}.py", source.text.encode())
+
+
+def _read_election(path: Path) -> Source:
+    source = read_source(path, "server-election")
+    try:
+        method_lines(source)
+    except CodeError as error:
+        raise error.as_lab_error(source.filename) from None
+    return source

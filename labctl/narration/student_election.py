@@ -1,0 +1,47 @@
+"""Describes a student's election by what it received, sent and decided.
+
+The lab cannot know the code's reasons, and never offers ZooKeeper's in their place.
+"""
+
+from labctl.events.ballots import Ballot, Ballots
+from labctl.i18n.text import Text, text_or_literal
+from node.events import ElectionDecided
+from node.service_events import ElectionCodeFailed
+from node.zxid import show
+
+
+def failure_text(event: ElectionCodeFailed) -> Text:
+    """Say how the student's code failed."""
+    return text_or_literal(f"code.{event.kind}", event.detail, event._asdict())
+
+
+def stop_text(sid: int, event: ElectionCodeFailed) -> Text:
+    """Say that a server has stopped, at which line and why."""
+    params = {"sid": sid, "place": event.place, "why": failure_text(event)}
+    return Text("election.failed", params)
+
+
+def support_text(event: ElectionDecided) -> Text:
+    """Say who had named the leader for which the code decided."""
+    return Text("election.support", {**event._asdict(), "have": len(event.votes)})
+
+
+def vote_text(vote: Ballot) -> Text:
+    """Describe a vote with all that a message says about it."""
+    return Text("election.vote", {**vote._asdict(), "zxid": show(vote.zxid)})
+
+
+def account_of(sid: int, ballots: Ballots) -> tuple[Text, ...]:
+    """Return a server's own history, and the last vote that it had from each peer."""
+    own = ballots.changes[0].vote
+    params = {"sid": sid, "file": ballots.code, "epoch": own.epoch}
+    key = "election.began" if ballots.code else "election.began.built-in"
+    lines = [Text(key, {**params, "zxid": show(own.zxid)})]
+    for sender, vote in sorted(ballots.received.items()):
+        message = {"sender": sender, "vote": vote_text(vote)}
+        lines.append(Text("election.last-received", params | message))
+    if not ballots.received:
+        lines.append(Text("election.none-received", params))
+    if ballots.vote and not ballots.decided:
+        lines.append(Text("election.holds", params | ballots.vote._asdict()))
+    return tuple(lines)
