@@ -167,3 +167,15 @@ def test_last_step_names_the_file_to_submit_and_shows_the_reference_rules(reader
     assert reader.texts(".code nav a")[0] == "Server rules 1/9"
     reader.click("#code-reference")
     assert "Zab on one page" in reader.texts("#code-output")[0]
+
+
+def test_election_starter_fails_its_first_stage_and_plays_the_run(reader, url):
+    reader.visit(f"{url}#code=server-election", (1366, 650))
+    reader.click("#code-check")
+    assert "stage 1 of 5, Agree" in lesson(reader)
+    assert "decides for n1" in reader.texts("#lesson pre")[0]
+    assert "self.lab.decide(mine)" in reader.texts("#editor .blamed")[0]
+    load_axe(reader.page)
+    assert not axe_violations(reader.page)
+    reader.click("#code-why")
+    assert "n1 runs server_election.py" in reader.texts("#code-output")[0]

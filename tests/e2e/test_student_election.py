@@ -1,0 +1,39 @@
+"""`labctl up --election` on real servers."""
+
+import pytest
+
+from tests.labctl.assignments.elections import EAGER, ON_BALLOT, WRONG, edited, line_of
+
+pytestmark = pytest.mark.e2e
+
+
+@pytest.mark.parametrize(
+    "runtime", ["process", pytest.param("docker", marks=pytest.mark.docker)]
+)
+def test_file_elects_and_an_edit_with_a_loop_stops_one_server(cli, tmp_path, runtime):
+    cli.name()
+    cli.runtime = runtime
+    file = tmp_path / "mine.py"
+    file.write_text(WRONG["lowest-id"][0])
+    assert "leader n1" in cli.up("--election", str(file))
+    file.write_text(edited("self.mine = mine", "while True: pass"))
+    assert "new leader: n1 → n2" in cli.ok("kill", "1")
+    place = f"mine.py:{line_of(EAGER, 'self.mine = mine')}"
+    assert f"n1 stopped at {place}: on_start is still" in cli.run("start", "1").stderr
+    cli.ok("wait", "n1=DOWN")
+
+
+def test_flood_stops_the_server(cli, tmp_path):
+    file = tmp_path / "mine.py"
+    file.write_text(edited(ON_BALLOT, "[self.broadcast() for _ in range(20)]"))
+    options = ("--runtime", "process", "--base-port", str(cli.base_port))
+    result = cli.run("up", *options, "--election", str(file))
+    assert "more than 100 votes were sent" in result.stderr
+
+
+@pytest.mark.parametrize("runtime", ["swarm", "kubernetes"])
+def test_other_runtimes_are_refused_in_one_line(cli, runtime):
+    result = cli.run("up", "--runtime", runtime, "--election", "mine.py")
+    assert result.returncode == 2
+    (line,) = result.stderr.splitlines()
+    assert f"--election does not work on {runtime}" in line

@@ -1,0 +1,91 @@
+"""Students' elections, right and wrong."""
+
+from pathlib import Path
+
+FOLDER = Path(__file__).parents[2] / "data" / "elections"
+
+
+def _read(kind):
+    paths = sorted((FOLDER / kind).glob("*.txt"))
+    return {path.stem: path.read_text("utf-8") for path in paths}
+
+
+RIGHT = _read("right")
+EAGER = RIGHT["eager"]
+JOINS = "if leads and self.is_majority(len(backers)):"
+RANK = "(vote.peer_epoch, vote.zxid, vote.leader)"
+ON_BALLOT = "self.settled.pop(sender, None)"
+
+
+def edited(*changes):
+    """Return the eager election with pairs of old and new text."""
+    source = EAGER
+    for old, new in zip(changes[::2], changes[1::2], strict=True):
+        assert old in source, old
+        source = source.replace(old, new, 1)
+    return source
+
+
+def line_of(source, code):
+    return source[: source.index(code)].count("\n") + 1
+
+
+RIGHT["leaders-word"] = edited(JOINS, "if leads:")
+RIGHT["no-wait"] = edited(
+    'self.lab.set_timer("finalize", 200)',
+    "self.finish(self.vote)",
+    "        backers =",
+    "        if self.decided:\n            return\n        backers =",
+)
+
+# Each with the stage at which it must fail, and the kind of failure.
+WRONG = {
+    "half": (edited("count > len", "count >= len"), "agree", "no-majority"),
+    "only-zxids": (edited(RANK, "vote.zxid"), "agree", "vote-flood"),
+    "silent-after": (
+        edited('if state == "LOOKING":', "if False:"),
+        "arrive-late",
+        "left-out",
+    ),
+    "one-word": (
+        edited(JOINS, "if vote.leader != self.lab.me:"),
+        "arrive-late",
+        "no-majority",
+    ),
+    "only-ids": (edited(RANK, "vote.leader"), "elect-again", "older-history"),
+    "no-zxid": (
+        edited(RANK, "(vote.peer_epoch, vote.leader)"),
+        "elect-again",
+        "older-history",
+    ),
+    "zxid-first": (
+        edited(RANK, "(vote.zxid, vote.peer_epoch, vote.leader)"),
+        "elect-again",
+        "older-history",
+    ),
+    "old-ballots": (
+        edited(
+            "self.ballots = {}", "", "self.mine =", "self.ballots = {}; self.mine ="
+        ),
+        "elect-again",
+        "mixed-rounds",
+    ),
+    "no-timer": (
+        edited('self.lab.set_timer("resend", 400)', ""),
+        "lose-votes",
+        "no-leader",
+    ),
+    "no-rounds": (
+        edited("self.round + 1", "1", "if self.dec", "round = 1\n        if self.dec"),
+        "meet-zookeeper",
+        "no-leader",
+    ),
+    "lowest-id": (
+        edited("zxid, vote.leader)", "zxid, -vote.leader)"),
+        "meet-zookeeper",
+        "no-leader",
+    ),
+}
+# Earlier versions of the right files. Their first line is "# STAGE KIND".
+for _name, _source in _read("wrong").items():
+    WRONG[_name] = (_source, *_source.split()[1:3])

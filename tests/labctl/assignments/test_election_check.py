@@ -1,0 +1,192 @@
+"""`labctl code check` of a student's election, and its grading."""
+
+import json
+from pathlib import Path
+
+import pytest
+
+from labctl.assignments.check import check, track_of
+from labctl.assignments.election.properties import decision_in, violation_in
+from labctl.assignments.election.scenarios import SCENARIOS, STAGES, random_scenario
+from labctl.assignments.election.track import TRACK
+from labctl.assignments.election.trial import play
+from labctl.assignments.report import Status
+from labctl.assignments.track import no_progress
+from labctl.classroom.grader.grading import grade
+from labctl.console.console import Console
+from labctl.execution.sandbox import Sandbox
+from labctl.i18n.text import LANGUAGES, text
+from labctl.simlab.election import StoredElection
+from labctl.usercode.source import Source
+from node.events import ElectionStarted
+from tests.labctl.assignments.elections import (
+    EAGER,
+    FOLDER,
+    ON_BALLOT,
+    RIGHT,
+    WRONG,
+    edited,
+    line_of,
+)
+from tests.support.seeds import fresh_seeds
+
+FILE = "server_election.py"
+
+
+@pytest.fixture
+def sandbox(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    with Sandbox() as sandbox:
+        yield sandbox
+
+
+def check_command(sandbox, source):
+    Path(FILE).write_text(source, encoding="utf-8")
+    return sandbox.run(f"code check {FILE}")
+
+
+@pytest.mark.full(but=["no-wait"])
+@pytest.mark.parametrize("name", RIGHT)
+def test_right_election_passes_every_stage(name):
+    report = check(Source(RIGHT[name], FILE))
+    assert (report.failure, report.status) == (None, Status.PASSED)
+    assert report.stages == STAGES
+
+
+@pytest.mark.full(but=["half", "only-zxids", "silent-after", "old-ballots"])
+@pytest.mark.parametrize("name", WRONG)
+def test_wrong_election_fails_at_the_stage_of_its_mistake(name):
+    source, stage, kind = WRONG[name]
+    report = check(Source(source, FILE))
+    assert (STAGES[len(report.stages)], report.failure.kind) == (stage, kind)
+    assert report.failure.line > 0
+
+
+@pytest.mark.full
+@pytest.mark.parametrize("seed", [10, 11, *fresh_seeds(20)])
+def test_right_election_survives_other_random_runs(seed):
+    scenario = random_scenario(seed, is_mixed=seed % 2 == 0)
+    assert play(Source(EAGER, FILE), StoredElection, scenario).trial.harm is None
+
+
+@pytest.mark.full(but=["random run 1"])
+@pytest.mark.parametrize("scenario", SCENARIOS, ids=lambda scenario: scenario.name)
+def test_built_in_election_keeps_the_properties(sandbox, scenario):
+    for command in scenario.commands:
+        sandbox.run(command, mute=True)
+    elections, latest = [], {}
+    for record in sandbox.records():
+        if isinstance(record.event, ElectionStarted):
+            latest[record.node] = []
+            elections.append(latest[record.node])
+        latest.get(record.node, []).append(record)
+    assert any(map(decision_in, elections))
+    assert not any(map(violation_in, elections))
+
+
+@pytest.mark.system
+def test_failure_shows_property_line_and_votes_and_is_kept_as_a_lab(sandbox):
+    source = WRONG["only-ids"][0]
+    result = check_command(sandbox, source)
+    assert result.code == 1
+    for expected in (
+        "✓ stage 2 of 5, Arrive late",
+        "→ stage 3 of 5, Elect again: leaders die",
+        "History: n1 decided for n2, whose history is older than its own",
+        f"{FILE}:{line_of(source, 'self.lab.decide')}",
+        "n1, since on_start with epoch 2",
+        "from n2: LOOKING, round 1, for n2 (epoch 1, zxid 0x0)",
+        "Zab prevented the harm: n1 served no client",
+    ):
+        assert expected in result.out
+    commands = [" ".join(entry.args) for entry in sandbox.commands[1:]]
+    assert commands == ["kill 2", "kill 3", "start 2"]
+    assert "Follower is ahead of the leader" in sandbox.run("why").out
+
+
+@pytest.mark.system
+@pytest.mark.parametrize("lang", LANGUAGES)
+def test_starter_file_elects_nobody(sandbox, lang):
+    sandbox.run(f"code new server-election --lang {lang}")
+    result = json.loads(sandbox.run(f"code check {FILE} --json").out)
+    assert (result["stages"], result["failure"]["kind"]) == ([], "no-majority")
+    assert "quorum: no" in sandbox.run("status").out
+
+
+@pytest.mark.system(but=["exception"])
+@pytest.mark.parametrize(
+    ("code", "message"),
+    [
+        pytest.param("{}[sender]", "on_vote raised KeyError", id="exception"),
+        ("while True: self.lab.me", "this loop may never end"),
+        ("raise SystemExit", "raised SystemExit"),
+        ("import time", "time cannot be imported"),
+        ("self.lab.send(9, 1, vote)", "to must be one of (1, 2), not 9"),
+        ("self.lab.send(sender, 2**70, vote)", "round must be an int"),
+        ("self.lab.decide(vote.leader)", "vote must be `mine` or a received vote"),
+        ("self.lab.decide(vote); self.lab.decide(vote)", "called twice"),
+        ("[self.lab.set_timer(str(n), 9) for n in range(999)]", "100 timers"),
+    ],
+)
+def test_broken_code_is_reported_at_its_line(code, message):
+    failure = check(Source(edited(ON_BALLOT, code), FILE)).failure
+    assert message in text(failure.summary, "en")
+    assert failure.line == line_of(EAGER, ON_BALLOT)
+
+
+def test_timer_in_seconds_instead_of_milliseconds_is_a_flood():
+    failure = check(Source(EAGER.replace("400", "0.4"), FILE)).failure
+    assert failure.kind == "timer-flood"
+    assert "milliseconds" in text(failure.hint, "en")
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "message"),
+    [
+        ("class Election", "class MyElection", "no class named Election"),
+        ("def on_timer", "def on_timers", "needs the method on_timer(self, name)"),
+        ("def on_vote", "def receive", "needs the method on_vote("),
+        ("on_start(self, mine)", "on_start(self)", "on_start(self, mine)"),
+    ],
+)
+def test_class_that_the_lab_cannot_call_is_refused(old, new, message):
+    assert message in text(check(Source(edited(old, new), FILE)).failure.summary, "en")
+
+
+def test_helper_names_do_not_change_the_assignment():
+    assert track_of(Source(EAGER.replace("rank", "vote_beats"), FILE)) is TRACK
+    recipe = "class Election: ...\ndef elect(zk, name, lead): ..."
+    assert track_of(Source(recipe, FILE)).name == "election"
+
+
+@pytest.mark.system
+def test_grader_runs_the_file_only_with_run_code(sandbox, tmp_path):
+    witness = tmp_path / "ran"
+    source = WRONG["one-word"][0].replace(ON_BALLOT, "print(vote)")
+    sandbox.run("ex start write-election --student Ann")
+    check_command(sandbox, f"{source}\nopen({str(witness)!r}, 'w').close()")
+    sandbox.run("ex submit -o ann.sub.gz")
+    witness.unlink()
+    for run_code in (False, True):
+        assert grade(Path("ann.sub.gz"), Console("en"), run_code=run_code).score == 6
+        assert witness.exists() == run_code
+
+
+@pytest.mark.system
+def test_stored_answers_still_pass():
+    """Submissions hold such answers, so no change may alter the check's runs."""
+    answers = json.loads((FOLDER / "eager-answers.json").read_bytes())
+    assert TRACK.replay(answers, no_progress).stages == STAGES
+
+
+@pytest.mark.parametrize(
+    "tape",
+    [
+        None,
+        {"results": [[["send", 2, "1", [1, 0, 0]]]], "calls": [0] * 99},
+        {"results": [[["decide", [2, 0, 0]]], []], "calls": [0, 0, *[1] * 99]},
+    ],
+)
+def test_forged_answers_pass_no_stage(tape):
+    answers = {scenario.name: tape for scenario in SCENARIOS}
+    assert TRACK.replay(answers, no_progress).stages == ()

@@ -1,0 +1,174 @@
+"""`labctl up --election` on a simulated lab."""
+
+import json
+import re
+import shutil
+from pathlib import Path
+
+import pytest
+
+from labctl.errors import CONFLICT, DONE, TIMED_OUT, USAGE
+from labctl.execution.sandbox import Sandbox
+from node.events import ElectionDecided, NotificationReceived
+from tests.labctl.assignments.elections import EAGER, ON_BALLOT, WRONG, edited, line_of
+from tests.labctl.narration.reasons.test_reasons import captions
+
+UP = "up --election mine.py"
+ZOOKEEPERS_REASONS = (
+    r"higher id|is better|wins|better vote|votes for itself|already (leads|backs)"
+    r"|changed rule|back-off|zoo\.cfg|so it is the leader|more than half"
+)
+
+
+@pytest.fixture
+def sandbox(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    save(EAGER)
+    with Sandbox() as sandbox:
+        yield sandbox
+
+
+def save(source, encoding="utf-8"):
+    Path("mine.py").write_text(source, encoding=encoding)
+
+
+def explanations(sandbox):
+    questions = ("why", "why 1", "why 3 -v", "votes", "status", "replay -v")
+    answers = [sandbox.run(question).out for question in questions]
+    return "\n".join([*answers, str(captions(sandbox))])
+
+
+def decisions(sandbox):
+    records = sandbox.records()
+    return {r.node: r.event for r in records if isinstance(r.event, ElectionDecided)}
+
+
+def test_decisions_are_told_without_zookeepers_reasons(sandbox):
+    save(WRONG["lowest-id"][0])
+    sandbox.run(UP)
+    story = sandbox.run("kill 1").out
+    line = line_of(EAGER, "self.lab.decide")
+    assert f"n2 was named by n2, n3 (your line {line})" in story
+    assert "new leader: n1 → n2" in story
+    assert not re.search(ZOOKEEPERS_REASONS, story + explanations(sandbox))
+
+
+def test_named_servers_are_those_whose_votes_had_arrived(sandbox):
+    save(WRONG["one-word"][0])
+    sandbox.run(f"{UP} --nodes 5")
+    received = (
+        r for r in sandbox.records() if isinstance(r.event, NotificationReceived)
+    )
+    first = next(record.event.sender for record in received if record.node == 5)
+    assert decisions(sandbox)[5].votes == (first, 5)
+
+
+@pytest.mark.system
+def test_lab_without_a_leader_stays_up_and_points_to_the_check(sandbox):
+    save(edited("2 * count > len(self.lab.voters)", "False"))
+    result = sandbox.run(UP)
+    assert result.code == TIMED_OUT
+    why = sandbox.run("why").out
+    assert "labctl code check mine.py" in result.err
+    assert "labctl code check mine.py" in why
+    assert "n2 last heard from n1: LOOKING, round 1, for n2" in why
+    assert not re.search(ZOOKEEPERS_REASONS, explanations(sandbox))
+    save(EAGER)
+    assert "quorum: yes (3/3 voters)" in sandbox.run("restart all").out
+
+
+def test_only_the_named_nodes_run_the_file(sandbox):
+    save(EAGER.replace("\n", "\r\n"), "utf-16")
+    assert sandbox.run("up --election 1,3=mine.py").code == DONE
+    how = {sid: event.how for sid, event in decisions(sandbox).items()}
+    assert how == {1: "code", 2: "vote", 3: "code"}
+    assert sandbox.run("up --election 1,3=mine.py").code == DONE
+    assert sandbox.run(UP).code == CONFLICT
+
+
+def test_edit_takes_effect_at_the_next_start_and_replays_as_it_ran(sandbox):
+    sandbox.run(UP)
+    save(edited("self.mine = mine", "self.mine = mine; print('edited')"))
+    assert "edited" not in sandbox.run("kill 2").out
+    assert re.search("n2 +prints +edited", sandbox.run("start 2").out)
+    records = sandbox.records()
+    save("syntax error")
+    sandbox.unload()
+    assert sandbox.run("wait 1s").err == ""
+    assert sandbox.records()[: len(records)] == records
+    assert "mine.py:1: syntax error" in sandbox.run("restart 1").err
+    assert "3/3 voters" in sandbox.run("status").out
+    Path("mine.py").unlink()
+    assert re.search("n1 +prints +edited", sandbox.run("restart 1").out)
+
+
+def test_checkpoint_restores_the_students_objects(sandbox):
+    save(edited("self.round = 0", "self.round = 0; self.unpicklable = (n for n in ())"))
+    sandbox.run(UP)
+    sandbox.checkpoint(sandbox.folder)
+    simulation = sandbox.simulations[sandbox.folder]
+    with sandbox.entered():
+        assert simulation.cache.load(simulation.script) is not None
+    sandbox.run("kill 2")
+    first = decisions(sandbox)
+    sandbox.run("undo")
+    sandbox.run("kill 2")
+    assert decisions(sandbox) == first
+
+
+def test_copied_lab_brings_no_code_and_needs_a_new_reader(sandbox):
+    sandbox.run(UP)
+    assert not list(sandbox.folder.rglob("*.py"))
+    for name in ("lab.json", "sim/script.json"):
+        assert json.loads((sandbox.folder / name).read_bytes())["v"] == 4
+    sandbox.unload()
+    shutil.rmtree(sandbox.home / "rules")
+    assert "not stored on this machine" in sandbox.run("kill 2").err
+    assert sandbox.run("down --yes").code == DONE
+    assert not sandbox.folder.exists()
+
+
+def test_exception_stops_the_server_and_names_the_line(sandbox):
+    save(edited(ON_BALLOT, "print('so far'); 1 / 0"))
+    result = sandbox.run("up --election 1=mine.py")
+    message = f"n1 stopped at mine.py:{line_of(EAGER, ON_BALLOT)}: on_vote raised Zero"
+    assert message in result.err
+    assert "so far" in result.out
+    assert message in sandbox.run("why").out
+
+
+def test_server_without_its_history_uses_the_built_in_election(sandbox):
+    sandbox.run(UP)
+    sandbox.run("kill 1")
+    shutil.rmtree(sandbox.folder / "n1/data/version-2")
+    sandbox.run("start 1")
+    assert decisions(sandbox)[1].how == "join"
+    assert sandbox.run("kill 2").code == DONE
+    assert decisions(sandbox)[1].how == "code"
+
+
+def test_votes_repeated_faster_than_a_round_trip_still_connect(sandbox):
+    for command in (UP, "kill 1", "delay 1-2 300ms"):
+        sandbox.run(command)
+    assert "3/3 voters" in sandbox.run("start 1").out
+
+
+@pytest.mark.parametrize(
+    ("options", "message"),
+    [
+        ("--observers 1", "needs plain voters"),
+        ("--dynamic", "needs plain voters"),
+        ("-f lab.yaml", "needs plain voters"),
+        ("--bug half-is-enough", "cannot be combined"),
+        ("--election absent.py", "labctl code new server-election"),
+    ],
+)
+def test_unsupported_lab_is_refused_before_anything_starts(sandbox, options, message):
+    settings = "{group.1: '1:2:3', weight.1: 2}"
+    Path("lab.yaml").write_text(
+        f"apiVersion: labctl/v1\nkind: Lab\nsettings: {settings}"
+    )
+    result = sandbox.run(f"{UP} {options}")
+    assert (result.code, result.out) == (USAGE, "")
+    assert message in result.err
+    assert not sandbox.folder.exists()
