@@ -59,6 +59,7 @@ from labctl.usercode.source import CodeError
 from node import VERSION
 from simulator.bugs.bug import patched
 from simulator.lab.budget import WorkBudget, WorkLimitExceeded
+from simulator.lab.earlier_election import counting_decisions
 from simulator.lab.machine import TimeLimitExceeded, VirtualMachine
 from simulator.lab.server import ElectionLoader, ServerProcess
 
@@ -216,7 +217,10 @@ class Simulation:
     def _patched_servers(self, script: Script) -> Iterator[None]:
         """Patch the servers with the script's planted bug, or a student's rules."""
         if not script.rules:
-            with with_planted_bug(script.bug or None):
+            with (
+                with_planted_bug(script.bug or None),
+                counting_decisions(partial(revision.applies, 3)),
+            ):
                 yield
         elif self.rules_override is not None:  # its owner handles a CodeError
             with self.rules_override.installed():

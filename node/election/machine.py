@@ -363,7 +363,14 @@ class Election:
             self.decisions, notification
         ):
             return self._follow(received, votes)
+        # A decision is a ballot too: we may have missed the vote that came before it.
+        if self._leader_confirms(self.ballots, notification) and self.has_new_quorum():
+            return self._count()
         return []
+
+    def has_new_quorum(self) -> bool:
+        """Return whether a quorum holds our vote, and the final wait has not begun."""
+        return not self.agreed and self.quorum.agrees(self._supporters())
 
     def _follow(self, received: VoteReceived, votes: tuple[int, ...]) -> list[Effect]:
         notification = received.notification

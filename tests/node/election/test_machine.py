@@ -454,3 +454,11 @@ def test_a_server_that_lost_its_data_does_not_count_its_own_vote(zxid, wins) -> 
     assert (
         bool(events(QuorumAgreed, machine.handle(Start(Vote(1, zxid, 1), 0)))) is wins
     )
+
+
+def test_followers_decision_and_our_own_vote_make_a_quorum() -> None:
+    machine = election(1)
+    machine.handle(Start(Vote(1, LAST_ZXID, 1), 0))
+    machine.handle(received_from(2, Notification(FOLLOWING, 1, LAST_ZXID, 1, 1)))
+    machine.handle(FINALIZE_TIMER)
+    assert machine.state is LEADING
