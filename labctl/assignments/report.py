@@ -127,6 +127,7 @@ class Report(NamedTuple):
     cost: Cost | None = None  # of a recipe that passes
     is_confirmed: bool | None = None  # whether real kazoo failed too, if it was asked
     stage_lines: tuple[Text, ...] = ()  # where stages are taken in order
+    headline: Text | None = None  # of a pass, if it is not about harm to clients
     next_step: Text | None = None  # a command to try after a pass
 
 

@@ -16,7 +16,8 @@ def lines(report: Report, source: Source) -> Iterator[Text]:
     if report.status is Status.EMPTY:
         yield Text("code.empty", {"file": source.filename})
     elif report.failure is None:
-        yield Text("code.passed", {"names": report.written})
+        key = "code.passed.headline" if report.headline else "code.passed"
+        yield Text(key, {"names": report.written, "headline": report.headline})
         yield Text("code.tried", {"tried": report.search_summary})
         if report.cost:
             yield Text("code.cost", {"cost": report.cost.text})

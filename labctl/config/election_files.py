@@ -56,8 +56,9 @@ def update_copies(topology: Topology, folder: Path) -> Iterator[Text]:
         yield Text("election.gone", {"path": path})
     else:
         source = _read_election(path)
+    source = source._replace(filename=topology.election_file or path.name)
     reference = store_source(source)
-    if previous not in ("", reference):
+    if previous and previous.partition("/")[0] != reference.partition("/")[0]:
         yield Text("election.edited", {"file": source.filename})
     for name in names:
         (folder / name).parent.mkdir(exist_ok=True)

@@ -2,6 +2,7 @@
 
 import json
 from collections.abc import Iterable, Mapping, Sequence
+from contextlib import suppress
 from pathlib import Path
 from typing import NamedTuple
 
@@ -84,9 +85,12 @@ class Node(NamedTuple):
 
     @property
     def election_file(self) -> str:
-        """The name of the student's file that the node runs, if any."""
-        is_used = self.election_path and self.impl != JAVA
-        return Path(self.election_path).name if is_used else ""
+        """The student's file that the node runs, if any, as a user would type it."""
+        if not self.election_path or self.impl == JAVA:
+            return ""
+        with suppress(ValueError, OSError):
+            return Path(self.election_path).relative_to(Path.cwd()).as_posix()
+        return self.election_path
 
     def host_ports(self, runtime: str) -> tuple[int, ...]:
         """Return the ports that the node uses on the host, for this runtime."""
@@ -147,7 +151,7 @@ class Topology(NamedTuple):
 
     @property
     def election_file(self) -> str:
-        """The name of that file, if a node runs it."""
+        """That file as a user would type it, if a node runs it."""
         return next(filter(None, (node.election_file for node in self.nodes)), "")
 
     def require_python(self, sids: Iterable[int], feature: str) -> None:

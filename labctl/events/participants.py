@@ -18,7 +18,7 @@ def participants(cluster: ClusterState, sid: int) -> dict[int, NodeState]:
     return {
         peer.sid: peer
         for peer in _voting_peers(cluster)
-        if _election_round(peer) == _election_round(node)
+        if _shares_round(peer, node)
         and peer.ballots.changes[0].at_ms <= ended_ms
         and (_is_current(peer, node) or peer.ballots.at_ms >= began_ms)
     }
@@ -42,6 +42,12 @@ def _is_current(peer: NodeState, node: NodeState) -> bool:
     changes = node.ballots.changes
     has_restarted = bool(changes) and changes[0].vote.round == 1
     return peer.up and not (has_restarted and peer.ballots.decided)
+
+
+def _shares_round(peer: NodeState, node: NodeState) -> bool:
+    if peer.ballots.code or node.ballots.code:
+        return True  # a student's election may number its rounds in any way
+    return _election_round(peer) == _election_round(node)
 
 
 def _election_round(peer: NodeState) -> int:

@@ -309,7 +309,7 @@ def _verdict_of(ensemble: "_Ensemble") -> Verdict:
     if committer is None:
         wait = ensemble.stall() or ensemble.unheard_votes()
     wait = wait or ensemble.hindered(committer) or ensemble.misconfigured(committer)
-    wait = wait or ensemble.undecided() or ensemble.backoff(committer)
+    wait = wait or ensemble.undecided(committer) or ensemble.backoff(committer)
     return Verdict(
         by=quorum,
         sync_limit_s=ensemble.sync_limit_s(wait),
@@ -618,7 +618,7 @@ class _Ensemble:
         could_serve = committer is not None or self.suffice(self.running)
         return Misconfigured(absent, odd) if absent and odd and could_serve else None
 
-    def undecided(self) -> Undecided | None:
+    def undecided(self, committer: int | None) -> Undecided | None:
         """Return the servers that reach a quorum, and wait for a student's election."""
         file = next(filter(None, (s.election_file for s in self.running.values())), "")
         if not file:
@@ -626,7 +626,8 @@ class _Ensemble:
         absent = []
         for sid, server in self.running.items():
             side = self._reached_by(sid)
-            if not server.serving and self.suffice(side) and not self.obstacles(side):
+            could_serve = self.suffice(side) and committer in (None, *side)
+            if could_serve and not server.serving and not self.obstacles(side):
                 absent.append(sid)
         return Undecided(tuple(absent), file) if absent else None
 

@@ -18,12 +18,14 @@ def failure_text(event: ElectionCodeFailed) -> Text:
 def stop_text(sid: int, event: ElectionCodeFailed) -> Text:
     """Say that a server has stopped, at which line and why."""
     params = {"sid": sid, "place": event.place, "why": failure_text(event)}
-    return Text("election.failed", params)
+    return Text("election.failed", {**params, "file": event.file})
 
 
-def support_text(event: ElectionDecided) -> Text:
-    """Say who had named the leader for which the code decided."""
-    return Text("election.support", {**event._asdict(), "have": len(event.votes)})
+def support_text(sid: int, event: ElectionDecided) -> Text:
+    """Say which peers had named the leader for which a server decided."""
+    peers = tuple(voter for voter in event.votes if voter != sid)
+    key = "election.support" if peers else "election.support.none"
+    return Text(key, {"leader": event.leader, "peers": peers})
 
 
 def vote_text(vote: Ballot) -> Text:
@@ -42,6 +44,10 @@ def account_of(sid: int, ballots: Ballots) -> tuple[Text, ...]:
         lines.append(Text("election.last-received", params | message))
     if not ballots.received:
         lines.append(Text("election.none-received", params))
-    if ballots.vote and not ballots.decided:
+    if ballots.decided:
+        decision = {"leader": ballots.decided.leader}
+        support = {"support": support_text(sid, ballots.decided)}
+        lines.append(Text("election.chose", params | decision | support))
+    elif ballots.vote:
         lines.append(Text("election.holds", params | ballots.vote._asdict()))
     return tuple(lines)

@@ -77,7 +77,7 @@ class VoteMatrix(Result):
                 key = "votes.decided" if includes_leader else "votes.decided-others"
                 if decision.how == BY_CODE:
                     key = "votes.decided-code"
-                    params["support"] = support_text(decision)
+                    params["support"] = support_text(sid, decision)
                 tally_text = Text(key, params)
                 problem = deviation(cluster, sid, decision)
                 console.print(

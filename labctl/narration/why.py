@@ -15,7 +15,7 @@ from labctl.i18n.text import Text
 from labctl.narration.counting import count_text
 from labctl.narration.deviations import deviation, with_deviation
 from labctl.narration.reach import absent_voters, minority_text, obstacles
-from labctl.narration.student_election import account_of, support_text
+from labctl.narration.student_election import account_of
 from labctl.narration.summary import comparison
 from labctl.narration.timeline import Timeline
 from labctl.narration.verdict import explanation, repair_text, wait_text
@@ -254,7 +254,7 @@ def _describe_tally(cluster: ClusterState, record: Record) -> Text | None:
     event = record.event
     match event:
         case events.ElectionDecided(how=events.BY_CODE):
-            return support_text(event)
+            return None  # the code may not have counted at all
         case events.ElectionDecided() | events.QuorumAgreed():
             votes = event.votes
         case events.LeaderEstablished():

@@ -103,8 +103,9 @@ def start_servers(
 ) -> list[NodeView]:
     """Write these nodes' files and start them; LabError unless a quorum forms."""
     prepare(lab, sids, fresh=fresh, together=together)
+    is_undone = fresh and not lab.topology.election_path  # if it fails
     with lab.monitor() as monitor:
-        start_nodes(lab, monitor, sids, together=together, fails_fast=fresh)
+        start_nodes(lab, monitor, sids, together=together, fails_fast=is_undone)
         if is_step_mode(lab) and revision.applies(3):  # no election ends by itself
             lab.console.print(Text("step.stands", {"lab": lab.suffix}))
             return lab.look()
@@ -112,11 +113,7 @@ def start_servers(
     status = verdict(views)
     if not status.quorum:
         have = len(status.backers)
-        hint = (
-            "up.no-quorum.hint"
-            if fresh and not lab.topology.election_path
-            else "settle.why"
-        )
+        hint = "up.no-quorum.hint" if is_undone else "settle.why"
         raise NotSettled.of(
             "up.no-quorum", TIMED_OUT, hint, have=have, need=status.need
         )

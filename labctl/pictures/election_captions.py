@@ -126,7 +126,7 @@ class ElectionCaptions:
             case events.VoteChanged(old_leader=old, new_leader=new) if old != new:
                 result = caption("code.vote", node=sid, old=old, leader=new)
             case events.ElectionDecided(leader=leader):
-                why = support_text(event)
+                why = support_text(sid, event)
                 result = caption("code.decision", node=sid, leader=leader, why=why)
             case _:
                 return None

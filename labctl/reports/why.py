@@ -73,9 +73,13 @@ def reasons(timeline: Timeline, targets: Sequence[str], event: int) -> list[Reas
         repair = answer.repair
         if failed_joins and repair and repair.key == "why.repair.wait":
             repair = Text("why.repair.connection")
+        exceptions = _exceptions(records[: timeline.end], answer.sid)
+        for exception in exceptions:
+            if file := exception.params.get("file"):  # of a student's election
+                repair = Text("why.repair.failed-code", {"file": file})
         failures = (
             *outside,
-            *_exceptions(records[: timeline.end], answer.sid),
+            *exceptions,
             *answer.failures,
             *failed_joins,
             *_unknown_cause(answer.chain),
@@ -221,7 +225,9 @@ def _show_reason(reason: Reason, console: Console) -> None:
     if reason.tally is not None:
         console.print(Text("why.count", {"count": reason.tally}))
     for number, rule in enumerate(reason.rules):
-        console.print(Text("why.rule-more" if number else "why.rule", {"it": rule}))
+        is_students = rule.key.startswith("election.")  # facts, since we know no rule
+        has_label = number == 0 and not is_students
+        console.print(Text("why.rule" if has_label else "why.rule-more", {"it": rule}))
     steps = _steps_to_show(reason.chain, console)
     if steps:
         console.print(Text("why.chain"))

@@ -97,6 +97,7 @@ def _report_json(report: Report, positions: list[int]) -> Json:
         "status": report.status.value,
         "written": report.written,
         "tried": _translations_of(report.search_summary),
+        "headline": _translations_of(report.headline),
         "stages": _plain(report.stage_lines),
         "nextStep": _translations_of(report.next_step),
         "cost": _translations_of(report.cost.text if report.cost else None),

@@ -49,6 +49,7 @@ class StudentElection(Election):
         filename: str,
     ) -> None:
         super().__init__(membership, timeouts)
+        self.round = 1  # until the code names one
         self.code = code
         self.filename = filename
         self.now_ms = 0  # an estimate from the events: we have no clock
@@ -127,17 +128,24 @@ class StudentElection(Election):
     def _perform(self, actions: list[Action], source: int) -> list[Effect]:
         """Return the effects of a call; `source` sent its vote, or else is our id."""
         effects: list[Effect] = []
-        for action in actions:
-            match action.name:
-                case "send":
-                    effects += self._send(action, source)
-                case "set_timer":
-                    effects.append(self._set_timer(action))
-                case "decide":
-                    effects += self._accept_decision(action)
-                case _:
-                    effects.append(note(ElectionCodePrinted(*action.args)))
+        try:
+            for action in actions:
+                effects += self._effects_of(action, source)
+        except CodeFailure as failure:
+            failure.printed = tuple(a.args[0] for a in actions if a.name == "print")
+            raise
         return effects
+
+    def _effects_of(self, action: Action, source: int) -> list[Effect]:
+        match action.name:
+            case "send":
+                return self._send(action, source)
+            case "set_timer":
+                return [self._set_timer(action)]
+            case "decide":
+                return self._accept_decision(action)
+            case _:
+                return [note(ElectionCodePrinted(*action.args))]
 
     def _send(self, action: Action, source: int) -> list[Effect]:
         to, round_, vote = action.args

@@ -33,10 +33,9 @@ class GuardedElection(StudentElection):
                 f"{config.path}: --election needs plain voters; remove observers,"
                 " groups, weights, oraclePath and reconfigEnabled"
             )
-        filename = system.variables["QUORUMLAB_ELECTION"].rpartition("/")[2]
+        filename = system.variables["QUORUMLAB_ELECTION"].partition("/")[2]
         code = system.load_election(config, filename)
         super().__init__(membership, member.election_timeouts, code, filename)
-        self.system = system
         self.stop = stop
         self.has_failed = False
 
@@ -57,7 +56,6 @@ class GuardedElection(StudentElection):
         failed = ElectionCodeFailed(
             self.filename, failure.line, failure.kind, failure.call, failure.detail
         )
-        self.system.print_error(f"the election failed at {failed.place}")
         asyncio.get_running_loop().call_soon(self.stop, failed.place, _EXIT_UNEXPECTED)
         printed = [note(ElectionCodePrinted(line)) for line in failure.printed]
         return [*printed, note(failed)]

@@ -47,7 +47,7 @@ class Lab:
         """Call `on_timer(name)` later; setting a timer again replaces it."""
         if not isinstance(name, str) or len(name) > _TIMER_NAME_MAX:
             raise TypeError(f"a timer's name must be a short string, not {name!r}")
-        if not isinstance(ms, int | float) or not ms >= 0:
+        if not isinstance(ms, int | float) or not (ms == 0 or ms >= 1):
             raise ValueError(f"ms must be a number of milliseconds, not {ms!r}")
         self._collect("set_timer", str(name), max(1, int(min(ms, _TIMER_MS_MAX))))
 

@@ -31,6 +31,7 @@ simulated:
   labctl deliver *: {after: [up, do --async --later "create /a 1", step, send]}
   labctl undo --lab code: {after: [up --lab code, kill 1 --lab code]}
   labctl why --lab code: {after: [up --lab code, kill 1 --lab code]}
+  labctl replay -v --lab code: {after: [up --lab code]}
   labctl votes --lab code: {after: [up --lab code]}
   labctl undo*: {after: [up, kill 1, start 1, kill 3]}
   labctl send: {after: [up, do --async --later "create /a 1"]}

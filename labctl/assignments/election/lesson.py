@@ -1,7 +1,8 @@
 """Explains a failing run of an election: the property, the line and the votes."""
 
-from collections.abc import Iterator
+from typing import TypeVar
 
+from labctl.assignments.election.messages import messages_of
 from labctl.assignments.election.properties import (
     ERROR,
     OLDER_HISTORY,
@@ -11,19 +12,20 @@ from labctl.assignments.election.properties import (
 )
 from labctl.assignments.election.scenarios import Scenario
 from labctl.assignments.election.trial import LEFT_OUT, NO_LEADER, ElectionRun
-from labctl.assignments.report import Failure, Messages
+from labctl.assignments.report import Failure
 from labctl.assignments.rules.lesson import steps_of
 from labctl.assignments.rules.trial import SEED
-from labctl.events.ballots import Ballot
+from labctl.events.states import LEADING
 from labctl.i18n.text import CATALOG, Text
-from labctl.narration.student_election import failure_text, vote_text
+from labctl.narration.student_election import failure_text
 from labctl.usercode.election import method_lines
 from labctl.usercode.source import Source
 from node import events
+from node.fault_events import MessageLost
 from node.service_events import ElectionCodeFailed, ElectionCodePrinted
-from node.zxid import show
 
-_MESSAGES_MAX = 10  # of one server
+Event = TypeVar("Event")
+
 _PRINTED_MAX = 10
 
 
@@ -72,7 +74,7 @@ def _mistake(kind: str, record: events.Record, election: Election) -> Failure:
         line=line,
         hint=hint,
         setting=outcome,
-        messages=tuple(_messages(before)),
+        messages=tuple(messages_of(before)),
         printed=_printed(before),
     )
 
@@ -104,15 +106,41 @@ def _outage(source: Source, run: ElectionRun) -> Failure:
     )
     own = waiting if _runs_code(waiting) else peer
     decision = decision_in(own) if own[0].node in harm.nodes else None
-    futile = {"count": len(run.futile)}
     return Failure(
         harm.kind,
         Text(f"election.broken.{harm.kind}", {"nodes": harm.nodes}),
         line=_line_of(decision) if decision else method_lines(source)["on_vote"],
-        messages=(*_messages(waiting), *_messages(peer)),
+        messages=(*messages_of(waiting), *messages_of(peer)),
         printed=_printed(own),
-        hint=Text("election.hint.futile", futile) if run.futile else None,
+        hint=_outage_hint(run, waiting, peer),
     )
+
+
+def _outage_hint(run: ElectionRun, waiting: Election, peer: Election) -> Text | None:
+    """Return a hint if the two servers' messages show what is missing."""
+    params = {"sid": waiting[0].node, "count": len(run.futile)}
+    states = {vote.state for vote in _events(waiting, events.NotificationReceived)}
+    has_leader = bool(run.trial.played[-1].leaders)
+    rounds = {_last_round(waiting), _last_round(peer)} - {None}
+    if has_leader and LEADING in states and _runs_code(waiting) and not run.futile:
+        return Text("election.hint.join", params)
+    is_undecided = not (decision_in(waiting) and decision_in(peer))
+    if not has_leader and is_undecided and len(rounds) > 1:
+        return Text("election.hint.rounds")
+    if run.futile:
+        return Text("election.hint.futile", params)
+    if any(_events(election, MessageLost) for election in run.elections.values()):
+        return Text("election.hint.lost")
+    return None
+
+
+def _last_round(election: Election) -> int | None:
+    sent = _events(election, events.NotificationSent)
+    return sent[-1].round if sent else None
+
+
+def _events(election: Election, kind: type[Event]) -> list[Event]:
+    return [record.event for record in election if isinstance(record.event, kind)]
 
 
 def _runs_code(election: Election) -> bool:
@@ -124,42 +152,5 @@ def _line_of(record: events.Record) -> int:
 
 
 def _printed(election: Election) -> tuple[str, ...]:
-    lines = [r.event.text for r in election if isinstance(r.event, ElectionCodePrinted)]
+    lines = [event.text for event in _events(election, ElectionCodePrinted)]
     return tuple(lines[-_PRINTED_MAX:])
-
-
-def _messages(election: Election) -> Iterator[Messages]:
-    """Yield what a server sent, received and decided, unless its start failed."""
-    start = election[0].event
-    if not isinstance(start, events.ElectionStarted):
-        return
-    # Equal messages share a line: (key, sender, vote) -> the peer of each message
-    peers: dict[tuple[str, int, Ballot], list[int]] = {}
-    for record in election:
-        match event := record.event:
-            case events.NotificationSent():
-                key, sender, peer = "election.sent", record.node, event.to
-            case events.NotificationReceived():
-                key, sender, peer = "election.received", event.sender, event.sender
-            case events.ElectionDecided():
-                key, sender, peer = "election.decided", record.node, event.leader
-            case _:
-                continue
-        vote = Ballot(
-            event.leader, event.peer_epoch, event.zxid, event.round, event.state
-        )
-        peers.setdefault((key, sender, vote), []).append(peer)
-    decision = decision_in(election)
-    took_ms = decision.event.took_ms if decision else 0
-    lines = []
-    for (key, _, vote), sids in peers.items():
-        params = {"nodes": frozenset(sids), "vote": vote_text(vote), "ms": took_ms}
-        line = Text(key, params)
-        if (count := max(map(sids.count, sids))) > 1:
-            line = Text("election.repeated", {"line": line, "count": count})
-        lines.append(line)
-    if len(lines) > _MESSAGES_MAX:
-        lines[:-_MESSAGES_MAX] = [Text("as-is", {"text": "…"})]
-    own = {"sid": start.leader, "epoch": start.peer_epoch, "zxid": show(start.zxid)}
-    heading = Text("election.yours" if start.code else "election.ours", own)
-    yield Messages(heading, tuple(lines) or (Text("election.silence"),))

@@ -58,12 +58,18 @@ def random_scenario(seed: int, *, is_mixed: bool) -> Scenario:
     return _scenario(stage, f"random run {seed}", *lines, nodes=nodes)
 
 
+# n5 has n4's vote of round 1 when n1 brings round 2.
+_LEFT_OVER_VOTE = (
+    "up --nodes 5; kill 2,3,4,5; pause 1; start 4,5; kill 4; resume 1; start 2"
+)
+
 SCENARIOS = (
     _scenario(AGREE, "two of two", "up --nodes 2"),
     _scenario(AGREE, "three of four", "up --nodes 4"),
     _scenario(ARRIVE_LATE, "the third server", "up; restart 1"),
     _scenario(ARRIVE_LATE, "two of five", "up --nodes 5; restart 1"),
     _scenario(ELECT_AGAIN, "a newer epoch", "up; kill 2; kill 3; start 2; start 3"),
+    _scenario(ELECT_AGAIN, "a follower returns", 'up; do "create /a 1"; restart 1'),
     _scenario(
         ELECT_AGAIN,
         "a newer write",
@@ -85,14 +91,12 @@ SCENARIOS = (
         "one leader after another",
         "up --nodes 5; kill leader; kill leader; kill leader; start down",
     ),
-    _scenario(
-        ELECT_AGAIN,
-        "a vote is left over from an older round",
-        "up --nodes 5; kill 2,3,4,5; pause 1; start 4,5; kill 4; resume 1; start 2",
-    ),
+    _scenario(ELECT_AGAIN, "two of five remain", "up --nodes 5; kill 1,4,5; wait 3s"),
+    _scenario(ELECT_AGAIN, "a vote is left over", _LEFT_OVER_VOTE),
     _scenario(LOSE_VOTES, "both are lost", f"up; {_lose('1-3', 3)}; kill 2"),
     _scenario(LOSE_VOTES, "answers are lost", f"up; {_lose('*->3', 3)}; restart 3"),
     _scenario(LOSE_VOTES, "the leader is cut off", "up; partition 2 / 1,3; heal --all"),
+    _scenario(LOSE_VOTES, "hearsay", "up; restart 2; cut 1-3; kill 3"),
     *(random_scenario(seed, is_mixed=False) for seed in (1, 2, 3)),
     _scenario(
         MEET_ZOOKEEPER,
@@ -107,5 +111,6 @@ SCENARIOS = (
         nodes="3",
     ),
     _scenario(MEET_ZOOKEEPER, "it is joined", "up; kill 2; start 2", nodes="1,2"),
+    _scenario(MEET_ZOOKEEPER, "it changes rounds", _LEFT_OVER_VOTE, nodes="5"),
     *(random_scenario(seed, is_mixed=True) for seed in (4, 5, 6)),
 )

@@ -44,7 +44,9 @@ def check(source: Source, progress: Progress) -> Report:
         tried = Text("election.tried", {"runs": len(SCENARIOS), "commands": commands})
         report = _report(Status.PASSED, STAGES, tapes)
         next_step = Text("election.next", {"file": source.filename})
-        return report._replace(search_summary=tried, next_step=next_step)
+        return report._replace(
+            headline=Text("election.kept"), search_summary=tried, next_step=next_step
+        )
     failure = lesson(source, scenario, _shrink(source, scenario, run))
     status = Status.ERROR if failure.kind == ERROR else Status.FAILED
     return _report(status, _stages_before(scenario), tapes)._replace(failure=failure)

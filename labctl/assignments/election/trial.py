@@ -133,14 +133,16 @@ class _Runner:
             for fault in nodes[sid].link_faults.active.by_id.values()
             if fault.action in ("cut", "hold")
         }
+        sides = {a: [b for b in running if {a, b} not in blocked] for a in running}
+        if any(sides[a] != sides[b] for a in running for b in sides[a]):
+            return ()  # a partial partition, in which ZooKeeper promises nothing either
         epochs = [epoch for _, epoch in leaders_of(self.sandbox)]
         waiting = []
         for sid in filter(self._is_judged, running):
             peer = nodes[sid].peer
-            side = [other for other in running if {sid, other} not in blocked]
             # Zab keeps a server from a leader with an older epoch, whoever elected it.
             may_join = not epochs or peer.history.accepted_epoch <= max(epochs)
-            if len(side) >= self._majority and may_join and not peer.serving:
+            if len(sides[sid]) >= self._majority and may_join and not peer.serving:
                 waiting.append(sid)
         return tuple(waiting)
 

@@ -11,6 +11,7 @@ import { local, t } from "../core/i18n.js";
  * @property {string[]} written
  * @property {Translated | null} tried
  * @property {Translated | null} [cost]
+ * @property {Translated | null} [headline] Of a pass.
  * @property {Translated[]} [stages] Those that have passed, and the next one.
  * @property {Translated | null} [nextStep] A command for the terminal.
  * @property {{heading: Translated, lines: Translated[]}[]} [messages] Of an election, by server.
@@ -37,7 +38,7 @@ export function lessonView(lesson, goToLine) {
   if (status === "empty") return [el("p", {}, t("code.empty"))];
   if (status === "passed") {
     return [
-      el("h2", {}, `✓ ${t("code.passed", { names: lesson.written.join(", ") })}`),
+      el("h2", {}, `✓ ${local(lesson.headline) || t("code.passed", { names: lesson.written.join(", ") })}`),
       el("p", {}, t("code.tried", { tried: local(lesson.tried) })),
       ...(lesson.cost ? [el("p", {}, t("code.cost", { cost: local(lesson.cost) }))] : []),
       el("p", { class: "note" }, t("code.no-proof")),

@@ -96,7 +96,9 @@ def _election_decided(
     if event.state == LEADING:
         text_key = "ElectionDecided.leads"
     if event.how == events.BY_CODE:
-        return turning(text_key, "ElectionDecided.code", support=support_text(event))
+        return turning(
+            text_key, "ElectionDecided.code", support=support_text(sid, event)
+        )
     if problem := deviation(cluster, sid, event):
         return turning(text_key, with_deviation(cluster, vote_count(event), problem))
     if event.state == LEADING and event.how != "join":

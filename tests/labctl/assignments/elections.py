@@ -38,6 +38,11 @@ RIGHT["no-wait"] = edited(
     "        if self.decided:\n            return\n        backers =",
 )
 
+# Its leader never sees it vote, only follow.
+FOLLOWS_AT_ONCE = edited(
+    ON_BALLOT, "self.finish(vote); return self.lab.send(sender, round, vote)"
+)
+
 # Each with the stage at which it must fail, and the kind of failure.
 WRONG = {
     "half": (edited("count > len", "count >= len"), "agree", "no-majority"),

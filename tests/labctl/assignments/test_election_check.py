@@ -135,8 +135,8 @@ def test_broken_code_is_reported_at_its_line(code, message):
 
 
 def test_timer_in_seconds_instead_of_milliseconds_is_a_flood():
-    failure = check(Source(EAGER.replace("400", "0.4"), FILE)).failure
-    assert failure.kind == "timer-flood"
+    failure = check(Source(EAGER.replace("400", "1"), FILE)).failure
+    assert failure.kind == "vote-flood"
     assert "milliseconds" in text(failure.hint, "en")
 
 

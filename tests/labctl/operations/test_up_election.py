@@ -10,7 +10,14 @@ import pytest
 from labctl.errors import CONFLICT, DONE, TIMED_OUT, USAGE
 from labctl.execution.sandbox import Sandbox
 from node.events import ElectionDecided, NotificationReceived
-from tests.labctl.assignments.elections import EAGER, ON_BALLOT, WRONG, edited, line_of
+from tests.labctl.assignments.elections import (
+    EAGER,
+    FOLLOWS_AT_ONCE,
+    ON_BALLOT,
+    WRONG,
+    edited,
+    line_of,
+)
 from tests.labctl.narration.reasons.test_reasons import captions
 
 UP = "up --election mine.py"
@@ -48,7 +55,7 @@ def test_decisions_are_told_without_zookeepers_reasons(sandbox):
     sandbox.run(UP)
     story = sandbox.run("kill 1").out
     line = line_of(EAGER, "self.lab.decide")
-    assert f"n2 was named by n2, n3 (your line {line})" in story
+    assert f"had heard n3 vote for n2 (your line {line})" in story
     assert "new leader: n1 → n2" in story
     assert not re.search(ZOOKEEPERS_REASONS, story + explanations(sandbox))
 
@@ -137,14 +144,20 @@ def test_exception_stops_the_server_and_names_the_line(sandbox):
     assert message in sandbox.run("why").out
 
 
-def test_server_without_its_history_uses_the_built_in_election(sandbox):
-    sandbox.run(UP)
-    sandbox.run("kill 1")
-    shutil.rmtree(sandbox.folder / "n1/data/version-2")
-    sandbox.run("start 1")
-    assert decisions(sandbox)[1].how == "join"
-    assert sandbox.run("kill 2").code == DONE
-    assert decisions(sandbox)[1].how == "code"
+@pytest.mark.system
+@pytest.mark.parametrize(("stored_input", "code"), [(None, DONE), ("", TIMED_OUT)])
+def test_decision_counts_as_a_vote_except_in_an_old_run(sandbox, stored_input, code):
+    save(FOLLOWS_AT_ONCE)
+    command = "up --nodes 2 --election 1=mine.py"
+    assert sandbox.run(command, stored_input=stored_input).code == code
+
+
+def test_advice_names_the_file_with_its_folder(sandbox):
+    Path("work").mkdir()
+    Path("work/mine.py").write_text(edited(ON_BALLOT, "1 / 0"))
+    advice = "labctl code check work/mine.py"
+    assert advice in sandbox.run("up --election work/mine.py").err
+    assert advice in sandbox.run("why").out
 
 
 def test_votes_repeated_faster_than_a_round_trip_still_connect(sandbox):

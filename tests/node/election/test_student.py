@@ -1,0 +1,59 @@
+"""What a server does for a student's election."""
+
+from node.effects import TimerFired
+from node.election.machine import Elected, Start
+from node.election.student import StudentElection
+from node.rules import Vote
+from node.usercode.election import ElectionProgram
+from node.wire.notification import Notification
+from tests.node.election.voting import (
+    FOLLOWING,
+    LEADING,
+    LOOKING,
+    election,
+    received_from,
+)
+from tests.support.effects import of, timers
+
+GULLIBLE = """
+class Election:
+    def __init__(self, lab): self.lab = lab
+    def on_start(self, mine): ...
+    def on_vote(self, sender, state, round, vote): self.lab.decide(vote)
+"""
+
+
+def started(zxid):
+    ours = election(1)
+    code = ElectionProgram(GULLIBLE, "mine.py", 1, (1, 2, 3))
+    machine = StudentElection(ours.membership, ours.timeouts, code, "mine.py")
+    machine.handle(Start(Vote(1, zxid, 0), 0))
+    return machine
+
+
+def vote_for_2(sender, state, zxid=5):
+    return received_from(sender, Notification(state, 2, zxid, 1, 1))._replace(now_ms=0)
+
+
+def test_server_without_its_history_uses_the_built_in_election():
+    machine = started(zxid=-1)
+    machine.handle(vote_for_2(3, FOLLOWING))
+    assert machine.state is LOOKING
+    machine.handle(vote_for_2(2, LEADING))
+    assert machine.state is FOLLOWING
+
+
+def test_vote_of_a_server_without_its_history_does_not_reach_the_code():
+    machine = started(zxid=0)
+    machine.handle(vote_for_2(2, LOOKING, zxid=-1))
+    assert machine.state is LOOKING
+
+
+def test_role_that_follows_another_at_once_begins_after_a_pause():
+    machine = started(zxid=0)
+    assert of(Elected, machine.handle(vote_for_2(2, LEADING)))
+    machine.handle(Start(Vote(1, 0, 0), 0))
+    effects = machine.handle(vote_for_2(2, LEADING))
+    assert not of(Elected, effects)
+    assert timers(effects) == {"code-role": 200}
+    assert of(Elected, machine.handle(TimerFired("code-role")))
