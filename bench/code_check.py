@@ -6,6 +6,7 @@ click on Check until the lesson and the picture are there; Python has already st
 """
 
 import argparse
+import statistics
 import subprocess
 import sys
 import tempfile
@@ -13,17 +14,20 @@ import time
 from pathlib import Path
 
 from labctl.assignments.check import TRACKS
+from labctl.assignments.track import filename_of
 from labctl.commands import load as load_commands
 from labctl.execution.sandbox import Sandbox, environment
 from node import rules
 from tools.harness.browser.site import open_reader, serve_site
 
-_RIGHT = Path(__file__).parents[1] / "tests" / "data" / "recipes" / "right"
+_DATA = Path(__file__).parents[1] / "tests" / "data"
+_RIGHT = _DATA / "recipes" / "right"
 SOLUTIONS = {
     "rules": Path(rules.__file__),
     "counter": _RIGHT / "counter-list.txt",
     "lock": _RIGHT / "lock-queue.txt",
     "fencing": _RIGHT / "fencing-sequence.txt",
+    "server-election": _DATA / "elections" / "right" / "eager.txt",
 }
 
 
@@ -40,15 +44,20 @@ def measure_terminal(folder: Path) -> None:
     """Print the times for each track's mistake and solution."""
     with environment(LABCTL_HOME=str(folder / "home")):
         for track, solution in SOLUTIONS.items():
-            starter = folder / f"{track}.py"
+            starter = folder / filename_of(track)
             starter.write_text(TRACKS[track].starter("en"), encoding="utf-8")
             mistake_s = terminal_seconds(starter, 1)
             pass_s = terminal_seconds(solution, 0)
             print(f"terminal, {track}: mistake {mistake_s:.1f} s, pass {pass_s:.1f} s")
+        times = [terminal_seconds(path, 1) for path in _DATA.glob("elections/wrong/*")]
+        print(
+            f"terminal, {len(times)} wrong elections: median"
+            f" {statistics.median(times):.1f} s, {min(times):.1f} to {max(times):.1f} s"
+        )
 
 
 def measure_browser(site: Path, folder: Path) -> None:
-    """Print the time for each track's mistake in Chromium."""
+    """Print the time for each track's mistake, and a right election, in Chromium."""
     with serve_site(site) as url, open_reader("chromium", folder) as reader:
         reader.visit(f"{url}#code")
         reader.page.evaluate("quorumlab.prepared")
@@ -60,6 +69,11 @@ def measure_browser(site: Path, folder: Path) -> None:
             mistake_s = time.perf_counter() - began
             assert reader.texts("#lesson[data-status=failed]")
             print(f"browser, {track}: mistake {mistake_s:.1f} s")
+        reader.paste("#source", SOLUTIONS["server-election"].read_text("utf-8"))
+        began = time.perf_counter()
+        reader.click("#code-check")
+        assert reader.texts("#lesson[data-status=passed]")
+        print(f"browser, server-election: pass {time.perf_counter() - began:.1f} s")
 
 
 def main() -> None:
