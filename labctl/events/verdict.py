@@ -24,6 +24,7 @@ Link = tuple[int, int]  # sender, receiver
 NOTICEABLE_MS = 1000  # a slower write is worth a remark
 _USUAL_SYNC_LIMIT_S = 10.0  # until a server has said what it runs with
 _BATCHES_IN_FLIGHT_MAX = 2  # as in node/requests.py
+_LEADER_WAIT_MS = 400  # a follower tries its new leader's port for this long
 _WRITE_MESSAGES = ("PROPOSAL", "ACK")
 
 
@@ -135,7 +136,7 @@ class Backoff(NamedTuple):
 
 
 class Undecided(NamedTuple):
-    """Servers do not serve, no fault is in their way, and a student's code elects."""
+    """Servers do not serve, no fault explains it, and a student's code elects."""
 
     servers: tuple[int, ...]
     file: str
@@ -308,8 +309,9 @@ def _verdict_of(ensemble: "_Ensemble") -> Verdict:
     wait: Wait | None = None
     if committer is None:
         wait = ensemble.stall() or ensemble.unheard_votes()
+    wait = wait or ensemble.undecided(committer)
     wait = wait or ensemble.hindered(committer) or ensemble.misconfigured(committer)
-    wait = wait or ensemble.undecided(committer) or ensemble.backoff(committer)
+    wait = wait or ensemble.backoff(committer)
     return Verdict(
         by=quorum,
         sync_limit_s=ensemble.sync_limit_s(wait),
@@ -370,6 +372,13 @@ def links_of(fault: FaultSet) -> set[Link]:
     """Return the one-way links that a fault applies to."""
     ends = (link.partition(">") for link in fault.links)
     return {(int(sender), int(receiver)) for sender, _, receiver in ends}
+
+
+def _may_defeat_any_election(fault: FaultSet) -> bool:
+    """Return whether a fault does more than to lose votes or delay them a little."""
+    effect = fault.what.effect
+    is_slow = effect.latency_ms >= _LEADER_WAIT_MS or effect.fsync_ms or effect.starves
+    return bool(is_slow) or effect.loses not in ("", "NOTIFICATION")
 
 
 def _distinct(faults: Iterable[FaultSet]) -> tuple[FaultSet, ...]:
@@ -621,7 +630,9 @@ class _Ensemble:
     def undecided(self, committer: int | None) -> Undecided | None:
         """Return the servers that reach a quorum, and wait for a student's election."""
         file = next(filter(None, (s.election_file for s in self.running.values())), "")
-        if not file:
+        if not file or any(server.is_odd for server in self.running.values()):
+            return None
+        if any(_may_defeat_any_election(fault) for fault in self.faults):
             return None
         absent = []
         for sid, server in self.running.items():

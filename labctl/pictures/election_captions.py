@@ -14,6 +14,7 @@ from labctl.pictures.write_captions import Caption, caption
 from labctl.pictures.writes import Writes
 from node import events
 from node.events import Record
+from node.fault_events import MessageLost
 from node.service_events import ElectionCodeFailed
 
 _RULE_BY_REASON = {
@@ -128,6 +129,8 @@ class ElectionCaptions:
             case events.ElectionDecided(leader=leader):
                 why = support_text(sid, event)
                 result = caption("code.decision", node=sid, leader=leader, why=why)
+            case MessageLost(type="NOTIFICATION", to=peer):
+                result = caption("code.lost", node=sid, peer=peer)
             case _:
                 return None
         step = result.what.key, sid, result.what.params.get("leader")

@@ -56,7 +56,7 @@ _FIGURE = re.compile(
     r'<p><img src="(?P<file>[^"]+)" alt="(?P<alt>[^"]*)" /></p>'
     r"(?:\s*<p><em>(?P<caption>.*)</em></p>)?"
 )
-_CODE_PATTERN = re.compile(r"<!-- code: (\w+) -->")
+_CODE_PATTERN = re.compile(r"<!-- code: ([\w-]+) -->")
 _CHOICES_PATTERN = re.compile(r"<!-- choices: (.*?) -->")
 _START_PATTERN = re.compile(r"<!-- start: (.*?) -->")
 # `up` replaces the lab by itself, and the page has its own button for exports.

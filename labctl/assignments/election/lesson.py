@@ -1,5 +1,6 @@
 """Explains a failing run of an election: the property, the line and the votes."""
 
+from itertools import chain
 from typing import TypeVar
 
 from labctl.assignments.election.messages import messages_of
@@ -27,6 +28,8 @@ from node.service_events import ElectionCodeFailed, ElectionCodePrinted
 Event = TypeVar("Event")
 
 _PRINTED_MAX = 10
+_SERVERS_MAX = 3  # whose votes are listed
+_LOST_VOTES_HINT = Text("election.hint.lost")
 
 
 def lesson(source: Source, scenario: Scenario, run: ElectionRun) -> Failure:
@@ -106,13 +109,17 @@ def _outage(source: Source, run: ElectionRun) -> Failure:
     )
     own = waiting if _runs_code(waiting) else peer
     decision = decision_in(own) if own[0].node in harm.nodes else None
+    hint = _outage_hint(run, waiting, peer)
+    method = "on_timer" if hint == _LOST_VOTES_HINT else "on_vote"
+    sids = list(dict.fromkeys((waiting[0].node, peer[0].node, *harm.nodes)))
+    shown = [run.elections[sid] for sid in sids[:_SERVERS_MAX]]
     return Failure(
         harm.kind,
         Text(f"election.broken.{harm.kind}", {"nodes": harm.nodes}),
-        line=_line_of(decision) if decision else method_lines(source)["on_vote"],
-        messages=(*messages_of(waiting), *messages_of(peer)),
+        line=_line_of(decision) if decision else method_lines(source)[method],
+        messages=tuple(chain(*map(messages_of, shown))),
         printed=_printed(own),
-        hint=_outage_hint(run, waiting, peer),
+        hint=hint,
     )
 
 
@@ -130,7 +137,7 @@ def _outage_hint(run: ElectionRun, waiting: Election, peer: Election) -> Text | 
     if run.futile:
         return Text("election.hint.futile", params)
     if any(_events(election, MessageLost) for election in run.elections.values()):
-        return Text("election.hint.lost")
+        return _LOST_VOTES_HINT
     return None
 
 

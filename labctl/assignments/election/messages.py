@@ -17,7 +17,8 @@ from node.events import (
 )
 from node.zxid import show
 
-_LINES_MAX = 10
+_LINES_MAX = 10  # up to the decision
+_LATER_LINES_MAX = 4
 
 
 class _Repeats(NamedTuple):
@@ -42,11 +43,20 @@ def messages_of(election: Election) -> Iterator[Messages]:
     if not isinstance(start, ElectionStarted):
         return
     lines = _lines(election) or [Text("election.silence")]
-    if len(lines) > _LINES_MAX:
-        lines[:-_LINES_MAX] = [Text("as-is", {"text": "…"})]
+    keys = [line.key for line in lines]
+    split = (
+        keys.index("election.decided") + 1 if "election.decided" in keys else len(keys)
+    )
+    lines = _last(lines[:split], _LINES_MAX) + _last(lines[split:], _LATER_LINES_MAX)
     params = {"sid": start.leader, "epoch": start.peer_epoch, "zxid": show(start.zxid)}
     heading = Text("election.yours" if start.code else "election.ours", params)
     yield Messages(heading, tuple(lines))
+
+
+def _last(lines: list[Text], count: int) -> list[Text]:
+    if len(lines) <= count:
+        return lines
+    return [Text("as-is", {"text": "…"}), *lines[-count:]]
 
 
 def _lines(election: Election) -> list[Text]:

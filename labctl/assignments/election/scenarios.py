@@ -97,6 +97,11 @@ SCENARIOS = (
     _scenario(LOSE_VOTES, "answers are lost", f"up; {_lose('*->3', 3)}; restart 3"),
     _scenario(LOSE_VOTES, "the leader is cut off", "up; partition 2 / 1,3; heal --all"),
     _scenario(LOSE_VOTES, "hearsay", "up; restart 2; cut 1-3; kill 3"),
+    _scenario(
+        LOSE_VOTES,
+        "a vote outlives its candidate",
+        "up --nodes 5; kill 2,3,4; kill 5; delay 1-2 300ms; start 2,3",
+    ),
     *(random_scenario(seed, is_mixed=False) for seed in (1, 2, 3)),
     _scenario(
         MEET_ZOOKEEPER,

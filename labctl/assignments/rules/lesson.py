@@ -39,6 +39,7 @@ _MEANING_KEYS = {
     r"wipe ": "wiped",
     r"cut .*--lose NOTIFICATION --count (?P<count>\d+)": "votes-lost",
     r"cut clients": "clients-cut",
+    r"cut \d+-\d+": "link-cut",
     r"cut ": "cut",
     r"heal --all": "all-healed",
     r"heal ": "healed",

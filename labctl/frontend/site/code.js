@@ -162,6 +162,7 @@ export class CodeScreen {
       stage.element.querySelector(".stage-bar")?.append(this.#runButtons);
       translate(this.#runButtons);
     }
+    if (lesson?.messages?.length) this.#exercise.open = false; // an election needs the room, and its lesson names the stage
     this.#replay?.start();
     this.#draw();
     if (lesson?.hasRun && this.editor.value === source) this.editor.markLine(lesson.line ?? 0); // the editor may have shrunk

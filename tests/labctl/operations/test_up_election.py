@@ -84,6 +84,16 @@ def test_lab_without_a_leader_stays_up_and_points_to_the_check(sandbox):
     assert "quorum: yes (3/3 voters)" in sandbox.run("restart all").out
 
 
+@pytest.mark.system
+def test_lost_votes_are_no_excuse_for_the_code(sandbox):
+    save(WRONG["no-timer"][0])
+    sandbox.run(UP)
+    sandbox.run("cut 1-3 --lose NOTIFICATION --count 3 --out-of-model")
+    sandbox.run("kill 2")
+    assert "labctl code check mine.py" in sandbox.run("why").out
+    assert "A vote from n1 to n3 is lost." in dict(captions(sandbox))
+
+
 def test_only_the_named_nodes_run_the_file(sandbox):
     save(EAGER.replace("\n", "\r\n"), "utf-16")
     assert sandbox.run("up --election 1,3=mine.py").code == DONE

@@ -72,7 +72,8 @@ def test_cards_refer_only_to_what_the_page_can_open(lang, monkeypatch):
     exercises = set(map(public_name, folders.ids()))
     assert set(re.findall(r'data-exercise="(.*?)"', html)) <= exercises
     assert set(re.findall(r"<code>(.*?)</code>", html)).isdisjoint(exercises)
-    assert {"rules", "lock"} <= set(re.findall(r'#code=(.*?)"', html)) <= set(TRACKS)
+    linked_tracks = set(re.findall(r'#code=(.*?)"', html))
+    assert {"rules", "lock", "server-election"} <= linked_tracks <= set(TRACKS)
 
 
 @every_language
