@@ -110,7 +110,7 @@ def _unreadable_file_error(path: Path, error: OSError, track: str) -> LabError:
         USAGE,
         path=str(path),
         why=root_cause_text(error),
-        track=track,
+        name=track,
     )
     with suppress(OSError):
         files = {file.stem: file for file in path.parent.glob("*.py") if file != path}

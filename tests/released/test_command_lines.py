@@ -12,7 +12,8 @@ from tests.released.trees import OldCli
 from tools.harness import pages
 
 pytestmark = pytest.mark.slow
-NEW_OPTIONS = {"grade": {"accept", "regrade"}}  # which that release refused
+# That release refused these.
+NEW_OPTIONS = {"grade": {"accept", "regrade"}, "up": {"election"}}
 
 
 def documented_lines():

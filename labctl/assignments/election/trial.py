@@ -12,6 +12,7 @@ from labctl.assignments.report import election_option
 from labctl.assignments.rules.trial import SEED, Trial, TrialStep, leaders_of, nodes_of
 from labctl.errors import BUG, DONE, INTERRUPTED, EndlessSimulation
 from labctl.execution.sandbox import Sandbox
+from labctl.system.atomic import write_atomically
 from labctl.usercode.source import Source
 from node.events import ElectionStarted, NodeStarted, Record, decode
 from simulator.lab.server import ElectionLoader
@@ -37,7 +38,7 @@ def play(source: Source, load: ElectionLoader, scenario: Scenario) -> ElectionRu
         sandbox.election_loader = load
         path = sandbox.home / "code" / source.filename
         path.parent.mkdir()
-        path.write_text(source.text, encoding="utf-8", errors="replace")
+        write_atomically(path, source.text.encode(errors="replace"))
         return _Runner(sandbox, scenario, path).play()
 
 

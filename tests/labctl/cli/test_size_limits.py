@@ -23,6 +23,7 @@ FILE_BYTES = 256 << 20
         ("up -f big.yaml", "big.yaml", "256 KiB"),
         ("up --config big.cfg", "big.cfg", "4 MB"),
         ("up --config zoo.cfg", "big.dynamic", "4 MB"),
+        ("up --election big.py", "big.py", "64 KB"),
         ("up --rules big.py", "big.py", "64 KB"),
         ("code check big.py", "big.py", "64 KB"),
         ("doctor big.yaml", "big.yaml", "4 MB"),

@@ -99,6 +99,7 @@ def test_only_specified_options_are_compared_with_the_existing_lab(
 def test_lab_spec_has_a_field_for_every_topology_flag() -> None:
     assert set(LabSpec._fields) == {
         "impl",
+        "election",
         "nodes",
         "observers",
         "runtime",

@@ -139,7 +139,8 @@ def test_queries_do_not_reprocess_the_whole_history(tab):
 
 
 @pytest.mark.parametrize(
-    "line", ["up --runtime docker", "up --nodes 5 --runtime=process"]
+    "line",
+    ["up --runtime docker", "up --nodes 5 --runtime=process", "up --election a.py"],
 )
 def test_non_simulated_runtime_is_rejected(tab, line):
     assert "needs a real machine" in run_command(tab, line)

@@ -58,10 +58,10 @@ def format_vote(sid: int, effect: SendVote) -> str:
 
 
 def describe(event: Any) -> str:
-    """Return an event with its fields; times are left out."""
+    """Return an event with its fields; times and unused defaults are left out."""
     fields = []
     for name, value in event._asdict().items():
-        if name in _TIME_FIELDS:
+        if name in _TIME_FIELDS or (name, value) in event._field_defaults.items():
             continue
         is_zxid = "zxid" in name or name in _ZXID_FIELDS
         fields.append(f"{name}={show(value) if is_zxid else value}")
