@@ -257,7 +257,7 @@ class Console:
             parts = (f"t+{elapsed_s:.2f}", tag, line.who, summary, reason, source)
             self._print(RichText(" ".join(part for part in parts if part)))
             return
-        number = f"{tag:<6}" if tag else ""
+        number = f"{tag:<5} " if tag else ""
         head = f"{_MARGIN}t+{elapsed_s:<6.2f} {number}{line.who:<3} "
         gap = " " * max(2, _EVENT_COLUMN_CELLS - cell_len(summary)) if cause else ""
         source = f"  [{src}]" if src else ""

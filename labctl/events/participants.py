@@ -39,6 +39,8 @@ def _voting_peers(cluster: ClusterState) -> list[NodeState]:
 
 def _is_current(peer: NodeState, node: NodeState) -> bool:
     """Return whether a peer's round must be the node's, whenever it last voted."""
+    if node.ballots.code:
+        return peer.up
     changes = node.ballots.changes
     has_restarted = bool(changes) and changes[0].vote.round == 1
     return peer.up and not (has_restarted and peer.ballots.decided)

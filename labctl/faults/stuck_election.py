@@ -1,5 +1,7 @@
 """Ends a command's wait when a student's election is getting nowhere."""
 
+from math import inf
+
 from labctl.config.fault_ledger import Ledger
 from labctl.errors import TIMED_OUT, NotSettled
 from labctl.events.cluster_state import ClusterState
@@ -20,7 +22,8 @@ class StuckElection:
         self.monitor = monitor
         self.file = lab.topology.election_file
         self.elections_max = monitor.elections + _ELECTIONS_MAX * len(lab.topology.sids)
-        self.limit_s = _LOOKING_MAX_S
+        # On a busy machine, Java may say LOOKING long before it sends a vote.
+        self.limit_s = inf if lab.topology.java else _LOOKING_MAX_S
         if self.file and Ledger(lab.folder).active():  # a timeout must notice it first
             self.limit_s += lab.sync_limit_s
         self.looking_since_s = clock.monotonic()

@@ -131,6 +131,8 @@ def _outage_hint(run: ElectionRun, waiting: Election, peer: Election) -> Text | 
     rounds = {_last_round(waiting), _last_round(peer)} - {None}
     if has_leader and LEADING in states and _runs_code(waiting) and not run.futile:
         return Text("election.hint.join", params)
+    if dead := {record.event.leader for record in run.futile} - {*run.elections}:
+        return Text("election.hint.dead", {"nodes": tuple(dead)})
     is_undecided = not (decision_in(waiting) and decision_in(peer))
     if not has_leader and is_undecided and len(rounds) > 1:
         return Text("election.hint.rounds")

@@ -63,6 +63,22 @@ def test_wrong_election_fails_at_the_stage_of_its_mistake(name):
 
 
 @pytest.mark.full
+@pytest.mark.parametrize(
+    ("name", "hint"),
+    [
+        ("heartbeats-decides-silently", "futile"),
+        ("heartbeats-joins-if-better", "join"),
+        ("heartbeats-no-rounds-3", "rounds"),
+        ("minimal-hearsay", "dead"),
+        ("no-timer", "lost"),
+    ],
+)
+def test_hint_for_an_outage_follows_the_votes(name, hint):
+    failure = check(Source(WRONG[name][0], FILE)).failure
+    assert failure.hint.key == f"election.hint.{hint}"
+
+
+@pytest.mark.full
 @pytest.mark.parametrize("seed", [10, 11, *fresh_seeds(20)])
 def test_right_election_survives_other_random_runs(seed):
     scenario = random_scenario(seed, is_mixed=seed % 2 == 0)

@@ -7,7 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from labctl.errors import CONFLICT, DONE, TIMED_OUT, USAGE
+from labctl.classroom.attempts.scripted_lab import parse_untrusted
+from labctl.errors import CONFLICT, DONE, TIMED_OUT, USAGE, LabError
 from labctl.execution.sandbox import Sandbox
 from node.events import ElectionDecided, NotificationReceived
 from tests.labctl.assignments.elections import (
@@ -143,6 +144,12 @@ def test_copied_lab_brings_no_code_and_needs_a_new_reader(sandbox):
     assert "not stored on this machine" in sandbox.run("kill 2").err
     assert sandbox.run("down --yes").code == DONE
     assert not sandbox.folder.exists()
+
+
+def test_submission_cannot_make_the_grader_run_a_file():
+    assert parse_untrusted(["up"]).name == "up"
+    with pytest.raises(LabError):
+        parse_untrusted(["up", "--election=mine.py"])
 
 
 def test_exception_stops_the_server_and_names_the_line(sandbox):
