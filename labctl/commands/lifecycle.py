@@ -70,16 +70,8 @@ def up(
         replay_up(ctx.lab, console, together=bool(together))
         return DONE
     chosen = None if runtime == "auto" else runtime
-    spec = LabSpec(
-        nodes,
-        observers,
-        chosen,
-        base_port,
-        config,
-        dynamic,
-        impl=impl,
-        election=election,
-    )
+    spec = LabSpec(nodes, observers, chosen, base_port, config, dynamic)
+    spec = spec._replace(impl=impl, election=election)
     if file is not None:
         from labctl.config.lab_file import read_lab_file  # it imports YAML
 
