@@ -88,7 +88,7 @@ WRONG = {
     "lowest-id": (
         edited("zxid, vote.leader)", "zxid, -vote.leader)"),
         "meet-zookeeper",
-        "no-leader",
+        "vote-flood",
     ),
 }
 # Earlier versions of the right files. Their first line is "# STAGE KIND".

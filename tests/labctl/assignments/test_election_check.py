@@ -68,7 +68,7 @@ def test_wrong_election_fails_at_the_stage_of_its_mistake(name):
     [
         ("heartbeats-decides-silently", "futile"),
         ("heartbeats-joins-if-better", "join"),
-        ("heartbeats-no-rounds-3", "rounds"),
+        ("no-rounds", "rounds"),
         ("minimal-hearsay", "dead"),
         ("no-timer", "lost"),
     ],

@@ -79,7 +79,7 @@ def test_lab_without_a_leader_stays_up_and_points_to_the_check(sandbox):
     why = sandbox.run("why").out
     assert "labctl code check mine.py" in result.err
     assert "labctl code check mine.py" in why
-    assert "n2 last heard from n1: LOOKING, round 1, for n2" in why
+    assert "n2 last heard from n1: LOOKING, round 1, for n3" in why
     assert not re.search(ZOOKEEPERS_REASONS, explanations(sandbox))
     save(EAGER)
     assert "quorum: yes (3/3 voters)" in sandbox.run("restart all").out
