@@ -311,9 +311,17 @@ class KubernetesRuntime(RemoteRuntime, Provisioning, MovableServers):
                 if self.output.is_host_silent(sid, pod):
                     raise HostSilent.of("host.lost", ENVIRONMENT, host=host_of(pod))
             if waited_s > _START_TIMEOUT_S:
-                params["limit"] = int(_START_TIMEOUT_S)
-                raise LabError.of("cluster.waits", TIMED_OUT, **params)
+                raise self._timeout_error(pod, params)
             time.sleep(_POLL_S)
+
+    def _timeout_error(self, pod: Object, params: Mapping[str, object]) -> LabError:
+        """Report a pod that has not started; one with a host may lack its disk."""
+        message = Text("cluster.waits", {**params, "limit": int(_START_TIMEOUT_S)})
+        hint = Text("cluster.waits.hint", params)
+        if host_of(pod):
+            lost = " ".join(sorted(self._avoided_hosts)) or "HOST"
+            hint = Text("cluster.waits.disk", {**params, "details": hint, "host": lost})
+        return LabError(message, hint, TIMED_OUT)
 
     def _awaits_volume(self, sid: int, obstacle: str) -> bool:
         """Return whether a pod only lacks a volume that is there, or is being made."""

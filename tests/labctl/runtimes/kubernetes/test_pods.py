@@ -168,6 +168,17 @@ def test_pod_is_waited_for_only_while_its_volume_is_being_made(
         kube.open().start(1)
 
 
+def test_moved_pod_that_lacks_its_disk_gets_the_wait_and_the_taint(kube, monkeypatch):
+    kube.api.silent_hosts.add("a")
+    runtime = kube.open()
+    runtime.abandon(2)
+    monkeypatch.setattr(pods, "_START_TIMEOUT_S", -1)
+    monkeypatch.setattr(pods, "has_started", lambda _pod: False)
+    expected = r"six minutes.* taint node a node\.kubernetes\.io/out-of-service="
+    with pytest.raises(LabError, match=expected):
+        runtime.start(2)
+
+
 @pytest.mark.parametrize(
     ("status", "reply", "is_silent"),
     [
