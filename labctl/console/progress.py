@@ -9,7 +9,7 @@ from labctl.i18n.text import Text
 
 _UPDATES = ("pull.connecting", "pull.progress", "docker.progress")
 _DETAILS = ("docker.step", "docker.built")
-_LOG_INTERVAL_S = 10
+_LOG_INTERVAL_S = 5
 
 
 def print_progress(steps: Iterable[Text], console: Console) -> None:

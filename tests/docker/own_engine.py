@@ -79,8 +79,12 @@ def _connect_to_bridge(port: int, interface: str, *namespace_args: str) -> None:
 class DisposableEngine:
     """A Docker engine that tests can stop, start, disconnect and fill up."""
 
-    def __init__(self, folder: Path, number: int = 1) -> None:
-        """Create the engine's namespace and disk; `start` starts it."""
+    def __init__(self, folder: Path, number: int = 1, usr: Path | None = None) -> None:
+        """Create the engine's namespace and disk; `start` starts it.
+
+        With the `usr` folder of a current Docker, it has the containerd image store.
+        """
+        self.usr = usr
         self.folder = folder
         self.host = f"10.203.17.{number}"
         self.hostname = f"host{number}"
@@ -113,6 +117,11 @@ class DisposableEngine:
             *("--containerd-plugins-namespace", f"{self.name}-plugins"),
             *("--default-address-pool", "base=10.204.16.0/23,size=24"),
         ]
+        script = _DOCKERD_SCRIPT
+        if self.usr:
+            options += ["--feature", "containerd-snapshotter=true"]
+            bind = f"mount --bind {self.usr} /usr && PATH=/usr/sbin:/usr/bin exec"
+            script = script.replace("exec", bind)
         enter_host_args = (
             "nsenter",
             f"--net=/run/netns/{self.name}",
@@ -126,7 +135,7 @@ class DisposableEngine:
                     *enter_host_args,
                     "sh",
                     "-c",
-                    _DOCKERD_SCRIPT,
+                    script,
                     self.hostname,
                     *options,
                 ],

@@ -1,6 +1,6 @@
 """A real Docker Swarm of disposable engines, for one test. Needs root."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
@@ -9,14 +9,21 @@ from tools.harness.waiting import wait_for
 
 
 @contextmanager
-def own_swarm(folder: Path, hosts: int) -> Iterator[list[DisposableEngine]]:
-    """Yield the hosts of a swarm, which have no images; the first is its manager."""
+def own_swarm(
+    folder: Path, hosts: int, usr: Mapping[int, Path] = {}
+) -> Iterator[list[DisposableEngine]]:
+    """Yield the hosts of a swarm, which have no images; the first is its manager.
+
+    `usr` gives some of them, by number, a current Docker.
+    """
     with ExitStack() as cleanup:
         cleanup.enter_context(host_bridge())
         engines = []
         for number in range(1, hosts + 1):
             (folder / f"host{number}").mkdir()
-            engines.append(DisposableEngine(folder / f"host{number}", number))
+            engines.append(
+                DisposableEngine(folder / f"host{number}", number, usr.get(number))
+            )
             cleanup.callback(engines[-1].end)
             engines[-1].start()
         manager, *workers = engines

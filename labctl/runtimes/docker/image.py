@@ -14,6 +14,7 @@ from labctl.i18n.text import Text
 from labctl.runtimes.docker.build import build
 from labctl.runtimes.docker.build_context import build_context, pack
 from labctl.runtimes.docker.engine import call, find
+from labctl.runtimes.docker.local_name import base_name
 from labctl.runtimes.docker.pull import pull_if_missing
 from labctl.runtimes.source import source_digest
 
@@ -50,7 +51,8 @@ def ready(
     key = "docker.rebuilding" if find(client.images.get, IMAGE) else "docker.building"
     yield Text(key, {"image": IMAGE})
     context["Dockerfile"] += f"\nLABEL {SOURCE_LABEL}={digest}\n".encode()
-    yield from build(client, pack(context), base)
+    with base_name(client, base) as local_base:
+        yield from build(client, pack(context), local_base)
     yield Text("docker.built", {"image": IMAGE})
     return _find_built(client, digest) or IMAGE
 

@@ -50,6 +50,7 @@ from labctl.runtimes.capabilities import SeveralHosts
 from labctl.runtimes.docker import control
 from labctl.runtimes.docker.engine import address, call, connect, find
 from labctl.runtimes.docker.labels import labels_of, resources
+from labctl.runtimes.docker.local_name import build_of
 from labctl.runtimes.docker.provisioned import EngineRuntime
 from labctl.runtimes.docker.swarm_events import ServiceEvents
 from labctl.runtimes.docker.swarm_helpers import Helpers
@@ -63,6 +64,7 @@ from labctl.runtimes.docker.swarm_tasks import (
     await_task,
     container_status,
     host_of,
+    image_of,
     latest_run,
     obstacle_of,
     pinned_to,
@@ -175,7 +177,7 @@ class SwarmRuntime(EngineRuntime, SeveralHosts):
         else:
             call(
                 service.update,
-                image=self._image_id(),
+                image=self._current_image(sid),
                 env=environment,
                 configs=[config],
                 restart_policy=_restart_policy(),
@@ -183,9 +185,7 @@ class SwarmRuntime(EngineRuntime, SeveralHosts):
                 force_update=int(time.time()),
                 fetch_current_spec=True,
             )
-        await_task(
-            self.client, service, STARTED_STATES, image=self._tag(), earlier=earlier
-        )
+        await_task(self.client, service, STARTED_STATES, earlier=earlier)
 
     def send_signal(self, sid: int, name: Signal) -> None:
         """Signal the node's container, on whichever host it runs."""
@@ -221,7 +221,7 @@ class SwarmRuntime(EngineRuntime, SeveralHosts):
         return run._replace(
             condition=PAUSED if self._is_paused(sid, task) else UP,
             pid=int(status.get("PID") or 0),
-            code=task["Spec"]["ContainerSpec"]["Image"],
+            code=build_of(image_of(task)),
         )
 
     def impair(self, sid: int, impairments: Impairments) -> None:
@@ -303,7 +303,7 @@ class SwarmRuntime(EngineRuntime, SeveralHosts):
     def _helpers(self, sid: int) -> Helpers:
         """Return the means to act on a node's host."""
         image = self._image_of(sid)
-        return Helpers(self.client, self._host(sid), image, self._tag(), self.labels)
+        return Helpers(self.client, self._host(sid), image, self.labels)
 
     def _read_on_volume(self, sid: int, command: list[str]) -> list[str]:
         return self._helpers(sid).read(command, self._data_mount(sid))
@@ -317,7 +317,7 @@ class SwarmRuntime(EngineRuntime, SeveralHosts):
             member.client: (config_files.CONTAINER_CLIENT, "tcp", "host"),
             member.admin: (config_files.CONTAINER_ADMIN, "tcp", "host"),
         }
-        image = self._image_id()
+        image = self._current_image(sid)
         unused = [Mount(path, None, "tmpfs") for path in self._unused_volumes(image)]
         service: Service = self.client.services.create(  # type: ignore[no-untyped-call]
             image,
@@ -350,20 +350,23 @@ class SwarmRuntime(EngineRuntime, SeveralHosts):
         at = self.topology.node(sid).host
         return _hosts_by_address(self.client).get(at, Host(at, at))
 
-    def _tag(self) -> str:
-        """Return the name under which `docker save` knows the nodes' image."""
-        return self._chosen_image() or config_files.IMAGE
-
     def _image_of(self, sid: int) -> str:
         """Return an image that the node's host has, even if ours was rebuilt since."""
         if task := self._task(sid):
-            return str(task["Spec"]["ContainerSpec"]["Image"])
+            return image_of(task)
         image = find(self.client.images.get, self._image_name())
         return str(image.id) if image else self._image_name()
 
-    def _image_id(self) -> str:
-        """Return the image's id, since using its name makes hosts query a registry."""
-        return str(call(self.client.images.get, self._image_name()).id)
+    def _current_image(self, sid: int) -> str:
+        """Return the name by which the node's host knows the image for new servers."""
+        image_id = str(call(self.client.images.get, self._image_name()).id)
+        host = self._host(sid)
+        if host.id == call(self.client.info)["Swarm"]["NodeID"]:
+            return image_id
+        task = self._task(sid)
+        if task and build_of(image_of(task)) == build_of(image_id):
+            return image_of(task)
+        return Helpers(self.client, host, image_id, self.labels).find_image()
 
     def _config_of(self, service: Service) -> str:
         spec = service.attrs["Spec"]["TaskTemplate"]["ContainerSpec"]

@@ -2,7 +2,7 @@
 
 import secrets
 from collections.abc import Iterator
-from contextlib import contextmanager, suppress
+from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -12,14 +12,17 @@ from docker.types import Healthcheck, Mount, RestartPolicy
 
 from labctl.errors import ENVIRONMENT, LabError
 from labctl.runtimes.base import HostSilent
-from labctl.runtimes.docker.engine import call
+from labctl.runtimes.docker.engine import call, find
+from labctl.runtimes.docker.local_name import portable_name
 from labctl.runtimes.docker.swarm_output import LogUnavailable, task_lines
 from labctl.runtimes.docker.swarm_tasks import (
     FINAL_STATES,
     Host,
+    ImageMissing,
     Task,
     await_task,
     container_status,
+    image_of,
     pinned_to,
 )
 
@@ -39,9 +42,13 @@ class Helpers(NamedTuple):
 
     client: DockerClient
     host: Host
-    image: str  # one that the host has
-    tag: str  # its name, for a user who must copy it there
+    image: str  # its id on the manager, or its portable name
     labels: dict[str, str]  # the lab's, so that `down` finds a helper that was left
+
+    def find_image(self) -> str:
+        """Return the name by which the host knows the image; ImageMissing if none."""
+        with self._finished(["true"], Mount("/data", None, "tmpfs")) as (_, task):
+            return image_of(task)
 
     def run_script(self, *args: str) -> None:
         """Run `host_script.py` on the host's engine."""
@@ -80,10 +87,29 @@ class Helpers(NamedTuple):
         """Yield a service and its task once that has run; then remove them."""
         if self.host.is_silent:
             raise HostSilent.of("host.lost", ENVIRONMENT, host=self.host.name)
+        with ExitStack() as cleanup:
+
+            def run(image: str) -> tuple[Service, Task]:
+                service = self._new_service(image, command, mount, **options)
+                cleanup.callback(call, service.remove)
+                return service, await_task(self.client, service, FINAL_STATES)
+
+            try:
+                finished = run(self.image)
+            except ImageMissing:  # another image store gives it another id
+                image = find(self.client.images.get, self.image)
+                if image is None:
+                    raise
+                finished = run(portable_name(self.client, str(image.id)))
+            yield finished
+
+    def _new_service(
+        self, image: str, command: list[str], mount: Mount, **options: Any
+    ) -> Service:
         unused = [path for path in _IMAGE_VOLUMES if path != mount["Target"]]
-        service = call(
+        service: Service = call(
             self.client.services.create,
-            self.image,
+            image,
             command,
             name=f"quorumlab-helper-{secrets.token_hex(4)}",
             labels=self.labels,
@@ -93,10 +119,4 @@ class Helpers(NamedTuple):
             restart_policy=RestartPolicy("none"),
             **options,
         )
-        try:
-            yield (
-                service,
-                await_task(self.client, service, FINAL_STATES, image=self.tag),
-            )
-        finally:
-            call(service.remove)
+        return service

@@ -21,6 +21,10 @@ _POLL_S = 0.05
 _PINNED = "node.id == "
 
 
+class ImageMissing(LabError):
+    """A host does not have a task's image under that name."""
+
+
 class Host(NamedTuple):
     """A machine of the swarm."""
 
@@ -70,6 +74,11 @@ def container_status(task: Task) -> dict[str, Any]:
     return status if status.get("ContainerID") else {}
 
 
+def image_of(task: Task) -> str:
+    """Return the id or the name by which a task asks for its image."""
+    return str(task["Spec"]["ContainerSpec"]["Image"])
+
+
 def runs_of(service: Service) -> list[Task]:
     """Return a service's tasks whose containers have started, newest first."""
     return [
@@ -95,13 +104,11 @@ def await_task(
     service: Service,
     states: Collection[str],
     *,
-    image: str,
     earlier: Collection[str] = (),
 ) -> Task:
     """Wait until a service's new task is in one of these states.
 
-    A LabError as soon as it cannot get there. `earlier` has the ids of the old tasks,
-    and `image` is the name under which a user can copy the task's image.
+    A LabError as soon as it cannot get there. `earlier` has the ids of the old tasks.
     """
     began_s = time.monotonic()
     while not (host := host_of(client, service)).is_silent:
@@ -110,8 +117,8 @@ def await_task(
         if task := next(new_tasks, None):
             state, why = task["Status"]["State"], obstacle_of(task)
             if "no such image" in why.lower():
-                params = {"host": host.name, "image": image}
-                raise LabError.of("swarm.no-image", ENVIRONMENT, **params)
+                params = {"host": host.name, "image": image_of(task)}
+                raise ImageMissing.of("swarm.no-image", ENVIRONMENT, **params)
             if why and (state in FINAL_STATES or waited_s > _SCHEDULING_S):
                 raise LabError.of("swarm.refused", ENVIRONMENT, host=host.name, why=why)
             if state in states:

@@ -59,8 +59,8 @@ def test_error_is_read_from_either_field(message):
     assert error_in(message) == "no"
 
 
-def test_pipe_gets_the_progress_every_ten_seconds():
+def test_pipe_gets_the_progress_every_five_seconds():
     out = io.StringIO()
-    steps = [Text("docker.progress", {"seconds": n // 2}) for n in range(50)]
+    steps = [Text("docker.progress", {"seconds": n // 2}) for n in range(25)]
     print_progress(steps, Console("en", out=out))
-    assert [line.split()[-2] for line in out.getvalue().splitlines()] == ["10", "20"]
+    assert [line.split()[-2] for line in out.getvalue().splitlines()] == ["5", "10"]

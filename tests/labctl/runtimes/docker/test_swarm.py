@@ -203,7 +203,23 @@ def test_volume_on_a_worker_counts_as_removed_only_once_confirmed(runtime, troub
 def test_task_that_a_worker_rejects_gets_its_reason(error, expected):
     rejected = service([task(1, "rejected", error=error)])
     with pytest.raises(LabError, match=expected):
-        await_task(Manager(host("a"), host("b")), rejected, STARTED_STATES, image="i")
+        await_task(Manager(host("a"), host("b")), rejected, STARTED_STATES)
+
+
+def test_worker_that_does_not_know_the_id_is_asked_for_a_tag(runtime):
+    manager, tags = runtime.client, []
+    manager.images = SimpleNamespace(get=lambda name: SimpleNamespace(id=name))
+    manager.tag = lambda _id, repository, tag: tags.append(f"{repository}:{tag}")
+    run_helper = manager.services.create
+
+    def create(image, command, **_options):
+        if image in tags:
+            return run_helper(image, command)
+        return service([task(9, "rejected", error=f"No such image: {image}")])
+
+    manager.services.create = create
+    runtime.send_signal(2, "KILL")
+    assert [image for image, _ in manager.helpers] == ["127.0.0.1:0/quorumlab:old"]
 
 
 @pytest.mark.slow  # it needs a POSIX shell
