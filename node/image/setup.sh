@@ -15,7 +15,7 @@ unpack() {
 }
 pip_install() {
   timeout 30 python3 -m pip install --quiet --no-cache-dir --no-deps --no-compile \
-    --disable-pip-version-check --retries 0 --timeout 10 --root-user-action=ignore \
+    --disable-pip-version-check --retries 0 --timeout 5 --root-user-action=ignore \
     --only-binary :all: --target lib "$@"
 }
 if python3 -c 'import pip' 2>/dev/null; then
@@ -24,9 +24,10 @@ if python3 -c 'import pip' 2>/dev/null; then
     pip_install --no-index --find-links wheels uvloop || true
   fi
   for name in h11 uvloop; do
+    [ ! -d lib/$name ] || continue
+    echo "downloading $name"
     grep "^$name==" wheels/pinned.txt >wheels/one.txt
-    [ -d lib/$name ] || pip_install --require-hashes -r wheels/one.txt ||
-      echo "going on without $name"
+    pip_install --require-hashes -r wheels/one.txt || echo "going on without $name"
   done
   # A server installs nothing. A pip that belongs to the system refuses to go.
   python3 -m pip uninstall --quiet --yes --root-user-action=ignore pip || true
@@ -35,7 +36,7 @@ else
 fi
 rm -rf wheels "$(dirname "$(python3 -c 'import os; print(os.__file__)')")/ensurepip"
 [ -d lib/h11 ] || python3 -c 'import h11' 2>/dev/null ||
-  fail "h11 is missing: put it into wheels/ (pip download -d wheels -r node/image/pinned.txt)"
+  fail "h11 is missing: put it into wheels/ (pip download -d wheels h11)"
 
 mkdir -p /data /datalog /conf /logs /bitnami/zookeeper /opt/bitnami/zookeeper /opt/zookeeper/bin
 chown 1000:1000 /data /datalog /conf /logs /bitnami/zookeeper /opt/zookeeper
@@ -51,3 +52,6 @@ for tool in zkServer.sh zkCli.sh nc curl wget; do
 done
 ln -s /usr/local/bin/zkServer.sh /usr/local/bin/zkCli.sh /opt/zookeeper/bin
 ln -s /usr/local/bin /opt/bitnami/zookeeper/bin
+
+# Relative paths reach the data from the working folder, too: `docker exec C cat myid`.
+ln -s /data/myid /data/version-2 /data/events.jsonl /data/initialize /data/zoo.cfg /opt/zookeeper

@@ -47,6 +47,17 @@ def test_single_server_leads_when_standalone_is_disabled(image):
         docker("rm", "-f", "-v", name)
 
 
+def test_relative_paths_reach_both_the_data_and_the_tools(image):
+    name = docker("run", "-d", "--network=none", "-e", "ZOO_MY_ID=1", image)
+    try:
+        wait_for(lambda: mode(name), "a server", lambda: docker("logs", name))
+        assert docker("exec", name, "cat", "myid") == "1"
+        assert "snapshot.0" in docker("exec", name, "ls", "version-2")
+        assert "standalone" in docker("exec", name, "bin/zkServer.sh", "status")
+    finally:
+        docker("rm", "-f", "-v", name)
+
+
 def test_official_entrypoint_and_bin_folder_work_with_a_relative_data_dir(image):
     config = "dataDir=relative\\nclientPort=2181\\n"
     start = "exec /docker-entrypoint.sh ./bin/zkServer.sh start-foreground"
