@@ -4,8 +4,8 @@
 #   docker compose --profile observers up --build             and two who do not vote
 # The volumes belong to the project, which is named after this folder; the servers say
 # so when they start empty.  To find others: COMPOSE_PROJECT_NAME, see docs/reference/image.md.
-# Ports are published on this machine only.  Where the build reaches no package
-# registry, `pip download -d wheels -r node/image/pinned.txt` comes first.
+# Ports are published on this machine only.  To build without a network, see
+# docs/guides/containers.md.
 
 # Only zoo1 builds the image: services that build one tag at the same time can fail
 # with "image already exists".

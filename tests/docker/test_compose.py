@@ -173,6 +173,17 @@ def test_the_guides_steps_start_list_and_stop_a_quorum(project: ComposeProject) 
 
 
 @pytest.mark.full
+@pytest.mark.parametrize("processor", ["x86_64", "aarch64"])
+@pytest.mark.parametrize("python", ["3.11", "3.12", "3.13", "3.14"])
+def test_the_guides_download_is_pinned_for_each_base(python, processor, tmp_path):
+    line = documented_lines("compose_offline")[0].replace("x86_64", processor)
+    download = words(line, **{"3.14": python, "wheels": tmp_path})
+    subprocess.run([sys.executable, *download[1:]], cwd=ROOT, check=True)
+    tag = python.replace(".", "")
+    assert list(tmp_path.glob(f"uvloop-*-cp{tag}-*linux*{processor}.whl"))
+
+
+@pytest.mark.full
 def test_the_guides_offline_steps_build_from_wheels(project: ComposeProject) -> None:
     download, up = map(words, documented_lines("compose_offline"))
     subprocess.run([sys.executable, *download[1:]], cwd=project.folder, check=True)

@@ -1,13 +1,18 @@
 """Runs the main container tests on a current Docker with the containerd image store."""
 
+import re
 import sys
 from shutil import which
 
 import pytest
 
 from labctl.config.config_files import IMAGE
+from tests.docker.checkout import fresh_checkout
 from tests.docker.own_engine import machine_lock
+from tests.docker.silent_network import REGISTRY
+from tests.docs.examples import documented_lines
 from tests.docs.shell import clean_environment, installed, run
+from tests.support.swarm import own_swarm
 from tools.harness.pages import ROOT
 
 pytestmark = [
@@ -18,9 +23,14 @@ pytestmark = [
 ]
 
 
-def run_with_current_engine(*command):
+def current_docker():
     with machine_lock("quorumlab-install"):
         run(["make", ".venv/current-docker/ready"], ROOT, clean_environment())
+    return ROOT / ".venv/current-docker/usr"
+
+
+def run_with_current_engine(*command):
+    current_docker()
     return run(["tests/docker/current-engine", *command], ROOT, clean_environment())
 
 
@@ -40,8 +50,9 @@ def test_engine_is_current_and_uses_the_containerd_image_store():
         ["tests/docker/test_compose.py"],
         ["tests/docker/test_own_compose_file.py"],
         ["tests/docker/test_lab_image.py", "tests/docker/test_pull.py"],
+        ["tests/docker/test_docker_run.py", "tests/docker/test_container_advice.py"],
     ],
-    ids=["lab", "prune", "compose", "own-compose", "image"],
+    ids=["lab", "prune", "compose", "own-compose", "image", "docker-run"],
 )
 def test_container_tests_pass_on_a_current_engine(paths):
     for plugin in ("docker-buildx", "docker-compose"):
@@ -60,3 +71,62 @@ def test_first_up_uses_buildkit_unless_it_is_turned_off(setting, builder, tmp_pa
     """
     output = run_with_current_engine("sh", "-c", script)
     assert ("buildkit.dockerfile" in output) == (builder == "BuildKit")
+
+
+@pytest.mark.long(but=["manager"])
+@pytest.mark.parametrize("current_host", [1, 2], ids=["manager", "worker"])
+def test_advised_copy_of_the_image_works_between_image_stores(
+    current_host, cli, image, tmp_path, monkeypatch
+):
+    with own_swarm(tmp_path, 2, {current_host: current_docker()}) as (manager, worker):
+        manager.load(image)
+        cli.runtime = "swarm"
+        cli.environment |= {"DOCKER_HOST": manager.url, "LABCTL_IMAGE": image}
+        hint = cli.run("up", "--runtime", "swarm").stderr
+        save, load = re.search(r"docker (.*) here, docker (.*) on host2", hint).groups()
+        monkeypatch.chdir(tmp_path)
+        manager.docker(*save.split())
+        worker.docker(*load.split())
+        assert worker.docker("images", "-q") not in manager.docker("images", "-q")
+
+        assert "differs" not in cli.up()
+        assert "host2: n2" in cli.ok("status")
+        cli.ok("stop", "2")
+        assert "(3/3 voters)" in cli.ok("start", "2")
+        assert "left on host" not in cli.ok("down", "--yes")
+
+
+def test_offline_steps_never_ask_a_registry_or_a_package_index(tmp_path):
+    checkout = fresh_checkout(tmp_path / "checkout")
+    (download,) = documented_lines("install_offline")
+    download_for_image, compose_up = documented_lines("compose_offline")
+    run(["sh", "-ec", f"{download}; {download_for_image}"], checkout)
+    base = f"{REGISTRY}/python:3.14-slim"
+    save, load = documented_lines("image_offline")[-2:]
+
+    def on_a_new_machine(*steps):
+        script = "\n".join([f"cd {checkout}", *steps]).replace("python:3.14-slim", base)
+        variables = f"BASE_IMAGE={base}", f"LABCTL_HOME={tmp_path}/home"
+        offline = sys.executable, "-m", "tests.docker.silent_network"
+        return run_with_current_engine(
+            "env", *variables, *offline, "sh", "-exc", script
+        )
+
+    tag = "docker tag quorumlab-base:local python:3.14-slim"
+    on_a_new_machine(tag, "make up", save, "make down", "rm -r .venv")
+    output = on_a_new_machine(
+        "docker rmi quorumlab-base:local",
+        load,
+        "make up",
+        ".venv/bin/labctl kill 2",
+        "echo '# an edit' >>node/rules.py",
+        ".venv/bin/labctl start 2",
+        "make down",
+        compose_up,
+        ".venv/bin/labctl wait quorum",
+    )
+    before_edit, _, after_edit = output.partition("rebuilding")
+    assert "3 servers (docker)" in before_edit
+    assert "building" not in before_edit
+    assert "new leader: n2" in before_edit
+    assert "(3/3 voters)" in after_edit

@@ -90,6 +90,7 @@ groups:
   container_faults: ["labctl * --real", "labctl limit *"]
   image_build: ["docker build -t quorumlab:*"]
   image_offline: ["docker save *", "docker load *"]
+  install_offline: ["python3 -m pip download -d wheels/lab *"]
   grader: [done]  # the loop over submissions
   image_tools: ["python3 -m node.image *", "nc *", "curl -f *", zkServer.sh status]
   compose: ["COMPOSE_PROJECT_NAME=* docker compose up"]
