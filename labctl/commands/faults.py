@@ -375,11 +375,14 @@ def limit(
     """Give the containers of nodes less memory or CPU time."""
     from labctl.faults import node_faults
     from labctl.faults.overlap import print_overlaps
+    from labctl.runtimes.servers import check_command
 
     limits = node_faults.parse_limits(memory, cpus)
     for_ms = parse_duration_ms(duration)
     with ctx.changing() as lab:
         sids = lab.select(targets, lab.look())
+        if limits.memory:
+            check_command(lab.runtime, "exit", sids)
         lab.record_command("limit", [*targets, limits.detail], sids)
         fault_id = node_faults.limit(lab, sids, limits, for_ms)
         lab.console.print(Text("limit.set", {"nodes": sids, "detail": limits.detail}))

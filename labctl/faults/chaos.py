@@ -36,6 +36,7 @@ from labctl.lab.monitor import EventMonitor
 from labctl.lab.next_start import next_files, record_starts
 from labctl.lab.open_lab import OpenLab
 from labctl.runtimes.base import DOWN, PAUSED, UP
+from labctl.runtimes.servers import check_command
 from labctl.system import clock
 from labctl.system.durations import duration_error
 
@@ -167,6 +168,8 @@ def run(lab: OpenLab, steps: Sequence[ChaosStep], for_ms: int) -> None:
         possible_kinds = ["kill", "pause", *(["partition", "cut"] if can_cut else [])]
         if any(step.kind not in possible_kinds for step in steps):
             raise LabError.of("java.chaos", USAGE, kinds=",".join(possible_kinds))
+    ending = [step for step in steps if step.kind in ("kill", "crash")]
+    check_command(lab.runtime, "exit", sorted({step.nodes[0] for step in ending}))
     with lab.monitor() as monitor:
         lab.record_command("chaos", (), lab.topology.sids)
         timer = _PlanTimer(monitor)

@@ -24,7 +24,7 @@ from labctl.lab.fault_sync import (
 )
 from labctl.lab.open_lab import OpenLab, open_lab
 from labctl.runtimes.base import PAUSED, UP, ImpairmentRefused
-from labctl.runtimes.capabilities import ContainerControl
+from labctl.runtimes.capabilities import Adopted, ContainerControl
 from labctl.runtimes.together import batches, for_each_node
 from labctl.shipped import python
 from labctl.system import clock
@@ -205,6 +205,10 @@ def heal(lab: OpenLab, names: Sequence[str], why: str = "asked") -> None:
     for name, sids in stuck_sids.items():
         if sids:
             raise _stuck_error(lab, errors[0], name, sids)
+    if isinstance(lab.runtime, Adopted):
+        reconnected = {row.sid for row in rows if row.command == NETWORK}
+        if error := lab.runtime.moved_error(reconnected):
+            errors.append(error)
     if errors:
         raise LabError(errors[0].message, errors[0].hint, PARTLY)
 
@@ -223,7 +227,7 @@ def _heal_together(
     except LabError as error:
         errors.append(error)
     conditions |= dict.fromkeys(resumed, UP)
-    for sid, command, name in sorted({(r.sid, r.command, r.fault) for r in rows}):
+    for sid, command, name in _healing_order(lab, rows):
         try:
             if command:
                 if _can_clear(command, conditions[sid]):
@@ -237,6 +241,19 @@ def _heal_together(
             if command:
                 stuck_sids[name].add(sid)
     return errors
+
+
+def _healing_order(
+    lab: OpenLab, rows: Sequence[FaultRow]
+) -> list[tuple[int, str, str]]:
+    """Return the node, the command and the fault of each step of a heal."""
+    steps = sorted({(row.sid, row.command, row.fault) for row in rows})
+    if not isinstance(lab.runtime, Adopted):
+        return steps
+    names = {sid: name for sid, command, name in steps if command == NETWORK}
+    order = lab.runtime.reconnection_order(names)
+    reconnections = [(sid, NETWORK, names[sid]) for sid in order]
+    return reconnections + [step for step in steps if step not in reconnections]
 
 
 def _network_faults(rows: Iterable[FaultRow]) -> set[str]:

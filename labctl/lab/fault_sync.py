@@ -31,7 +31,8 @@ def apply_container_faults(
         if not entry.has_expired and entry.id not in without
     ]
     for sid in sids:
-        if sid not in held and runtime.process_state(sid).condition == DOWN:
+        is_down = sid not in held and runtime.process_state(sid).condition == DOWN
+        if is_down and not isinstance(runtime, Adopted):  # ours get new containers
             continue
         impairments = [
             impairment

@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 
 from labctl.config.fault_ledger import Ledger
-from labctl.events.fault_kinds import NodeFault
+from labctl.events.fault_kinds import FullDisk, NodeFault
 from labctl.faults import node_faults
 from labctl.faults.active import blocked_links
 from labctl.faults.outcome import print_outcome, settle, skips_settling
@@ -12,6 +12,7 @@ from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
 from labctl.operations import kill_start as change
 from labctl.runtimes.base import PAUSED, UP
+from labctl.runtimes.servers import check_command
 
 _FAULT_DELAY_S = 1.0  # a fault has reached its node by then
 
@@ -38,6 +39,8 @@ def inject(lab: OpenLab, targets: Sequence[str], fault: NodeFault, for_ms: int) 
     """Inject a fault, narrate the nodes' reaction, and print what to expect."""
     views = lab.look()
     sids = lab.select(targets, views)
+    if isinstance(fault, FullDisk):
+        check_command(lab.runtime, "exit", sids)
     lab.record_command(fault.kind, [*targets, fault.detail], sids)
     with lab.monitor() as monitor:
         fault_id = node_faults.set_node_fault(lab, sids, fault, for_ms)

@@ -173,7 +173,11 @@ def _remarks(lab: OpenLab, views: Sequence[NodeView]) -> list[Text]:
         if view.run.is_disconnected:
             remarks.append(_disconnection(view))
             silent.discard(view.node.sid)
-    if removed:
+    duplicates = []
+    if isinstance(lab.runtime, Adopted) and any(v.run.is_removed for v in views):
+        duplicates = lab.runtime.duplicate_notes()
+    remarks += duplicates
+    if removed and not duplicates:
         remarks.append(Text("status.removed", {"nodes": tuple(sorted(removed))}))
     if silent:
         remarks.append(Text("status.silent", {"nodes": tuple(sorted(silent))}))

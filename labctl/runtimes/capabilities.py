@@ -16,7 +16,7 @@ files and time that planning needs before there is a runtime.
 """
 
 from abc import ABC, abstractmethod
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from labctl.errors import LabError
 from labctl.i18n.text import Text
@@ -64,7 +64,22 @@ class Adopted(ABC):
 
     @abstractmethod
     def refusal(self, command: str, sids: Sequence[int] = ()) -> LabError | None:
-        """Return why a command, or a client's `connect`, cannot work on these nodes."""
+        """Return why a command cannot work on these nodes.
+
+        `connect` stands for any client, and `exit` for any fault that may end a server.
+        """
+
+    @abstractmethod
+    def reconnection_order(self, sids: Iterable[int]) -> list[int]:
+        """Return the order in which these nodes best get their old addresses back."""
+
+    @abstractmethod
+    def moved_error(self, sids: Iterable[int]) -> LabError | None:
+        """Say which of these reconnected nodes need a restart, if any."""
+
+    @abstractmethod
+    def duplicate_notes(self) -> list[Text]:
+        """Name the servers that have failed because they have another one's id."""
 
     @abstractmethod
     def created_ms(self, sid: int) -> float:

@@ -1,4 +1,4 @@
-"""Fixtures that build Docker images."""
+"""Fixtures that build Docker images and start containers."""
 
 from collections.abc import Iterator
 
@@ -6,6 +6,7 @@ import pytest
 
 from tests.docker import engine
 from tests.docker.checkout import base_with_pip
+from tests.docker.docker_run import Ensemble
 
 
 @pytest.fixture(scope="module")
@@ -18,3 +19,11 @@ def pip_base(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
     """A base image on which a checkout without `wheels/` builds."""
     with base_with_pip(tmp_path_factory.mktemp("base")) as name:
         yield name
+
+
+@pytest.fixture
+def ensemble(cli, image):
+    """A network on which the test starts containers, as a user would."""
+    ensemble = Ensemble(cli, image)
+    yield ensemble
+    ensemble.remove()

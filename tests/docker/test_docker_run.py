@@ -1,57 +1,13 @@
 """Containers that `docker run` has made are a lab once they have QUORUMLAB_LAB."""
 
-import json
-import random
-import subprocess
+import re
 
 import pytest
 
-from tests.docker.test_own_compose_file import docker
+from tests.docker.docker_run import SIDS, docker
 from tools.harness.waiting import wait_for
 
 pytestmark = [pytest.mark.docker, pytest.mark.slow]
-
-SIDS = (1, 2, 3)
-
-
-class Ensemble:
-    """Three containers with fixed addresses, which know each other by aliases."""
-
-    def __init__(self, cli, image):
-        self.cli = cli
-        self.image = image
-        self.name = cli.environment["LABCTL_LAB"]
-        self.subnet = f"10.213.{random.Random(self.name).randrange(256)}"
-
-    def run(self, sid, *options):
-        servers = " ".join(f"server.{n}=zk{n}:2888:3888;2181" for n in SIDS)
-        docker(
-            *("run", "-d", "--name", f"{self.name}-{sid}", "--network", self.name),
-            *("--ip", f"{self.subnet}.1{sid}", "--network-alias", f"zk{sid}"),
-            *("-e", f"ZOO_MY_ID={sid}", "-e", f"ZOO_SERVERS={servers}"),
-            *("-e", f"QUORUMLAB_LAB={self.name}", *options, self.image),
-        )
-
-    def wait_serving(self, sids):
-        def serving():
-            return [n["id"] for n in self.cli.status()["nodes"] if n["serving"]]
-
-        wait_for(lambda: serving() == list(sids), f"{sids} serve", serving)
-
-    def endpoint(self, sid):
-        (attributes,) = json.loads(docker("inspect", f"{self.name}-{sid}"))
-        settings = attributes["NetworkSettings"]["Networks"][self.name]
-        return settings["IPAddress"], sorted(settings["Aliases"])
-
-
-@pytest.fixture
-def ensemble(cli, image):
-    ensemble = Ensemble(cli, image)
-    docker("network", "create", "--subnet", f"{ensemble.subnet}.0/24", ensemble.name)
-    yield ensemble
-    names = [f"{ensemble.name}-{sid}" for sid in SIDS]
-    subprocess.run(["docker", "rm", "-fv", *names], capture_output=True, check=False)
-    docker("network", "rm", ensemble.name)
 
 
 def test_failover_is_narrated_and_a_repair_restores_address_and_aliases(ensemble, cli):
@@ -93,7 +49,10 @@ def test_looping_server_shows_its_refusal_and_rm_protects_a_container(
         assert "n1 refuses to start" in status
         assert "user: root" in status
     assert "user: root" in " ".join(cli.ok("logs", "1").split())
-    assert f"docker stop {ensemble.name}-1" in cli.run("stop", "1").stderr
+    advice = re.search(r"docker (.*) ends the loop", cli.run("stop", "1").stderr)
+    docker(*advice[1].split())
+    state = docker("inspect", "-f", "{{.State.Status}}", f"{ensemble.name}-1")
+    assert state.strip() == "exited"
     assert "--rm" in cli.run("kill", "2").stderr
     ensemble.wait_serving((2, 3))
 

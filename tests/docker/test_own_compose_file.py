@@ -11,6 +11,8 @@ import yaml
 
 from labctl.runtimes.docker.build_context import build_context
 from tests.docker import engine
+from tests.docker.docker_run import configuration, docker, subnet_of
+from tests.docs.shell import run
 from tests.released.trees import OldCli
 from tools.harness.ensemble import ROOT, free_ports
 from tools.harness.waiting import wait_for
@@ -18,10 +20,6 @@ from tools.harness.waiting import wait_for
 pytestmark = [pytest.mark.compose, pytest.mark.docker, pytest.mark.slow]
 
 NAMES = {4: "alpha", 7: "beta", 20: "gamma"}
-
-
-def docker(*args):
-    return subprocess.check_output(["docker", *args], text=True)
 
 
 class Project:
@@ -101,6 +99,17 @@ def official(image):
     services["alpha"]["ports"] = [f"127.0.0.1:{free_ports().client}:2190"]
     volumes = {f"{name}-{kind}": None for name in services for kind in ("data", "log")}
     return {"services": services, "networks": {"back": None}, "volumes": volumes}
+
+
+def with_fixed_addresses(image, subnet, volumes):
+    document = official(image)
+    document["networks"]["back"] = {"ipam": {"config": [{"subnet": f"{subnet}.0/24"}]}}
+    for sid, name in NAMES.items():
+        service = document["services"][name]
+        service["networks"] = {"back": {"ipv4_address": f"{subnet}.{sid}"}}
+        if volumes == "anonymous":
+            del service["volumes"]
+    return document
 
 
 def bitnami(image):
@@ -365,3 +374,54 @@ def test_lab_and_volumes_of_the_first_release_with_compose_keep_working(
     project.wait_serving()
     assert "kept" in cli.ok("do", "ls /")
     assert "new leader" in cli.ok("kill", "leader")
+
+
+@pytest.mark.full
+@pytest.mark.long(but=["anonymous"])
+@pytest.mark.parametrize("volumes", ["named", "anonymous"])
+def test_advised_compose_commands_do_their_job_and_keep_the_data(
+    volumes, project, cli, image
+):
+    document = with_fixed_addresses(image, subnet_of(project.name), volumes)
+    services = document["services"]
+
+    def follow(*refused, **variables):
+        """Edit the file, and run the first Compose command that a refusal advises."""
+        hint = project.refusal(*refused).partition("→")[2]
+        pattern = r"docker.compose( -p \S+)? (down|stop|up -d( beta| --\S+)?)"
+        for service in services.values():
+            service["environment"] |= variables
+        (project.folder / "docker-compose.yml").write_text(yaml.safe_dump(document))
+        environment = {**cli.environment, "COMPOSE_PROJECT_NAME": project.name}
+        run(re.search(pattern, hint)[0].split(), project.folder, environment)
+
+    project.join(document)
+    cli.ok("do", "create /kept 1")
+    follow("partition", "4", "/", "rest", QUORUMLAB_TOKEN="s3")
+    project.wait_serving()
+    services["beta"]["ports"] = ["127.0.0.1::2190"]
+    follow("do", "--node", "7", "ls /")
+    project.wait_serving()
+    assert "kept" in cli.ok("do", "--node", "7", "ls /")
+
+    docker("rm", "-fv", project.container("beta"))
+    follow("start", "7")
+    project.wait_serving()
+    beta = project.container("beta")
+    before = configuration(beta)
+    docker("network", "disconnect", f"{project.name}_back", beta)
+    cli.ok("cut", "4-20")
+    cli.ok("heal", "--all")
+    assert configuration(beta) == before
+
+    for wrong_name in ("", f"{project.name}x"):
+        services["gamma"]["environment"]["QUORUMLAB_LAB"] = wrong_name
+        project.up(document)
+        follow("status", QUORUMLAB_LAB=project.name)
+        project.wait_serving()
+
+    follow("down", "--yes")
+    assert not any(node["serving"] for node in cli.status()["nodes"])
+    project.up(document)
+    project.wait_serving()
+    assert "kept" in cli.ok("do", "ls /")

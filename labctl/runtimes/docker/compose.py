@@ -4,19 +4,17 @@ The user owns the containers, the networks and the volumes. labctl signals and s
 the containers, but never creates or removes any of these, and mounts no volume.
 """
 
+import posixpath
 from collections import Counter
-from collections.abc import Mapping, Sequence
-from contextlib import suppress
+from collections.abc import Iterable, Sequence
 from functools import partial
-from ipaddress import IPv4Address
 from math import inf
 from pathlib import Path
 from typing import Any, cast
 
 from docker.models.containers import Container
-from docker.models.networks import Network
 
-from labctl.config.server_files import ServerFiles
+from labctl.config.server_files import ServerFiles, read_server_files
 from labctl.config.topology import DOCKER_RUN, Node, Topology
 from labctl.errors import CONFLICT, LabError
 from labctl.events.recorder import read_events
@@ -26,23 +24,23 @@ from labctl.i18n.text import Text
 from labctl.runtimes.admin_http import over_tcp
 from labctl.runtimes.base import DOWN, UP, Impairments, NodeRun, Sighting, Signal
 from labctl.runtimes.capabilities import Adopted, ContainerControl
-from labctl.runtimes.docker import control, engine_events, impairment
+from labctl.runtimes.docker import advice, control, endpoints, engine_events, impairment
 from labctl.runtimes.docker.compose_services import (
     ONE_OFF,
     PROJECT,
     SERVICE,
-    Service,
     config_path,
     key_for,
     lab_of,
     load_services,
     project_of,
     refusal_of,
+    runs_server,
     service_of,
-    store_of,
     users_containers,
 )
 from labctl.runtimes.docker.copied_events import CopiedEvents
+from labctl.runtimes.docker.description import Description
 from labctl.runtimes.docker.engine import call, clock_ms, connect, find, run_once
 from labctl.runtimes.docker.output import ContainerOutput, last_output
 from labctl.runtimes.docker.tunnel import Tunnels
@@ -54,9 +52,9 @@ from labctl.runtimes.servers import check_command
 from labctl.system import clock
 
 _STARTING = ("up", "start", "restart")
-_ENDING = ("stop", "kill", "restart", "crash")
+_ENDING = ("stop", "kill", "restart", "crash", "exit")
 # What Compose or any client could do as well. All other commands are faults.
-_WITHOUT_TOKEN = (*_STARTING, *"down stop kill pause resume do send heal".split())
+_WITHOUT_TOKEN = (*_STARTING, *"stop kill pause resume do send heal".split())
 
 
 class ComposeRuntime(RemoteRuntime, Adopted, ContainerControl):
@@ -83,8 +81,8 @@ class ComposeRuntime(RemoteRuntime, Adopted, ContainerControl):
         if command == "wipe":
             return self._error("compose.wipe")
         if command == "reconfig":
-            return self._error("compose.members")
-        if command == "down" and any(map(self._container, self.topology.sids)):
+            return self._replacing_error("compose.members", self.topology.sids)
+        if command == "down":
             return self._down_error()
         if command in _STARTING and (error := self._missing_containers_error(sids)):
             return error
@@ -95,14 +93,16 @@ class ComposeRuntime(RemoteRuntime, Adopted, ContainerControl):
             return self._error("compose.looping", nodes=tuple(sids), names=looping)
         if command == "connect":
             return self._unpublished_error(sids)
-        if command == "limit" and not impairment.has_limit_fault(self.folder):
-            containers = filter(None, map(self._container, sids))
-            if any(impairment.has_limits(self.client, c) for c in containers):
-                return self._error("compose.limits")
-        lacking = [s.name for s in self.services.values() if not s.takes_faults]
+        if command == "limit" and any(map(self._has_own_limits, sids)):
+            return self._error("compose.limits")
+        lacking = {
+            sid: s.name for sid, s in self.services.items() if not s.takes_faults
+        }
         if lacking and command not in _WITHOUT_TOKEN:
-            services = ", ".join(lacking)
-            return self._error("compose.no-faults", services=services)
+            services = ", ".join(lacking.values())
+            return self._replacing_error(
+                "compose.no-faults", lacking, services=services
+            )
         return None
 
     @property
@@ -112,22 +112,31 @@ class ComposeRuntime(RemoteRuntime, Adopted, ContainerControl):
             "project": self.topology.source,
             "compose": next(programs, ""),
             "lab": lab_option(self.topology.lab),
-            "containers": " ".join(s.name for s in self.services.values() if s.name),
         }
 
     def _error(self, key: str, hint: str = "", **params: object) -> LabError:
         key, hint = self._key(key), self._key(hint)
         return LabError.of(key, CONFLICT, hint, **self._project_params, **params)
 
+    def _replacing_error(
+        self, key: str, sids: Iterable[int], **params: Any
+    ) -> LabError:
+        """Return an error whose hint gives these nodes new containers."""
+        return advice.replacing(self._error(key, **params), self._containers(sids))
+
     def _key(self, key: str) -> str:
         return key_for(self.topology.source, key)
 
     def _removed_on_exit(self, sids: Sequence[int]) -> tuple[str, ...]:
         """Return the names of the containers that were started with `--rm`."""
-        containers = filter(None, map(self._container, sids))
-        return tuple(
-            str(c.name) for c in containers if c.attrs["HostConfig"].get("AutoRemove")
-        )
+        described = map(Description, self._containers(sids))
+        return tuple(c.name for c in described if c.is_removed_on_exit)
+
+    def _has_own_limits(self, sid: int) -> bool:
+        container = self._container(sid)
+        if container is None or impairment.has_limit_fault(self.folder, sid):
+            return False
+        return impairment.has_limits(self.client, container)
 
     def _is_looping(self, sid: int) -> bool:
         """Return whether the engine keeps restarting a server that refuses to start."""
@@ -136,22 +145,13 @@ class ComposeRuntime(RemoteRuntime, Adopted, ContainerControl):
             return False
         return bool(refusal_of(container))
 
-    def _down_error(self) -> LabError:
-        """Advise `compose down` only if the next containers would get all the data."""
-        at_risk = [
-            (service.name, folder)
-            for sid, service in self.services.items()
-            if (container := self._container(sid))
-            for folder in service.folders
-            if not store_of(container, folder).is_reused
-        ]
-        return self._error(
-            "compose.down",
-            hint="compose.down.loses" if at_risk else "",
-            profile=self._profile(),
-            services=tuple(dict.fromkeys(name for name, _ in at_risk)),
-            folders=tuple(dict.fromkeys(folder for _, folder in at_risk)),
-        )
+    def _down_error(self) -> LabError | None:
+        containers = [Description(c) for c in self._all_containers()]
+        if not containers:
+            return None
+        params = {**self._project_params, "profile": self._profile()}
+        hint = advice.down_hint(containers, self.topology.source, params)
+        return LabError(Text(self._key("compose.down"), params), hint, CONFLICT)
 
     def _profile(self) -> str:
         """Return the option without which `down` would leave our file's observers."""
@@ -162,6 +162,8 @@ class ComposeRuntime(RemoteRuntime, Adopted, ContainerControl):
         missing = tuple(sid for sid in sids if not self._container(sid))
         if not missing:
             return None
+        if failed := tuple(container.name for container in self._failed_duplicates()):
+            return self._error("compose.duplicates", nodes=missing, names=failed)
         names = [self.services[sid].name for sid in missing]
         services = "".join(f" {name}" for name in names) if all(names) else ""
         return self._error(
@@ -176,11 +178,25 @@ class ComposeRuntime(RemoteRuntime, Adopted, ContainerControl):
         service = self.services[sids[0]]
         if not service.client_port:
             return None  # it takes only TLS, or has never had a container
-        return self._error(
+        return self._replacing_error(
             "compose.unpublished",
+            sids[:1],
             service=service.name,
             port=service.client_port,
         )
+
+    def _failed_duplicates(self) -> list[Description]:
+        """Return the containers that have failed with the id of another one."""
+        members = self._containers(self.topology.sids)
+        others = [Description(c) for c in self._all_containers() if c not in members]
+        return [container for container in others if container.has_failed]
+
+    def duplicate_notes(self) -> list[Text]:
+        """Name the containers that have another one's id, with their last errors."""
+        return [
+            Text("compose.duplicate", {"name": c.name, "why": c.last_error()})
+            for c in self._failed_duplicates()
+        ]
 
     def names_note(self) -> Text:
         """Name the project, and each node's service."""
@@ -217,7 +233,14 @@ class ComposeRuntime(RemoteRuntime, Adopted, ContainerControl):
         """Fetch the files from the node's container; LabError if there is none."""
         check_command(self, "start", [sid])
         container = cast(Container, self._container(sid))
-        return control.server_files(container, config_path(container))
+
+        def read(path: str) -> str:
+            folder, name = posixpath.split(control.absolute_path(container, path))
+            if name == "myid" and Description(container).is_in_memory(folder):
+                return f"{sid}\n"  # written at each start, where the engine cannot read
+            return control.read_text(container, path)
+
+        return read_server_files(config_path(container), read, str(container.name))
 
     def event_source(self, sid: int) -> EventSource:
         """Return the file in the node's data directory."""
@@ -304,10 +327,12 @@ class ComposeRuntime(RemoteRuntime, Adopted, ContainerControl):
     def impair(self, sid: int, impairments: Impairments) -> None:
         """Set the container's network rules and limits."""
         container = self._container(sid)
-        if container is None or not control.is_alive(container):
+        if container is None:
             return
-        if impairment.has_limit_fault(self.folder):  # others are the user's
+        if impairment.has_limit_fault(self.folder, sid):  # others are the user's
             impairment.set_limits(self.client, container, impairments)
+        if not control.is_alive(container):
+            return
         networks = control.networks_of(container)
         if len(networks) == 1 and "host" not in networks:
             helper = partial(self._run_once, container.attrs["Image"])
@@ -317,24 +342,49 @@ class ComposeRuntime(RemoteRuntime, Adopted, ContainerControl):
             raise self._error("compose.no-real", service=self.services[sid].name)
 
     def reconnect(self, sid: int) -> None:
-        """Connect a node's container to the other servers again, as it was before.
-
-        LabError if the engine gives a running server another address.
-        """
+        """Connect a node's container to the other servers again, as it was before."""
         container, service = self._container(sid), self.services[sid]
         if container is None or self._is_connected(sid, container):
             return
         shared = service.endpoints.keys() & self._networks_of_others(sid).keys()
         for name in sorted(shared) or [self._network(sid)]:
-            endpoint = service.endpoints.get(name)
-            endpoint = endpoint or _usual_endpoint(service, name, container)
             network = call(self.client.networks.get, name)
-            _connect(network, container, endpoint)
-            call(container.reload)
-            old = endpoint.get("last_address")
-            new = control.networks_of(container)[name].get("IPAddress")
-            if old and new and old != new:
-                raise self._error("compose.moved", sid=sid, old=old, new=new)
+            endpoints.restore_endpoint(network, container, self._endpoint(sid, name))
+
+    def reconnection_order(self, sids: Iterable[int]) -> list[int]:
+        """Sort by last address, since Docker hands out the lowest free one."""
+        addresses = {
+            sid: endpoints.last_address(self._endpoint(sid, self._network(sid)))
+            for sid in sids
+        }
+        return sorted(addresses, key=lambda sid: addresses[sid])
+
+    def moved_error(self, sids: Iterable[int]) -> LabError | None:
+        """Say which of these servers listen on an address that they have lost."""
+        moved = tuple(
+            sid
+            for sid in sorted(sids)
+            if (container := self._container(sid))
+            and endpoints.listens_on_lost_address(container)
+        )
+        if not moved:
+            return None
+        return self._error(
+            "compose.moved",
+            hint="docker-run.moved.rm" if self._removed_on_exit(moved) else "",
+            moved=moved,
+            nodes=",".join(map(str, moved)),
+            names=" ".join(map(self.container_name, moved)),
+        )
+
+    def _endpoint(self, sid: int, network: str) -> endpoints.Endpoint:
+        container, service = self._container(sid), self.services[sid]
+        known = service.endpoints.get(network, {})
+        if known or container is None:
+            return known
+        peers = [e for s in self.services.values() if (e := s.endpoints.get(network))]
+        names = [service.name, service.host]
+        return endpoints.guessed_endpoint(container, network, names, peers)
 
     def txn_logs(self, sid: int) -> list[bytes]:
         """Fetch the log files from the container, running or not."""
@@ -382,39 +432,21 @@ class ComposeRuntime(RemoteRuntime, Adopted, ContainerControl):
         known_id = self._container_ids.get(sid, service.container_id)
         if known_id and (container := find(self.client.containers.get, known_id)):
             return container
-        wanted = self.topology.source, service.name, self.topology.lab
-        for container in users_containers(self.client):
-            if (
-                project_of(container),
-                service_of(container),
-                lab_of(container),
-            ) == wanted:
+        for container in self._all_containers():
+            if service_of(container) == service.name:
                 self._container_ids[sid] = str(container.id)
                 return container
         return None
 
+    def _containers(self, sids: Iterable[int]) -> list[Container]:
+        return list(filter(None, map(self._container, sids)))
 
-def _connect(
-    network: Network, container: Container, endpoint: Mapping[str, Any]
-) -> None:
-    """Connect a container, if possible with the address on which its server listens."""
-    options = dict(endpoint)
-    last_address = options.pop("last_address", "")
-    if last_address and not options.get("ipv4_address"):
-        with suppress(LabError):  # Docker allows it only in a subnet of the user's
-            call(network.connect, container, **options | {"ipv4_address": last_address})
-            return
-    call(network.connect, container, **options)
-
-
-def _usual_endpoint(
-    service: Service, network: str, container: Container
-) -> dict[str, Any]:
-    """Guess how a container was connected, if it left before the lab first saw it."""
-    if network == "bridge":  # it has neither names nor fixed addresses
-        return {}
-    options: dict[str, Any] = {"aliases": [service.name, service.host or service.name]}
-    options["last_address"] = control.listening_address(container)
-    with suppress(ValueError):  # the others may know it by a fixed address
-        options["ipv4_address"] = str(IPv4Address(service.host))
-    return options
+    def _all_containers(self) -> list[Container]:
+        """Return the project's servers that have opted in, whatever their ids."""
+        containers = [
+            container
+            for container in filter(runs_server, users_containers(self.client))
+            if project_of(container) == self.topology.source
+            and lab_of(container) == self.topology.lab
+        ]
+        return sorted(containers, key=service_of)

@@ -17,7 +17,7 @@ from labctl.errors import USAGE, LabError
 from labctl.events.lab_events import LabOpened
 from labctl.events.recorder import Recorder
 from labctl.i18n.text import Text
-from labctl.runtimes.docker import engine
+from labctl.runtimes.docker import advice, engine
 from labctl.runtimes.docker.compose_services import (
     LAB_VARIABLE,
     TOKEN_VARIABLE,
@@ -39,6 +39,7 @@ from labctl.runtimes.docker.compose_services import (
     write_if_changed,
 )
 from labctl.runtimes.docker.control import is_alive, networks_of
+from labctl.runtimes.docker.description import Description
 from labctl.runtimes.docker.engine_events import time_ms
 from labctl.runtimes.engine_clock import EngineClock
 from labctl.system.atomic import write_secret
@@ -72,21 +73,29 @@ def find_servers(
         ),
     )
     servers: dict[int, Server] = {}
-    for container in sorted(joined, key=lambda c: not is_alive(c)):
+    for container in sorted(joined, key=_precedence):
         if project_of(container) != project_of(first):
             continue
         server = read_server(container, folder)
-        _check_reachable(server, name)
+        _check_reachable(server, joined, name)
         other = servers.setdefault(server.sid, server)
-        if other is not server and is_alive(container):  # else a renamed service's
+        # One that has exited is a renamed service's, or the runtime gives its error.
+        is_running = is_alive(container) and not Description(container).has_failed
+        if other is not server and is_running:
             names = sorted(str(s.container.name) for s in (other, server))
-            raise service_error(
+            error = service_error(
                 "compose.same-id", container, sid=server.sid, names=tuple(names)
             )
+            raise advice.replacing(error, [other.container, container])
     found = [servers[sid] for sid in sorted(servers)]
     _check_some_server_starts(found)
     _check_no_member_is_outside(client, found, name)
     return found
+
+
+def _precedence(container: Container) -> tuple[bool, bool]:
+    """Of containers with the same id, the first in this order is that server."""
+    return not is_alive(container), Description(container).has_failed
 
 
 def not_joined_hint(client: DockerClient, name: str) -> Text | None:
@@ -100,11 +109,13 @@ def not_joined_hint(client: DockerClient, name: str) -> Text | None:
         key = key_for(project, "compose.other-lab")
         return Text(key, {"project": project, "name": other_lab})
     ours = [container for container in running if project_of(container) == project]
-    error = _not_joined_error([c for c in ours if not lab_of(c)], name)
+    unjoined = [container for container in ours if not lab_of(container)]
+    error = _not_joined_error(unjoined, name)
     if other_lab := max(map(lab_of, ours)):
         params = {"name": other_lab, "compose": program_of(newest)}
         key = key_for(project, "compose.lacks.other-lab")
-        return Text(key, {"what": error.message, **params})
+        hint = Text(key, {"what": error.message, **params})
+        return advice.with_replacement_warning(hint, unjoined)
     return Text("compose.lacks", {"what": error.message, "remedy": error.hint})
 
 
@@ -121,13 +132,15 @@ def _not_joined_error(containers: Sequence[Container], name: str) -> LabError:
     """Say that these containers have another lab's name, or none."""
     for container in sorted(containers, key=service_of):
         if (value := lab_of(container)) not in ("", name):
-            return service_error(
+            error = service_error(
                 "compose.other-name", container, value=value, name=name
             )
+            return advice.replacing(error, containers)
     services = tuple(sorted({service_of(container) for container in containers}))
-    return service_error(
+    error = service_error(
         "compose.not-joined", containers[0], services=services, name=name
     )
+    return advice.replacing(error, containers)
 
 
 def _check_one_project_runs(containers: Sequence[Container], name: str) -> None:
@@ -136,18 +149,20 @@ def _check_one_project_runs(containers: Sequence[Container], name: str) -> None:
     projects = tuple(sorted({project_of(container) for container in running}))
     if len(projects) > 1:
         newest = max(running, key=lambda c: (c.attrs["Created"], project_of(c)))
-        raise service_error(
+        error = service_error(
             "compose.two-projects", newest, projects=projects, name=name
         )
+        raise advice.stopping(error, running)
 
 
-def _check_reachable(server: Server, name: str) -> None:
+def _check_reachable(server: Server, joined: Sequence[Container], name: str) -> None:
     """Raise LabError if a server cannot answer the lab."""
     container = server.container
     if variables_of(container).get(LAB_VARIABLE):
         if _READS_LABEL not in container.labels:
             image = container.attrs["Config"]["Image"]
-            raise service_error("compose.old-image", container, image=image)
+            error = service_error("compose.old-image", container, image=image)
+            raise advice.replacing(error, joined)
     elif server.settings.get("quorumlab.lab") != name or not _admin_address(server)[1]:
         raise _not_joined_error([container], name)  # only the label is left
 
@@ -172,12 +187,15 @@ def _check_no_member_is_outside(
         network for server in servers for network in networks_of(server.container)
     }
     ours = [c for c in users_containers(client) if project_of(c) == project]
-    if project == DOCKER_RUN:  # only their names tell that they belong together
-        ours = [container for container in ours if missing & _names_of(container)]
+    if project == DOCKER_RUN:  # only a name on their network makes it one of them
+        neighbours = [c for c in ours if not networks.isdisjoint(networks_of(c))]
+        ours = [c for c in neighbours if missing & _names_of(c)]
     others = [c for c in ours if is_alive(c) and runs_server(c) and lab_of(c) != name]
     unjoined = [c for c in others if not lab_of(c) or missing & _names_of(c)]
     if unjoined:
         raise _not_joined_error(unjoined, name)
+    if not networks:  # an empty filter would match every container
+        return
     filters: Any = {"network": sorted(networks)}
     for container in engine.call(
         client.containers.list, filters=filters, ignore_removed=True

@@ -21,9 +21,9 @@ from labctl.i18n.text import CATALOG
 from labctl.runtimes.docker.control import (
     absolute_path,
     is_alive,
-    networks_of,
     read_text,
 )
+from labctl.runtimes.docker.endpoints import Endpoint, endpoints_of
 from labctl.runtimes.docker.engine import call, find
 from labctl.runtimes.docker.output import last_output
 from labctl.runtimes.exits import EXIT_REFUSED
@@ -81,12 +81,7 @@ class Service(NamedTuple):
     run: str = ""  # of its container, for which the lab's copy of zoo.cfg holds
     container_id: str = ""
     # How that container is connected, by network; the engine forgets a past one.
-    endpoints: Mapping[str, Mapping[str, Any]] = {}
-
-    @property
-    def folders(self) -> tuple[str, str]:
-        """The dataDir and the dataLogDir, inside the container."""
-        return posixpath.dirname(self.events), posixpath.dirname(self.log_folder)
+    endpoints: Mapping[str, Endpoint] = {}
 
     @property
     def stores(self) -> tuple[Store, Store]:
@@ -141,8 +136,7 @@ class Server(NamedTuple):
         """Return what the lab remembers of this server."""
         is_same = earlier and earlier.container_id == self.container.id
         remembered = earlier.endpoints if earlier and is_same else {}
-        data = absolute_path(self.container, self.settings.get("dataDir", ""))
-        logs = absolute_path(self.container, self.settings.get("dataLogDir") or data)
+        data, logs = _folders(self.container, self.settings)
         snapshots, log = store_of(self.container, data), store_of(self.container, logs)
         return Service(
             service_of(self.container),
@@ -158,37 +152,41 @@ class Server(NamedTuple):
             takes_faults=bool(variables_of(self.container).get(TOKEN_VARIABLE)),
             run=_run_of(self.container) if self.is_final else "",
             container_id=str(self.container.id),
-            endpoints=_endpoints(self.container, remembered),
+            endpoints=endpoints_of(self.container, remembered),
         )
 
 
-def _endpoints(
-    container: Container, remembered: Mapping[str, Mapping[str, Any]]
-) -> dict[str, Mapping[str, Any]]:
-    """Return the aliases and addresses of a container on every network it has had."""
-    endpoints = dict(remembered)
-    for network, settings in networks_of(container).items():
-        fixed = settings.get("IPAMConfig") or {}
-        endpoints[network] = {
-            "aliases": sorted(settings.get("Aliases") or ()),
-            "ipv4_address": fixed.get("IPv4Address") or None,
-            "ipv6_address": fixed.get("IPv6Address") or None,
-            "last_address": settings.get("IPAddress") or "",
-        }
-    mode = container.attrs["HostConfig"]["NetworkMode"]
-    return endpoints or {"bridge" if mode == "default" else mode: {}}
+def mount_of(container: Container, folder: str) -> Mapping[str, Any]:
+    """Return the innermost mount that has the files of a dataDir or dataLogDir."""
+    tmpfs_paths = container.attrs["HostConfig"].get("Tmpfs") or ()
+    in_memory = [{"Type": "tmpfs", "Destination": path} for path in tmpfs_paths]
+    mounts = [
+        mount
+        for mount in [*in_memory, *container.attrs["Mounts"]]
+        if f"{folder}/version-2/".startswith(mount["Destination"].rstrip("/") + "/")
+    ]
+    return max(mounts, key=lambda mount: len(mount["Destination"]), default={})
 
 
 def store_of(container: Container, folder: str) -> Store:
-    """Return the innermost mount that has the files of a dataDir or dataLogDir."""
-    mounts = [
-        mount
-        for mount in container.attrs["Mounts"]
-        if f"{folder}/version-2/".startswith(mount["Destination"].rstrip("/") + "/")
-    ]
-    mount: Any = max(mounts, key=lambda mount: len(mount["Destination"]), default={})
+    """Return the volume or the host folder of a dataDir or dataLogDir."""
+    mount = mount_of(container, folder)
     host_folder = mount["Source"] if mount.get("Type") == "bind" else ""
     return Store(mount.get("Name", ""), host_folder)
+
+
+def data_folders(container: Container) -> list[str]:
+    """Return a container's dataDir and dataLogDir; none if its settings are invalid."""
+    try:
+        text = _written_config(container)[1] or _generated_config(container)[1]
+        return list(_folders(container, _settings(text)))
+    except (ImageError, ValueError):
+        return []
+
+
+def _folders(container: Container, settings: Mapping[str, str]) -> tuple[str, str]:
+    data = absolute_path(container, settings.get("dataDir", ""))
+    return data, absolute_path(container, settings.get("dataLogDir") or data)
 
 
 def users_containers(client: DockerClient) -> list[Container]:
@@ -279,14 +277,11 @@ def read_server(container: Container, folder: Path) -> Server:
 
     `folder` is the lab's, whose copy is much faster to read than the container's file.
     """
-    variables = variables_of(container)
     try:
         sid, text = _stored_config(container, folder) or _written_config(container)
         is_written = bool(text)
         if not is_written:
-            host = container.attrs["Config"]["Hostname"]
-            generated = image_variables.read(variables, host=host)
-            sid, text = generated.my_id, "\n".join(generated.lines)
+            sid, text = _generated_config(container)
         settings = _settings(text)
         if path := settings.get("dynamicConfigFile"):
             settings |= _settings(read_text(container, path))
@@ -331,6 +326,13 @@ def _written_config(container: Container) -> tuple[str, str]:
             sid = sid or variables.get(dialect_of(variables).my_id, "")
             return sid.strip(), text
     return "", ""
+
+
+def _generated_config(container: Container) -> tuple[str, str]:
+    """Return the id and the zoo.cfg that a container makes of its variables."""
+    host = container.attrs["Config"]["Hostname"]
+    generated = image_variables.read(variables_of(container), host=host)
+    return generated.my_id, "\n".join(generated.lines)
 
 
 def _settings(text: str) -> dict[str, str]:

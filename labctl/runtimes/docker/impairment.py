@@ -13,6 +13,7 @@ would go on using the old one.
 
 from collections.abc import Callable
 from pathlib import Path
+from typing import Any
 
 import docker.errors
 from docker import DockerClient
@@ -27,6 +28,7 @@ CUT, DELAY, UNPLUG, LIMIT = "cut", "delay", "unplug", "limit"
 _CHAIN_NAME = "QUORUMLAB"
 _PUBLISHED_PORTS = (2181, 8080)  # for clients, and the AdminServer
 _CPU_PERIOD_US = 100_000  # of the kernel's CPU scheduler
+_UNLIMITED = -1
 _DEFAULT_BANDS = 3  # those that tc's prio has for everybody
 _ENGINE_MOUNT = "/engine"
 _ENVIRONMENT = {
@@ -127,23 +129,26 @@ def set_rules(run_once: Callable[..., bytes], node: Container, commands: str) ->
 def set_limits(client: DockerClient, node: Container, impairments: Impairments) -> None:
     """Set or lift the container's memory and CPU limits.
 
-    A container that never had any is left alone: Podman 4.3 cannot update one.
+    Docker cannot unset either, so one that was never set is left alone.
     """
     limits = [item for item in impairments if item["action"] == LIMIT]
-    if not limits and not _was_limited(node):
-        return
-    total = int(call(client.info)["MemTotal"])
-    memory = min((item["memory"] for item in limits if item["memory"]), default=total)
+    memory = min((item["memory"] for item in limits if item["memory"]), default=0)
     cpus = min((item["cpus"] for item in limits if item["cpus"]), default=0.0)
-    quota = int(cpus * _CPU_PERIOD_US) or -1
+    config = node.attrs["HostConfig"]
+    changes: dict[str, Any] = {}
+    if memory:
+        changes |= {"mem_limit": memory, "memswap_limit": memory}
+    elif config.get("Memory"):
+        total = int(call(client.info)["MemTotal"])
+        changes |= {"mem_limit": total, "memswap_limit": _UNLIMITED}
+    if cpus:
+        changes["cpu_quota"] = int(cpus * (config.get("CpuPeriod") or _CPU_PERIOD_US))
+    elif config.get("CpuQuota"):
+        changes["cpu_quota"] = _UNLIMITED
+    if not changes:
+        return
     try:
-        call(
-            node.update,
-            mem_limit=memory,
-            memswap_limit=memory,
-            cpu_period=_CPU_PERIOD_US,
-            cpu_quota=quota,
-        )
+        call(node.update, **changes)
     except LabError as error:
         if isinstance(error.__cause__, docker.errors.NotFound):
             raise ImpairmentRefused.of("real.no-limits", ENVIRONMENT) from error
@@ -152,9 +157,9 @@ def set_limits(client: DockerClient, node: Container, impairments: Impairments) 
         raise  # the engine has not answered, and may have made the change
 
 
-def has_limit_fault(lab_folder: Path) -> bool:
+def has_limit_fault(lab_folder: Path, sid: int) -> bool:
     """Return whether a limit is to be set or lifted; any other is not the lab's."""
-    return any(entry.kind == LIMIT for entry in Ledger(lab_folder))
+    return any(e.kind == LIMIT and sid in e.commands for e in Ledger(lab_folder))
 
 
 def has_limits(client: DockerClient, node: Container) -> bool:
@@ -163,11 +168,6 @@ def has_limits(client: DockerClient, node: Container) -> bool:
     if any((config.get(key) or 0) > 0 for key in ("CpuQuota", "NanoCpus")):
         return True
     return 0 < (config.get("Memory") or 0) < int(call(client.info)["MemTotal"])
-
-
-def _was_limited(node: Container) -> bool:
-    config = node.attrs["HostConfig"]
-    return any((config.get(key) or 0) > 0 for key in ("Memory", "CpuQuota"))
 
 
 def _unsupported_error(error: docker.errors.ContainerError) -> LabError:

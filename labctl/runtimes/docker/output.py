@@ -41,11 +41,11 @@ class ContainerOutput:
         return Output(run, partial(follow, logs), partial(_end_of_log, container))
 
 
-def last_output(container: Container | None) -> str:
+def last_output(container: Container | None, until_s: float | None = None) -> str:
     """Return a container's last output line that is not a JSON event."""
     if container is None:
         return ""
-    lines = lines_of(call(lambda: container.logs(tail=50)))
+    lines = lines_of(call(lambda: container.logs(tail=50, until=until_s)))
     texts = [line.strip() for line in lines if line and not line.startswith("{")]
     return texts[-1] if texts else ""
 

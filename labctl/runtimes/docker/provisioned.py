@@ -93,7 +93,7 @@ class EngineRuntime(RemoteRuntime, EngineProvisioning, ContainerControl):
         node = self._container(sid)
         if node is None or not control.is_alive(node):
             return
-        if impairment.has_limit_fault(self.folder):  # Podman lists refused limits too
+        if impairment.has_limit_fault(self.folder, sid):  # Podman lists refused ones
             impairment.set_limits(self.client, node, impairments)
         rules = impairment.script(impairments, self._address)
         impairment.set_rules(self._run_once, node, rules)

@@ -98,6 +98,8 @@ class Engine:
         def matches(container):
             labels = container.labels
             known = {*labels, *(f"{key}={value}" for key, value in labels.items())}
+            if networks := filters.get("network"):
+                return not control.networks_of(container).keys().isdisjoint(networks)
             return known.issuperset(filters.get("label", ()))
 
         return list(filter(matches, self.all))
@@ -184,6 +186,26 @@ def test_the_ending_note_names_the_volumes_of_the_logs_too(docker, log):
     assert "has left no data" in english(runtime.ending_note())
 
 
+@pytest.mark.parametrize(
+    ("log_folder", "is_lost"), [("/datalog", False), ("/elsewhere", True)]
+)
+def test_advice_to_run_compose_up_warns_of_data_that_is_on_no_volume(
+    docker, log_folder, is_lost
+):
+    docker.up(log="anonymous", ZOO_DATA_LOG_DIR=log_folder)
+    for command in ("reconfig", "partition", "connect"):
+        hint = english(docker.runtime().refusal(command, SIDS).hint)
+        assert (f"in {log_folder}, where no" in hint) == is_lost
+
+
+def test_down_does_not_advise_stopping_a_container_whose_data_is_in_memory(docker):
+    docker.up()
+    docker.all[1].attrs["HostConfig"]["Tmpfs"] = {"/datalog": ""}
+    hint = english(docker.runtime().refusal("down").hint)
+    assert hint.startswith("labctl pause all")
+    assert "zoo2 in /datalog, because of tmpfs" in hint
+
+
 def set_fault(folder, sids):
     Ledger(folder).add(Entry("f1", "cut", "", commands={sid: {} for sid in sids}))
     Recorder("lab", folder).record(FaultSet("f1", "cut", sids, (), "", 0))
@@ -257,6 +279,15 @@ def test_a_project_that_has_moved_to_another_lab_is_shown_with_that_name(docker)
     docker.all.clear()
     docker.up(labs=("new",) * 3)
     assert "zoo1 has QUORUMLAB_LAB: new," in refusal(docker.topology)
+
+
+def test_same_host_name_on_another_network_is_not_a_missing_member(docker):
+    docker.up("ours")
+    docker.all.pop()
+    docker.up("theirs", labs=("other",) * 3)
+    for container in docker.all:
+        del container.labels[PROJECT], container.labels[SERVICE]
+    assert docker.topology().sids == SIDS
 
 
 def test_why_says_what_containers_lack_as_status_does(docker):

@@ -69,15 +69,21 @@ def test_limit_that_the_engine_refuses_leaves_no_fault_to_heal(tmp_path, monkeyp
     assert list(Ledger(tmp_path)) == []
 
 
-@pytest.mark.parametrize("limits", [{"Memory": 64 << 20}, {"CpuQuota": 50_000}])
-def test_limits_of_a_container_are_lifted(limits):
+@pytest.mark.parametrize(
+    ("limits", "lifted"),
+    [
+        ({"Memory": 64 << 20}, {"mem_limit": MEMORY, "memswap_limit": -1}),
+        ({"CpuQuota": 50_000}, {"cpu_quota": -1}),
+    ],
+)
+def test_only_the_limit_that_was_set_is_lifted(limits, lifted):
     updates = []
     node = SimpleNamespace(
         update=lambda **values: updates.append(values) or {},
         attrs={"HostConfig": limits},
     )
     impairment.set_limits(CLIENT, node, [CUT])
-    assert [(row["mem_limit"], row["cpu_quota"]) for row in updates] == [(MEMORY, -1)]
+    assert updates == [lifted]
 
 
 @pytest.mark.skipif(os.name == "nt", reason="the script runs on the engine's host")

@@ -1,0 +1,68 @@
+"""Advice that stops, removes or replaces a user's containers, and what it loses."""
+
+from collections.abc import Callable, Iterable, Mapping, Sequence
+
+from docker.models.containers import Container
+
+from labctl.errors import LabError
+from labctl.i18n.text import Text
+from labctl.runtimes.docker.compose_services import key_for
+from labctl.runtimes.docker.description import Description
+
+
+def down_hint(
+    containers: Sequence[Description], project: str, params: Mapping[str, object]
+) -> Text:
+    """Advise the furthest step that keeps all the data: remove, stop or pause."""
+    names = " ".join(container.name for container in containers)
+    removal = f"docker stop {names}"
+    if staying := [c.name for c in containers if not c.is_removed_on_exit]:
+        removal += f" && docker rm {' '.join(staying)}"
+    if loss := _loss(containers, Description.lost_on_stop):
+        key = "compose.down.volatile"
+        causes = {
+            "--rm" if c.is_removed_on_exit else "tmpfs"
+            for c in containers
+            if c.lost_on_stop()
+        }
+        loss["cause"] = tuple(sorted(causes))
+    elif loss := _loss(containers, Description.lost_on_removal):
+        key = "compose.down.loses"
+    else:
+        key = "compose.down.hint"
+    params = {**params, **loss, "containers": names, "removal": removal}
+    return Text(key_for(project, key), params)
+
+
+def replacing(error: LabError, containers: Iterable[Container]) -> LabError:
+    """Add to an error, whose hint replaces these containers, what that would lose."""
+    hint = error.hint and with_replacement_warning(error.hint, containers)
+    return LabError(error.message, hint, error.code)
+
+
+def with_replacement_warning(hint: Text, containers: Iterable[Container]) -> Text:
+    """Add to a hint that replaces these containers what that would lose."""
+    loss = _loss(map(Description, containers), Description.lost_on_replacement)
+    return Text("compose.replacing", {"hint": hint, **loss}) if loss else hint
+
+
+def stopping(error: LabError, containers: Iterable[Container]) -> LabError:
+    """Add to an error, whose hint stops these containers, what that would lose."""
+    loss = _loss(map(Description, containers), Description.lost_on_stop)
+    if not loss:
+        return error
+    hint = Text("compose.stopping", {"hint": error.hint, **loss})
+    return LabError(error.message, hint, error.code)
+
+
+def _loss(
+    containers: Iterable[Description], lost: Callable[[Description], list[str]]
+) -> dict[str, tuple[str, ...]]:
+    """Return the `services` and `folders` that lose data; nothing if none does."""
+    pairs = [(c.service, folder) for c in containers for folder in lost(c)]
+    if not pairs:
+        return {}
+    return {
+        "services": tuple(sorted({service for service, _ in pairs})),
+        "folders": tuple(sorted({folder for _, folder in pairs})),
+    }

@@ -1,0 +1,207 @@
+"""Advice on a user's containers does what it promises, and a repair changes nothing."""
+
+import re
+
+import pytest
+
+from tests.docker.docker_run import SIDS, configuration, docker
+from tests.docs.shell import run
+from tools.harness.pages import ROOT
+from tools.harness.waiting import wait_for
+
+pytestmark = [pytest.mark.docker, pytest.mark.slow]
+
+KINDS = {"rm": ["--rm"], "restart": ["--restart=always"], "fixed": []}
+MIXED = dict(zip(SIDS, KINDS, strict=True))
+TOKEN = "-eQUORUMLAB_TOKEN=s3"
+
+
+def start(ensemble, kind, *options, storage="anonymous", order=SIDS):
+    for sid in order:
+        own_kind = MIXED[sid] if kind == "mixed" else kind
+        volume = f"{ensemble.name}-{sid}"
+        mounts = {
+            "named": [f"-v{volume}-data:/data", f"-v{volume}-log:/datalog"],
+            "tmpfs": ["--tmpfs=/data:uid=1000", "--tmpfs=/datalog:uid=1000"],
+            "anonymous": [],
+        }
+        all_options = [*KINDS[own_kind], *mounts[storage], *options]
+        ensemble.run(sid, *all_options, is_fixed=own_kind == "fixed")
+    ensemble.wait_serving()
+
+
+def hint_of(cli, *args):
+    refusal = cli.run(*args)
+    assert refusal.returncode, refusal.stdout
+    return refusal.stderr.partition("→ ")[2]
+
+
+def follow(cli, hint, pattern, typed=""):
+    """Run the command that the pattern's group finds in a hint."""
+    command = re.search(pattern, hint)
+    assert command, hint
+    without_terminal = command[1].replace(" -it ", " -i ")
+    return run(["sh", "-c", without_terminal], ROOT, cli.environment, typed)
+
+
+def client(cli, line):
+    """Run a command in the client that `do` advises without a published port."""
+    return follow(cli, hint_of(cli, "do", "ls /"), r"use (docker exec .*?),", line)
+
+
+def disconnect(ensemble, *sids):
+    for sid in sids:
+        docker("network", "disconnect", ensemble.name, f"{ensemble.name}-{sid}")
+
+
+@pytest.mark.full(but=["mixed"])
+@pytest.mark.parametrize("kind", ["mixed", *KINDS])
+def test_advised_removal_keeps_the_data_on_named_volumes(kind, ensemble, cli):
+    start(ensemble, kind, storage="named")
+    client(cli, "create /kept")
+    follow(cli, hint_of(cli, "down"), r"(.*) removes them and keeps their data")
+    ensemble.wait_removed()
+    assert "repeat the docker run command" in hint_of(cli, "start", "all")
+    cli.ok("down")
+    start(ensemble, kind, storage="named")
+    assert "kept" in client(cli, "ls /")
+
+
+@pytest.mark.full
+@pytest.mark.parametrize("kind", ["restart", "fixed"])
+def test_advised_stop_keeps_the_data_on_anonymous_volumes(kind, ensemble, cli):
+    start(ensemble, kind)
+    client(cli, "create /kept")
+    follow(cli, hint_of(cli, "down"), r"(.*) stops them and keeps their data")
+    ensemble.wait_serving(())
+    cli.ok("start", "all")
+    assert "kept" in client(cli, "ls /")
+
+
+@pytest.mark.full
+@pytest.mark.parametrize(("kind", "storage"), [("rm", "anonymous"), ("fixed", "tmpfs")])
+def test_advised_pause_keeps_data_that_a_stop_deletes(kind, storage, ensemble, cli):
+    start(ensemble, kind, storage=storage)
+    client(cli, "create /kept")
+    hint = hint_of(cli, "down")
+    follow(cli, hint, r"(.*) halts them and keeps their data")
+    cli.ok("resume", "all")
+    ensemble.wait_serving()
+    assert "kept" in client(cli, "ls /")
+    follow(cli, hint, r"no longer need their data, run (.*) and repeat")
+    ensemble.wait_removed()
+    cli.ok("down")
+
+
+@pytest.mark.full
+@pytest.mark.parametrize("storage", ["named", "anonymous"])
+def test_advice_to_create_containers_again_says_if_that_loses_data(
+    storage, ensemble, cli
+):
+    start(ensemble, "mixed", storage=storage)
+    client(cli, "create /kept")
+    hints = hint_of(cli, "cut", "1-2"), hint_of(cli, "do", "ls /")
+    options = [re.search(r"again with (-\w \S+)", hint)[1] for hint in hints]
+    ensemble.remove_containers()
+    start(ensemble, "mixed", *" ".join(options).split(), storage=storage)
+    is_lost = "kept" not in cli.ok("do", "ls /")
+    assert ["start without the data" in hint for hint in hints] == [is_lost] * 2
+    cli.ok("cut", "1-2")
+
+
+def test_reconnected_containers_are_as_before(ensemble, cli):
+    start(ensemble, "mixed", "--link=database:db", order=(3, 2, 1))
+    before = list(map(configuration, ensemble.names))
+    endpoints = list(map(ensemble.endpoint, SIDS))
+    disconnect(ensemble, *SIDS)
+    cli.ok("heal", "--all")
+    assert list(map(configuration, ensemble.names)) == before
+    assert list(map(ensemble.endpoint, SIDS)) == endpoints
+
+
+@pytest.mark.full
+def test_repaired_faults_leave_the_configuration_as_before(ensemble, cli):
+    start(ensemble, "mixed", TOKEN)
+    before = list(map(configuration, ensemble.names))
+    for fault, repair in [
+        ("pause all", "resume all"),
+        ("kill 2,3", "start down"),
+        ("stop 2,3", "start down"),
+        ("partition 1 / rest", "heal --all"),
+        ("partition 1 / 2 / 3 --real", "heal --all"),
+    ]:
+        cli.ok(*fault.split())
+        cli.ok(*repair.split())
+        ensemble.wait_serving()
+        assert list(map(configuration, ensemble.names)) == before, fault
+
+
+@pytest.mark.full
+@pytest.mark.parametrize("kind", ["rm", "restart"])
+def test_advised_restart_revives_servers_with_new_addresses(kind, ensemble, cli):
+    start(ensemble, kind)
+    client(cli, "create /kept")
+    before = list(map(configuration, ensemble.names[1:]))
+    disconnect(ensemble, 2, 3)
+    docker("stop", ensemble.names[0])  # n2 gets its address, and n3 that of n2
+    follow(cli, hint_of(cli, "heal", "--all"), r"(\w+ restart .*?)( does|$)")
+    ensemble.wait_serving((2, 3))
+    assert "kept" in docker("exec", ensemble.names[1], "zkCli.sh", "ls", "/")
+    assert list(map(configuration, ensemble.names[1:])) == before
+
+
+@pytest.mark.full
+def test_limit_is_lifted_from_a_stopped_container_and_spares_the_users(ensemble, cli):
+    start(ensemble, "restart", TOKEN)
+    first, second, _ = ensemble.names
+    docker("update", "--memory=300m", "--memory-swap=300m", second)
+    before = configuration(first), configuration(second)
+    cli.ok("limit", "1", "--cpus", "0.5")
+    assert "docker update" in hint_of(cli, "limit", "2", "--cpus", "0.5")
+    cli.ok("restart", "3")  # this applies every container's faults again
+    cli.ok("kill", "1")
+    cli.ok("heal", "--all")
+    assert configuration(first) == before[0] | {"CpuQuota": -1}  # 0 cannot be set
+    assert configuration(second) == before[1]
+    docker("update", "--cpus=1", first, second)
+
+
+@pytest.mark.full
+def test_no_fault_ends_a_container_that_the_engine_would_remove(ensemble, cli):
+    start(ensemble, "rm", TOKEN)
+    for fault in [
+        "crash 1",
+        "disk 1 --full",
+        "limit 1 --memory 8m",
+        "chaos --faults kill --for 10s",
+    ]:
+        assert "without --rm" in hint_of(cli, *fault.split()), fault
+    ensemble.wait_serving()
+
+
+@pytest.mark.full(but=["no"])
+@pytest.mark.parametrize("restart", ["no", "always"])
+def test_container_that_shares_a_myid_is_named_with_its_error(
+    restart, ensemble, cli, tmp_path
+):
+    lines = ["clientPort=2181", "dataDir=/data", "initLimit=5", "syncLimit=2"]
+    lines += [f"server.{sid}=zk{sid}:2888:3888" for sid in SIDS]
+    (tmp_path / "zoo.cfg").write_text("\n".join(lines))
+    options = f"--restart={restart}", f"-v{tmp_path}/zoo.cfg:/conf/zoo.cfg"
+    shared = f"-v{ensemble.name}-data:/data"
+    ensemble.run(1, *options, shared)
+    ensemble.run(2, *options)
+    ensemble.wait_serving((1, 2))
+    ensemble.run(3, *options, shared)
+    name = ensemble.names[2]
+    query = ("inspect", "-f", "{{.State.ExitCode}} {{.RestartCount}}", name)
+    wait_for(lambda: docker(*query).strip() != "0 0", "its server has exited")
+
+    status = cli.ok("status")
+    assert re.search(rf"{name} .*a server runs there already", status), status
+    assert "no container" not in status
+    assert name in hint_of(cli, "down")
+    assert hint_of(cli, "start", "3").startswith(f"create {name} again")
+    docker("rm", "-fv", name)
+    ensemble.run(3, *options)
+    ensemble.wait_serving()
