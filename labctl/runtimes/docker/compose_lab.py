@@ -200,6 +200,8 @@ def _check_no_member_is_outside(
     for container in engine.call(
         client.containers.list, filters=filters, ignore_removed=True
     ):
+        if container in ours and runs_server(container) and lab_of(container) == name:
+            continue  # it has another server's id
         if hosts := missing & _names_of(container):
             params: dict[str, Any] = {
                 "host": min(hosts),
