@@ -47,7 +47,8 @@ def assert_config_is_that_of_the_service(cli, lab):
         file.write("snapCount=500\n")
     config = cli.ok("config", "1")
     assert config.startswith(f"# quorumlab-{lab}-1:/conf/zoo.cfg\ntickTime=")
-    assert "snapCount" not in config, "the service has not been given it yet"
+    mentions = [line for line in config.splitlines() if "snapCount" in line]
+    assert mentions == ["#   + snapCount=500"], "the service has not been given it yet"
 
 
 @pytest.mark.usefixtures("swarm")
