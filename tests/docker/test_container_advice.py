@@ -153,7 +153,7 @@ def test_advised_restart_revives_servers_with_new_addresses(kind, ensemble, cli)
 @pytest.mark.full
 def test_limit_is_lifted_from_a_stopped_container_and_spares_the_users(ensemble, cli):
     start(ensemble, "restart", TOKEN)
-    first, second, _ = ensemble.names
+    first, second, third = ensemble.names
     docker("update", "--memory=300m", "--memory-swap=300m", second)
     before = configuration(first), configuration(second)
     cli.ok("limit", "1", "--cpus", "0.5")
@@ -163,6 +163,9 @@ def test_limit_is_lifted_from_a_stopped_container_and_spares_the_users(ensemble,
     cli.ok("heal", "--all")
     assert configuration(first) == before[0] | {"CpuQuota": -1}  # 0 cannot be set
     assert configuration(second) == before[1]
+    cli.ok("limit", "3", "--memory", "128m")
+    cli.ok("heal", "--all")  # on a running container
+    assert configuration(third)["Memory"] == int(docker("info", "-f", "{{.MemTotal}}"))
     docker("update", "--cpus=1", first, second)
 
 
@@ -201,7 +204,7 @@ def test_container_that_shares_a_myid_is_named_with_its_error(
     assert re.search(rf"{name} .*a server runs there already", status), status
     assert "no container" not in status
     assert name in hint_of(cli, "down")
-    assert hint_of(cli, "start", "3").startswith(f"create {name} again")
+    assert hint_of(cli, "start", "3").startswith(f"replace {name}")
     docker("rm", "-fv", name)
     ensemble.run(3, *options)
     ensemble.wait_serving()

@@ -140,7 +140,8 @@ def set_limits(client: DockerClient, node: Container, impairments: Impairments) 
         changes |= {"mem_limit": memory, "memswap_limit": memory}
     elif config.get("Memory"):
         total = int(call(client.info)["MemTotal"])
-        changes |= {"mem_limit": total, "memswap_limit": _UNLIMITED}
+        # With cgroup v1, a running container may refuse unlimited swap here.
+        changes |= {"mem_limit": total, "memswap_limit": total}
     if cpus:
         changes["cpu_quota"] = int(cpus * (config.get("CpuPeriod") or _CPU_PERIOD_US))
     elif config.get("CpuQuota"):

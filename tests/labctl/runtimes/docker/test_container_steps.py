@@ -72,7 +72,7 @@ def test_limit_that_the_engine_refuses_leaves_no_fault_to_heal(tmp_path, monkeyp
 @pytest.mark.parametrize(
     ("limits", "lifted"),
     [
-        ({"Memory": 64 << 20}, {"mem_limit": MEMORY, "memswap_limit": -1}),
+        ({"Memory": 64 << 20}, {"mem_limit": MEMORY, "memswap_limit": MEMORY}),
         ({"CpuQuota": 50_000}, {"cpu_quota": -1}),
     ],
 )
