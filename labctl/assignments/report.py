@@ -6,8 +6,8 @@ from enum import StrEnum
 from types import MappingProxyType
 from typing import Any, NamedTuple
 
-from labctl.assignments.recipes.picture import Frame
 from labctl.i18n.text import Text
+from labctl.pictures.client_view.frame import Frame
 from labctl.usercode.source import CodeError
 
 # What a program answered during a check, as JSON.  It is enough to repeat that check

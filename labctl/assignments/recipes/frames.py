@@ -20,18 +20,6 @@ from labctl.assignments.recipes.actions import (
     session_id,
 )
 from labctl.assignments.recipes.calls import short_call_text, source_line
-from labctl.assignments.recipes.picture import (
-    STORAGE,
-    Claim,
-    Client,
-    Frame,
-    Message,
-    Outcome,
-    Status,
-    Storage,
-    Watch,
-    Znode,
-)
 from labctl.assignments.recipes.search import Counterexample, Run
 from labctl.assignments.recipes.server import TreeState
 from labctl.assignments.recipes.specs import ADMIN, Harm
@@ -46,6 +34,18 @@ from labctl.assignments.recipes.world import (
     RunStep,
 )
 from labctl.clients.grammar import SEQUENTIAL
+from labctl.pictures.client_view.frame import (
+    STORAGE,
+    Claim,
+    Client,
+    Frame,
+    Message,
+    Outcome,
+    Status,
+    Storage,
+    Watch,
+    Znode,
+)
 from labctl.usercode.program import printable
 from labctl.usercode.source import Source
 from node.wire.client import EventType

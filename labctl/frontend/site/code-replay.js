@@ -5,7 +5,7 @@
 /** @import {Lesson} from "./code-lesson.js" */
 import { el, fill } from "../core/dom.js";
 import { language, local, t, translations } from "../core/i18n.js";
-import { RecipePicture } from "./recipe-picture.js";
+import { RecipePicture } from "../clients/picture.js";
 
 /** A recipe's run. Position 0 is its start, N is after step N, and the last one shows the violation. */
 export class RecipeReplay {

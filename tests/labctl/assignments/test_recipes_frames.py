@@ -6,10 +6,10 @@ import pytest
 
 import labctl.commands  # noqa: F401  (declares the commands)
 from labctl.assignments.check import TRACKS, check
-from labctl.assignments.recipes.picture import Claim, Watch
 from labctl.assignments.track import no_progress
 from labctl.execution.sandbox import Sandbox
 from labctl.i18n.text import CATALOG
+from labctl.pictures.client_view.frame import Claim, Watch
 from tests.labctl.assignments.recipes import WRONG_RECIPES, check_text, source_of
 
 RECIPE_BY_HARM = {kind: name for name, (kind, *_) in WRONG_RECIPES.items()}

@@ -1,8 +1,8 @@
 // The picture of a recipe's run: clients on the left, znodes on the right, and wires between them.
-/** @import {Frame} from "./recipe-parts.js" */
+/** @import {Frame} from "./cards.js" */
 import { el, fill, svg } from "../core/dom.js";
 import { t } from "../core/i18n.js";
-import { STORAGE, clientCard, storageBox, znodeRow } from "./recipe-parts.js";
+import { STORAGE, clientCard, storageBox, znodeRow } from "./cards.js";
 
 /** @typedef {{client: string, path: string, kind: string, isHarmed?: boolean}} Wire */
 

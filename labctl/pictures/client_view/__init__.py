@@ -1,0 +1,1 @@
+"""The picture of clients, their sessions and the tree."""
