@@ -492,6 +492,8 @@ class TxnsProposed(NamedTuple):
     # In a lab, for a small batch: "set /x 2"; "set" if private; "" without a znode.
     requests: tuple[str, ...] = ()
     sessions: tuple[int, ...] = ()  # that sent them
+    # In a lab, unless it is under load: what each does; see `node.wire.txn_changes`.
+    changes: tuple[str, ...] = ()
 
 
 class TxnsLogged(NamedTuple):

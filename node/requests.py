@@ -43,6 +43,7 @@ from node.wire.quorum import (
     sessions_moved_packet,
 )
 from node.wire.txn import Proposal, summary_of, with_digest
+from node.wire.txn_changes import encode_changes
 
 EXPIRY_BATCH_MAX = 128  # expired sessions closed per batch
 EPHEMERALS_PER_SESSION_COST = 100  # as much work as closing one session
@@ -333,12 +334,12 @@ class Requests:
         wall_ms = self.env.wall_ms()
         prepare = self.preparer.prepare
         proposals: list[Proposal] = []
-        describe = self.proposed.in_lab and self.proposed.has_room(len(requests))
+        describe = self.proposed.in_lab and self.proposed.reserve_changes(len(requests))
         for zxid, request in enumerate(requests, first):
             entry = prepare(request, zxid, wall_ms)
             proposals.append(Proposal(zxid, entry))
             if describe:  # here, because the next request may change an ACL
-                self._summarize(zxid, entry, request.session)
+                self._describe(zxid, entry, request.session, len(requests))
             if request.op == Op.RECONFIG:
                 break
         if self.tracker.now_ms >= self.digest_due_ms:
@@ -350,10 +351,12 @@ class Requests:
                 self.env.publish(note(excess))
         return proposals
 
-    def _summarize(self, zxid: int, entry: bytes, session: int) -> None:
-        """Keep a write's summary, such as `create /a 1`, for a lab's narration."""
-        summary = summary_of(entry, self.preparer.is_public)
-        self.proposed.summaries[zxid] = summary, session
+    def _describe(self, zxid: int, entry: bytes, session: int, batch_size: int) -> None:
+        """Keep a write's changes and its summary, such as `create /a 1`, for a lab."""
+        is_public = self.preparer.is_public
+        self.proposed.changes[zxid] = encode_changes(entry, is_public)
+        if self.proposed.has_room(batch_size):
+            self.proposed.summaries[zxid] = summary_of(entry, is_public), session
 
     def _add_digest(self, batch: list[Proposal]) -> None:
         """Attach the expected tree digest to a batch's last transaction."""

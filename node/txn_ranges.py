@@ -15,7 +15,11 @@ from node.events import TxnsCommitted, TxnsLogged, TxnsProposed
 WRITE_EVENTS_DELAY_MS = 20  # how long writes are gathered when there are many
 UNBATCHED_EVENTS_MAX = 10  # this many publications per window need no batching
 WINDOW_MS = 100
-DESCRIBED_TXNS_MAX = 8  # a larger batch is published without its contents
+DESCRIBED_TXNS_MAX = 8  # a larger batch is published without its requests
+# A herd of clients makes larger batches, and the lab's picture needs their changes.
+# The budget keeps lasting load from paying for that.
+BURST_TXNS_MAX = 64
+BURST_BUDGET = 2000  # transactions in the life of a process
 
 
 class TxnRange:
@@ -48,16 +52,30 @@ class ProposedRange(TxnRange):
         super().__init__(TxnsProposed)
         self.in_lab = in_lab
         self.summaries: dict[int, tuple[str, int]] = {}  # request and session, by zxid
+        self.changes: dict[int, str] = {}  # by zxid
+        self._burst_budget = BURST_BUDGET
 
     def has_room(self, count: int) -> bool:
         """Return whether this many more transactions fit within the summary limit."""
         return self.txns + count <= DESCRIBED_TXNS_MAX
 
+    def reserve_changes(self, count: int) -> bool:
+        """Return whether to record the changes of this many more transactions."""
+        if self.has_room(count):
+            return True
+        if self.txns + count > BURST_TXNS_MAX or count > self._burst_budget:
+            return False
+        self._burst_budget -= count
+        return True
+
     def take(self) -> TxnsProposed:
         """Return the event for this range, and start a new one."""
         event: TxnsProposed = super().take()
         summaries, self.summaries = self.summaries, {}
+        changes, self.changes = self.changes, {}
         zxids = range(event.first, event.last + 1)
+        if all(zxid in changes for zxid in zxids):
+            event = event._replace(changes=tuple(changes[zxid] for zxid in zxids))
         if not all(zxid in summaries for zxid in zxids):
             return event
         requests, sessions = zip(*(summaries[zxid] for zxid in zxids), strict=True)

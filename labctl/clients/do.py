@@ -54,7 +54,7 @@ from labctl.errors import (
 )
 from labctl.events.states import LEADING, OBSERVING
 from labctl.events.verdict import SecondEnsemble, Standalone
-from labctl.faults.client_faults import trace_clients
+from labctl.faults.client_faults import trace_clients, trace_watches
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.status import NodeView, verdict
@@ -115,12 +115,13 @@ def do(lab: OpenLab, options: DoOptions) -> SessionReplies:
 
 def do_as_named_client(lab: OpenLab, options: DoOptions, name: str) -> SessionReplies:
     """Execute each client command in the persistent session of a named client."""
-    for line in options.lines:
-        parse_command(line)
+    commands = [parse_command(line) for line in options.lines]
     sids = nodes_to_try(lab, options.node)
     spec = ClientSpec(lab.topology.lab, name, sids, options.timeout_ms)
     if clock.current_virtual():  # so that `why` knows each write and watch
         trace_clients(lab)
+    elif any(command.watch or command.kind == "watch" for command in commands):
+        trace_watches(lab)
     notices = []
 
     def report(notice: Notice) -> None:

@@ -3,6 +3,7 @@
 import asyncio
 import contextlib
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Sequence
+from textwrap import shorten
 from typing import Any, TypeVar
 
 from labctl.clients.client import AllServersDown, Client, ConnectionLost
@@ -25,6 +26,7 @@ from labctl.system import clock
 T = TypeVar("T")
 SESSION_MS = 10_000
 TIMEOUT_S = 10.0  # how long a person waits for one answer
+_NAMES_MAX = 80  # characters of a listing that are recorded
 
 
 def nodes_by_port(lab: OpenLab) -> dict[int, int]:
@@ -209,6 +211,8 @@ def record_result(lab: OpenLab, result: CommandResult, client: str) -> None:
         f"ok {result.call.zxid:#x}" if result.ok else result.result,
         clock.now_ms() - result.took_ms,
         result.took_ms,
+        result.call.session,
+        shorten(" ".join(sorted(result.call.names)), _NAMES_MAX, placeholder=" …"),
     )
     lab.recorder.record(event)
 

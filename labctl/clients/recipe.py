@@ -16,9 +16,10 @@ from labctl.console.console import Console
 from labctl.console.results import Json, Result
 from labctl.errors import BROKEN, DONE
 from labctl.events.lab_events import RecipeDone
+from labctl.faults.client_faults import trace_watches
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
-from labctl.system import clock
+from labctl.system import clock, revision
 from node.wire.client import Err
 
 _SESSION_MS = 20_000
@@ -114,6 +115,8 @@ class _LockRound:
 
 def lock(lab: OpenLab, count: int, *, use_queue: bool) -> "LockCost":
     """Run one round of a lock recipe, and measure its cost."""
+    if revision.applies(3):
+        trace_watches(lab)
     work = _LockRound(lab, count).run(use_queue=use_queue)
     cost = clock.run(
         with_timeout(work, lab.topology.sids, 15 + count * 0.5, writes=True)

@@ -27,6 +27,7 @@ LEDGER_FILE = "faults.json"
 TOKEN_FILE = "token"  # noqa: S105  (a file's name)
 STEPPING_MARKER = "stepping"  # this file exists while step mode is on
 TRACING_MARKER = "tracing"  # this file exists while clients are traced
+WATCHES_MARKER = "watches"  # and this one while their watches are
 
 # One node's commands, by their kind ("link-faults", …), in the form that it accepts.
 CommandsByKind = dict[str, list[dict[str, Any]]]
@@ -202,7 +203,11 @@ def is_wire_watched(folder: Path, *, now: bool = False) -> bool:
 
 def switches(folder: Path) -> dict[str, bool]:
     """Return whether each mode of the lab's nodes is on, by its kind of command."""
-    markers = {"step": STEPPING_MARKER, "client-trace": TRACING_MARKER}
+    markers = {
+        "step": STEPPING_MARKER,
+        "client-trace": TRACING_MARKER,
+        "watch-trace": WATCHES_MARKER,
+    }
     return {kind: (folder / name).exists() for kind, name in markers.items()}
 
 

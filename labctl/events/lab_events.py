@@ -138,6 +138,8 @@ class ClientDid(NamedTuple):
     result: str  # "ok …", or the error's name; "unknown" if the answer was lost
     began_ms: float  # wall clock
     took_ms: float
+    session: int = 0  # 0: none, or not recorded
+    children: str = ""  # the first names that `children` returned, space-separated
 
 
 class RecipeDone(NamedTuple):

@@ -3,11 +3,12 @@
 Every node gets the same fault, so it follows a client to whichever server it moves.
 """
 
+from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 from typing import Any
 
-from labctl.config.fault_ledger import TRACING_MARKER
+from labctl.config.fault_ledger import TRACING_MARKER, WATCHES_MARKER
 from labctl.config.topology import CONTAINERS
 from labctl.errors import NO_MATCH, TIMED_OUT, USAGE, LabError
 from labctl.events.fault_kinds import ALL_CLIENTS, CLIENT_FAULTS, ClientFault
@@ -122,6 +123,16 @@ def trace_clients(lab: OpenLab) -> None:
     (lab.folder / TRACING_MARKER).touch()
     for sid in lab.nodes(UP):
         lab.admin.send(sid, "client-trace", {"on": True})
+
+
+def trace_watches(lab: OpenLab) -> None:
+    """Make the nodes publish every client's watches from now on, for the picture."""
+    for sid in lab.nodes(UP):
+        if sid not in lab.topology.java:
+            # An older server lacks the command, and so does one that takes no faults.
+            with suppress(LabError):
+                lab.admin.send(sid, "watch-trace", {"on": True})
+                (lab.folder / WATCHES_MARKER).touch()
 
 
 def _apply_to_sessions(

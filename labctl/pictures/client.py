@@ -28,7 +28,6 @@ class Clients:
     def __init__(self) -> None:
         self.receipts: list[Receipt] = []
         self.sent = 0  # messages; their numbers are negative, unlike the servers'
-        self.numbered = 0  # clients
         self.sessions = Sessions()
         # A real server may publish a proposal after the client has the reply.
         self.unproposed_zxids: list[int] = []
@@ -65,27 +64,20 @@ class Clients:
                 status = "lost" if lost else told
                 self.receipts[index] = receipt | {"status": status, "told": told}
 
-    def _name_of(self, session: int) -> str:
-        """Return the name of a session's client; an unknown one gets a new number."""
-        if session in self.sessions.names:
-            return self.sessions.names[session]
-        self.numbered += 1
-        if session in self.sessions.servers:
-            self.sessions.names[session] = str(self.numbered)
-        return str(self.numbered)
-
     def _sender_of(self, event: ClientDid) -> str:
         """Return who got a reply: `do` and `sh` use their server's newest session."""
         servers = self.sessions.servers
         sessions = [session for session, sid in servers.items() if sid == event.node]
         is_known = sessions and event.client in ("do", "sh")
-        return client_of(event) or self._name_of(sessions[-1] if is_known else 0)
+        return client_of(event) or self.sessions.name_of(
+            sessions[-1] if is_known else 0
+        )
 
     def _request(
         self, number: int, write: Write, via_sid: int, leader: int
     ) -> list[Message]:
         receipt = new_receipt(write.label, "waiting", write.zxid, write.path)
-        receipt |= {"client": self._name_of(write.session), "node": via_sid}
+        receipt |= {"client": self.sessions.name_of(write.session), "node": via_sid}
         self.receipts = [*self.receipts, receipt]
         hops = [(CLIENT, via_sid)]
         if via_sid != leader:

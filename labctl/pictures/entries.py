@@ -6,7 +6,7 @@ made here, so both show the same. `frontend/core/types.js` describes the fields.
 
 from collections.abc import Mapping
 from copy import copy, deepcopy
-from typing import Any, Self
+from typing import Any, Self, TypeVar
 
 from labctl.console.line import Line
 from labctl.events.causes import CauseTracker
@@ -17,6 +17,7 @@ from labctl.narration.narrator.narrate import narrate
 from labctl.pictures.alarms import Alarm, Alarms
 from labctl.pictures.captions import Captions
 from labctl.pictures.client import Clients
+from labctl.pictures.client_view.view import ClientView
 from labctl.pictures.frames import Frames
 from labctl.pictures.log_rows import LogRows
 from labctl.pictures.messages import Arrow, Messages
@@ -41,6 +42,7 @@ _ROUTINE_REASONS = {
 }
 _COPIED_PARTS = ("causes", "captions", "frames", "rows", "writes", "clients", "alarms")
 
+T = TypeVar("T")
 Entry = dict[str, Any]
 
 
@@ -60,14 +62,17 @@ class Entries:
         self.writes = Writes()
         self.clients = Clients()
         self.alarms = Alarms()
+        self.client_view = ClientView()
 
     def fork(self) -> Self:
         """Return an independent copy; records and cluster states are shared."""
         fork = copy(self)
         for name in _COPIED_PARTS:
-            part = copy(getattr(self, name))
-            vars(part).update({key: copy(value) for key, value in vars(part).items()})
-            setattr(fork, name, part)
+            setattr(fork, name, _copy_part(getattr(self, name)))
+        fork.clients.sessions = _copy_part(self.clients.sessions)
+        view = fork.client_view = _copy_part(self.client_view)
+        view.trees = _copy_part(view.trees)
+        view.sessions = _copy_part(view.sessions)
         fork.messages = deepcopy(self.messages)
         return fork
 
@@ -80,7 +85,7 @@ class Entries:
         before = self.state
         self.state = advance(before, record)
         self.writes.update(record, before, self.state)
-        self.rows.update(self.state)
+        self.rows.update(self.state, self.writes)
         caption = self.captions.update(record, line, self.state, self.writes)
         messages = self.clients.update(self.number, record, self.writes.proposed)
         self.alarms.update(record, self.state, self.writes)
@@ -88,7 +93,11 @@ class Entries:
         caption = self.alarms.caption_beside_banner(record, caption)
         for number, arrow in self.messages.update(self.number, record, self.state):
             messages.append(self._message_to_json(number, arrow))
+        client_caption = self.client_view.update(
+            record, self.state, self.writes, self.clients.sessions, caption
+        )
         extra_fields = {
+            "clients": self.client_view.fields,
             "receipts": self.clients.receipts,
             "majorities": self.captions.elections.majorities,
             "marks": self.captions.elections.marks,
@@ -102,6 +111,8 @@ class Entries:
             "cause": self.causes.add(record),
             "line": line and _line_to_json(record, line),
             "caption": caption and _caption_to_json(record, caption),
+            "clientCaption": client_caption
+            and _caption_to_json(record, client_caption),
             "messages": messages,
         }
         entry: Entry = {"ms": round(record.at_ms - self.began_ms)}
@@ -145,6 +156,13 @@ class Entries:
         return blocks(writes)
 
 
+def _copy_part(part: T) -> T:
+    """Copy an object and its containers, whose items must be immutable."""
+    fork = copy(part)
+    vars(fork).update({key: copy(value) for key, value in vars(part).items()})
+    return fork
+
+
 def event_purpose(event: object) -> str:
     """Return the topic by which the page colours an event."""
     return _PURPOSE_BY_MESSAGE.get(topic_of(event), "sync")
@@ -170,6 +188,8 @@ def _caption_to_json(record: Record, caption: Caption) -> Entry:
     }
     if caption.why and caption.why.key in _ROUTINE_REASONS:
         entry["routine"] = True
+    if caption.series:
+        entry["series"] = caption.series
     if caption.silence:
         entry["silence"] = caption.silence
     return entry

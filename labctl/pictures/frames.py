@@ -28,6 +28,7 @@ from node.zxid import show
 
 Scene = dict[str, Any]
 SERVER_FIELDS = ("servers", "votes", "logs", "blocks")  # these change server by server
+_MERGED_FIELDS = (*SERVER_FIELDS, "clients")  # a change lists only the keys that differ
 
 
 class Frames:
@@ -37,7 +38,7 @@ class Frames:
         self.previous = ClusterState({})
         self.writes_version = 0
         self.last_established: NodeState | None = None  # at its LeaderEstablished
-        self.scene: Scene = {name: {} for name in SERVER_FIELDS}
+        self.scene: Scene = {name: {} for name in _MERGED_FIELDS}
 
     def update(
         self, record: Record, state: ClusterState, writes: Writes, extra_fields: Scene
@@ -46,6 +47,8 @@ class Frames:
         if isinstance(record.event, LeaderEstablished):
             self.last_established = state.peers.get(record.node)
         fields = dict(extra_fields)
+        merged_fields = self._per_server_fields(state, writes)
+        merged_fields["clients"] = fields.pop("clients")
         is_write = isinstance(record.event, TxnsProposed | TxnsLogged | TxnsCommitted)
         peer = state.peers.get(record.node)
         is_routine = is_write and not (peer and peer.held_commits)
@@ -58,9 +61,9 @@ class Frames:
             for name, value in fields.items()
             if name not in self.scene or self.scene[name] != value
         }
-        for name, by_server in self._per_server_fields(state, writes).items():
+        for name, parts in merged_fields.items():
             shown_value = self.scene[name]
-            changed = {k: v for k, v in by_server.items() if shown_value.get(k) != v}
+            changed = {k: v for k, v in parts.items() if shown_value.get(k) != v}
             if changed:
                 changes[name] = changed
         self.previous = state
@@ -110,7 +113,7 @@ class Frames:
 def apply_changes(scene: Scene, changes: Scene) -> Scene:
     """Return a new scene with the changes applied, as the page does."""
     merged = scene | changes
-    for name in SERVER_FIELDS:
+    for name in _MERGED_FIELDS:
         if name in changes:
             merged[name] = scene.get(name, {}) | changes[name]
     return merged

@@ -40,6 +40,7 @@ def html(
         "lang": lang,
         "at": at or opening_record_number(run),
         "entries": _compress_json(timeline),
+        "subject": "clients" if entries.client_view.has_coordination else "servers",
         "rows": entries.rows.rows(),
         "diagram": _compress_json(diagram(layout(run, Scope(scope.first, last)), lang)),
     }

@@ -3,6 +3,7 @@
 import itertools
 
 from labctl.events.cluster_state import ClusterState
+from labctl.pictures.writes import Writes
 from node.zxid import counter_of, epoch_of
 
 ROWS_MAX = 120  # the newest
@@ -16,8 +17,10 @@ class LogRows:
     def __init__(self) -> None:
         self.spans: set[tuple[int, int]] = set()
         self.last: ClusterState | None = None
+        self.names: dict[int, str] = {}  # of writes, by zxid
+        self.writes_version = 0
 
-    def update(self, state: ClusterState) -> None:
+    def update(self, state: ClusterState, writes: Writes) -> None:
         """Add the ranges of every log that changed since the previous state."""
         for sid, peer in state.peers.items():
             before = self.last.peers.get(sid) if self.last else None
@@ -25,14 +28,23 @@ class LogRows:
                 for spans in (peer.log.logged, peer.log.committed, peer.log.cut):
                     self.spans.update(spans)
         self.last = state
+        if writes.version != self.writes_version:
+            self.writes_version = writes.version
+            self._name_writes(writes)
         if len(self.spans) > 2 * _SPANS_MAX:
             newest = sorted(self.spans, key=lambda span: span[1])[-_SPANS_MAX:]
             self.spans = set(newest)
 
-    def rows(self) -> list[tuple[int, str]]:
-        """Return the last zxid and the label of the newest rows, oldest first."""
+    def _name_writes(self, writes: Writes) -> None:
+        self.names |= {zxid: write.label for zxid, write in writes.by_zxid.items()}
+        for zxid in sorted(self.names)[:-ROWS_MAX]:
+            del self.names[zxid]
+
+    def rows(self) -> list[tuple[int, str, str]]:
+        """Return the last zxid, label and write of the newest rows, oldest first."""
         spans = self.spans
-        edges = sorted({edge for first, last in spans for edge in (first, last + 1)})
+        bounds = [*spans, *((zxid, zxid) for zxid in self.names)]
+        edges = sorted({edge for first, last in bounds for edge in (first, last + 1)})
         rows = [
             range(low, high)
             for low, high in itertools.pairwise(edges[-2 * ROWS_MAX :])
@@ -40,7 +52,10 @@ class LogRows:
         ]
         if sum(row.stop - row.start for row in rows) <= SINGLE_ROWS_MAX:
             rows = [range(zxid, zxid + 1) for row in rows for zxid in row]
-        return [(row[-1], _label(row[0], row[-1])) for row in rows[-ROWS_MAX:]]
+        return [
+            (row[-1], _label(row[0], row[-1]), self.names.get(row[-1], ""))
+            for row in rows[-ROWS_MAX:]
+        ]
 
 
 def _label(first: int, last: int) -> str:

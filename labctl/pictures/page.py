@@ -18,7 +18,7 @@ FRONTEND_DIR = Path(__file__).parents[1] / "frontend"
 _MODULE_ROOT = "quorumlab/"  # a module in a data: URL cannot import by a relative path
 _IMPORT_RE = re.compile(r'^((?:import [^;]*? from |import )")(\.[^"]+)"', re.MULTILINE)
 _URL_ESCAPES = str.maketrans({"%": "%25", "#": "%23", "\n": "%0A", "?": "%3F"})
-_STYLE_FOLDERS = ("pages", "picture", "stage")
+_STYLE_FOLDERS = ("pages", "picture", "clients", "stage")
 
 
 def page(name: str, data: Mapping[str, Any], title: str, head: str = "") -> str:

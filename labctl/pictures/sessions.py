@@ -11,6 +11,18 @@ class Sessions:
         self.servers: dict[int, int] = {}  # by session, the newest last
         self.names: dict[int, str] = {}  # by session
         self._awaited_name = ""  # of the client that the current command is for
+        self._numbered = 0  # clients without a name
+
+    def name_of(self, session: int) -> str:
+        """Return the name of a session's client; an unknown one gets a new number."""
+        if session in self.names:
+            return self.names[session]
+        self._numbered += 1
+        while str(self._numbered) in self.names.values():  # as in `--client 1`
+            self._numbered += 1
+        if session in self.servers:
+            self.names[session] = str(self._numbered)
+        return str(self._numbered)
 
     def update(self, record: Record) -> None:
         """Apply one record."""

@@ -20,6 +20,7 @@ class Caption(NamedTuple):
     what: Text
     why: Text | None
     silence: tuple[int, int] | None = None  # who has timed out, waiting for whom
+    series: str = ""  # it replaces the caption before it, if that is of the same series
 
 
 def caption(name: str, why: str = "", /, **params: object) -> Caption:

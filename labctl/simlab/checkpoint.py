@@ -27,7 +27,8 @@ MEMORY_CHECKPOINTS_MAX = 12  # the same in memory, where they cost less
 Files = dict[str, bytes]  # by their paths in the lab
 # What commands and servers write into a lab's folder.
 _STATE_PATTERN = re.compile(
-    r"lab\.json|faults\.json|stepping|tracing|wire|load\.log|clients/|histories/|n"
+    r"lab\.json|faults\.json|stepping|tracing|watches|wire|"
+    r"load\.log|clients/|histories/|n"
 )
 _LOG_NAMES = ("events.jsonl", "lab.jsonl", "node.log")
 _SIGNATURE_BYTES = 32

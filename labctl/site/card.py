@@ -33,6 +33,9 @@ from labctl.i18n.quoting import join_command
 from labctl.i18n.text import Text, text
 from node.events import Record
 
+# An exercise about one of these opens on the picture of clients.
+_CLIENT_CONCEPTS = {"session", "ephemeral", "watch", "version"}
+
 Json = dict[str, Any]
 
 
@@ -66,6 +69,7 @@ def card(lang: str, sids: tuple[int, ...], shown: Sequence[Record]) -> Json | No
         "student": "" if active.student == DEFAULT_STUDENT else active.student,
         "untouched": len(active.journal) == 1,
         "title": exercise.title.render(lang, {}),
+        "subject": "clients" if _CLIENT_CONCEPTS & {*exercise.concepts} else "servers",
         "step": exercise.steps.index(step) + 1,
         "steps": len(exercise.steps),
         "text": step.say.render(lang, params),

@@ -4,6 +4,7 @@ Some comments in a chapter are meant for the browser:
 
     <!-- choices: n1 | *n3 | nobody -->    buttons for a prediction; * is right
     <!-- start: up -->    the lab to show beside this card; `down` for none
+    <!-- picture: clients -->    the picture from here on; at first it is `servers`
     <!-- outcome -->    marks the last prediction here, as its "Answer" does
     <!-- output -->    the text explains the narration of the commands above: show it
     <!-- terminal --> … <!-- /terminal -->    terminal-only text, which is omitted
@@ -59,6 +60,7 @@ _FIGURE = re.compile(
 _CODE_PATTERN = re.compile(r"<!-- code: (\w+) -->")
 _CHOICES_PATTERN = re.compile(r"<!-- choices: (.*?) -->")
 _START_PATTERN = re.compile(r"<!-- start: (.*?) -->")
+_PICTURE_PATTERN = re.compile(r"<!-- picture: (clients|servers) -->")
 # `up` replaces the lab by itself, and the page has its own button for exports.
 _TERMINAL_COMMANDS = ("labctl down ", "labctl export ")
 _RUN_BUTTON = re.compile(r'class="run"[^>]*>labctl (.*?)</button>')
@@ -83,6 +85,7 @@ def chapter(path: Path) -> dict[str, Any]:
         markup = [_make_interactive(block, path.parent, lang) for block in blocks]
         cards += [{"heading": heading, "html": html} for html in _fill_cards(markup)]
     _add_needed_commands(cards)
+    _add_subjects(cards)
     return {"id": _chapter_id(path.name), "title": title.lstrip("# "), "cards": cards}
 
 
@@ -90,6 +93,15 @@ def _chapter_id(link: str) -> str | None:
     """Return the id of the chapter that a file name or link names, if any."""
     match = _CHAPTER_FILE.fullmatch(link)
     return match["id"] if match else None
+
+
+def _add_subjects(cards: list[dict[str, Any]]) -> None:
+    """Give each card the subject of its picture."""
+    subject = "servers"
+    for card in cards:
+        if choice := _PICTURE_PATTERN.search(card["html"]):
+            subject = choice[1]
+        card["subject"] = subject
 
 
 def _add_needed_commands(cards: list[dict[str, Any]]) -> None:

@@ -17,6 +17,7 @@ from labctl.console.console import Console
 from labctl.errors import USAGE, CodeTooLarge
 from labctl.execution.sandbox import Sandbox
 from labctl.i18n.text import ENGLISH, LANGUAGES, Text, text
+from labctl.pictures.json_data import to_json
 from labctl.shipped import SHIPPED
 from labctl.usercode.source import SIZE_MAX, Source
 from node import rules
@@ -120,26 +121,9 @@ def _failure(failure: Failure, positions: list[int]) -> Json:
         "printed": call.printed if call else failure.printed,
         "line": failure.line or (call.line if call else 0),
         "hint": _translations_of(failure.hint),
-        "frames": _plain(failure.frames) if failure.steps else [],
-        "decision": _plain(decision),
+        "frames": to_json(failure.frames) if failure.steps else [],
+        "decision": to_json(decision),
     }
-
-
-def _plain(value: Any) -> Any:
-    """Convert named tuples and their texts to JSON, with JavaScript's field names."""
-    if isinstance(value, Text):
-        return _translations_of(value)
-    if hasattr(value, "_asdict"):
-        fields = value._asdict().items()
-        return {_camel_case(name): _plain(field) for name, field in fields}
-    if isinstance(value, tuple):
-        return [_plain(item) for item in value]
-    return value
-
-
-def _camel_case(name: str) -> str:
-    first, *others = name.split("_")
-    return first + "".join(map(str.title, others))
 
 
 def _current_step() -> Json:

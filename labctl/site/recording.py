@@ -11,7 +11,7 @@ from labctl.pictures.entries import Entries, Entry
 from labctl.pictures.frames import Scene
 from labctl.site.link import SEED
 
-_UNUSED_FIELDS = ("votes", "logs")  # only the protocol views show these
+_UNUSED_FIELDS = ("votes", "logs", "clients")  # a story shows only the servers
 
 
 def record(

@@ -43,7 +43,8 @@ SERVER_DATA = _any_of(
 LAB = Layout(
     files=_any_of(
         r"lab\.jsonl?|(faults|compose)\.json|clock\.jsonl|load\.log|forwarding\.pid",
-        r"token|web-token|owner|ending|archived|pending|stepping|tracing|wire|image-name",
+        r"token|web-token|owner|ending|archived|pending|image-name",
+        r"stepping|tracing|watches|wire",
         _CLIENT,
         _HISTORY,
         r"sim/(script\.json|still\.json|key|busy|\d+\.snapshot|backup/\d+)",

@@ -7,7 +7,8 @@ that marker does not depart.
 - Before revision 2, a command waited out a patient lab's timeouts, restarted servers in
   the order of their ids, and let a slow sync or a lost message outlast its fault.
 - Before revision 3, a command waited for servers whose files keep them apart, and left
-  its other servers down after one had failed to start or to settle.
+  its other servers down after one had failed to start or to settle. `recipe` did not
+  have its watches recorded.
 """
 
 from collections.abc import Callable, Iterator

@@ -24,6 +24,7 @@ from node.fault_events import (
     ClientDisconnected,
     ClientFaultCleared,
     ClientFaultSet,
+    ClientWrote,
     SessionRevoked,
 )
 from node.faults.active import ActiveFaults
@@ -34,6 +35,7 @@ from node.faults.client_fault import (
     parse_session,
 )
 from node.faults.client_proxy import ClientProtocol, ClientProxy
+from node.faults.client_trace import TraceMode
 from node.faults.commands import CommandRefused, document
 from node.faults.shared_count import SharedCount
 from node.server import Server
@@ -66,7 +68,7 @@ class ClientFaults:
         self.publish: Callable[[Note], object] = owner.publish
         self.counts = counts
         self.rng = rng
-        self.tracing = False  # proxies also publish writes and watches
+        self.tracing: set[TraceMode] = set()
         self.proxies: dict[ClientProxy, None] = {}
         self._active: ActiveFaults[ClientFault] = ActiveFaults(
             "client faults", FAULTS_MAX, self.clear
@@ -79,7 +81,16 @@ class ClientFaults:
     @property
     def needs_proxies(self) -> bool:
         """Whether any new message could be affected or traced."""
-        return self.tracing or len(self._active.by_id) > len(self._used_up_ids)
+        return bool(self.tracing) or len(self._active.by_id) > len(self._used_up_ids)
+
+    def publish_trace(self, published: Note) -> None:
+        """Publish what a proxy has traced, if a mode that is on covers it."""
+        if isinstance(published.event, ClientWrote):
+            if "clients" not in self.tracing:
+                return
+        elif "watches" in self.tracing:  # a watch must follow the writes before it
+            self.owner.server.publish_txn_ranges()
+        self.publish(published)
 
     def connected(self, client: ClientProtocol) -> None:
         """Put a proxy in front of a connection, if one is needed."""
@@ -211,16 +222,19 @@ class ClientFaults:
 
 
 class ClientTracing:
-    """The command `{"on": true}`: publish every client's writes and watches."""
+    """The command `{"on": true}`: turn one mode of tracing on."""
 
-    def __init__(self, faults: ClientFaults) -> None:
+    def __init__(self, faults: ClientFaults, mode: TraceMode) -> None:
         self.faults = faults
+        self.mode = mode
 
     def handle(self, body: bytes) -> dict[str, bool]:
         """Turn tracing on or off."""
         match document(body):
-            case {"on": bool(on)}:
-                self.faults.tracing = on
+            case {"on": True}:
+                self.faults.tracing.add(self.mode)
+            case {"on": False}:
+                self.faults.tracing.discard(self.mode)
             case _:
                 raise CommandRefused('expected {"on": true} or {"on": false}')
         self.faults.update_proxies()
@@ -232,4 +246,4 @@ class ClientTracing:
 
     def list_active(self) -> dict[str, bool]:
         """Return whether tracing is on."""
-        return {"on": self.faults.tracing}
+        return {"on": self.mode in self.faults.tracing}

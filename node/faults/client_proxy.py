@@ -16,7 +16,7 @@ from typing import Any, Protocol
 
 from node.clients.connection import GREETING, OPEN, Connection
 from node.clients.handshake import FOUR_LETTER_WORDS
-from node.effects import EXTERNAL_CAUSE, note
+from node.effects import EXTERNAL_CAUSE, Note, note
 from node.fault_events import ClientIsolated, MessageDelayed, ReplyLost, RequestLost
 from node.faults.client_fault import (
     EVENTS,
@@ -41,7 +41,7 @@ from node.faults.client_queue import (
     MessageQueue,
     QueueCallbacks,
 )
-from node.faults.client_trace import ConnectionTrace
+from node.faults.client_trace import ConnectionTrace, TraceMode
 from node.wire import limits
 from node.wire.client import Xid, unpack_connect_request
 from node.wire.jute import INT, MalformedRecord
@@ -73,6 +73,10 @@ class ProxyTable(FaultTable, Protocol):
     """The node's client faults, with the proxies that are in place."""
 
     proxies: dict["ClientProxy", None]
+    tracing: set[TraceMode]
+
+    def publish_trace(self, published: Note) -> None:
+        """Publish a traced write or watch."""
 
 
 class ClientProxy(asyncio.Protocol):
@@ -105,7 +109,7 @@ class ClientProxy(asyncio.Protocol):
                 self._deliver_response,
             ),
         )
-        self._trace = ConnectionTrace(table.publish)
+        self._trace = ConnectionTrace(table.publish_trace)
         self._unparsed_bytes = bytearray().join(self.conn.waiting)
         self.conn.waiting.clear()
         self._awaits_handshake = self.conn.state == GREETING

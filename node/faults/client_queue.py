@@ -17,7 +17,6 @@ class FaultTable(Protocol):
     """The interface to the node's client faults that a connection's queue uses."""
 
     rng: Random
-    tracing: bool
     publish: Callable[[Note], object]
 
     @property

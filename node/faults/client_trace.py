@@ -1,6 +1,7 @@
-"""Publishes one connection's writes and watches, for the timeline of a test."""
+"""Publishes one connection's writes and watches, for timelines and pictures."""
 
 from collections.abc import Callable
+from typing import Literal
 
 from node.effects import EXTERNAL_CAUSE, Note, note
 from node.fault_events import ClientWrote, WatchFired, WatchRequested
@@ -11,6 +12,8 @@ from node.faults.client_messages import (
     summarize_reply,
 )
 from node.wire.client import Xid
+
+TraceMode = Literal["clients", "watches"]  # "clients" covers writes and watches
 
 
 class ConnectionTrace:

@@ -150,7 +150,8 @@ class Node:
         self.client_port.on_connect = client_faults.connected
         handlers: dict[str, CommandHandler] = {
             "client-faults": client_faults,
-            "client-trace": ClientTracing(client_faults),
+            "client-trace": ClientTracing(client_faults, "clients"),
+            "watch-trace": ClientTracing(client_faults, "watches"),
             "link-faults": self.link_faults,
             "glance": TreeQuery(lambda: self.service.tree),
             "node-faults": self.node_faults,

@@ -112,7 +112,7 @@ def digest_in(entry: bytes) -> int | None:
 def _record_end(entry: bytes) -> int:
     """Return the offset after an entry's record; -1 if its format is not current."""
     try:
-        return read(_RECORD_TYPES[header_of(entry).type], entry, HEADER_BYTES)[1]
+        return read(RECORD_TYPES[header_of(entry).type], entry, HEADER_BYTES)[1]
     except (KeyError, MalformedRecord):
         return -1
 
@@ -234,7 +234,7 @@ class MultiTxn(NamedTuple):
     operations: tuple[SubTxn, ...]
 
 
-_RECORD_TYPES: Mapping[int, type[Any]] = {
+RECORD_TYPES: Mapping[int, type[Any]] = {
     Op.CREATE: CreateTxn,
     Op.CREATE2: CreateTxn,
     Op.CREATE_CONTAINER: CreateContainerTxn,
@@ -251,7 +251,7 @@ _RECORD_TYPES: Mapping[int, type[Any]] = {
     Op.MULTI: MultiTxn,
 }
 
-_COMMAND_NAMES = {
+COMMAND_NAMES = {
     Op.CREATE: "create",
     Op.CREATE2: "create",
     Op.CREATE_CONTAINER: "create",
@@ -264,7 +264,7 @@ _COMMAND_NAMES = {
     Op.MULTI: "multi",
 }
 _SUMMARY_PATH_MAX = 64  # characters
-_SUMMARY_DATA_MAX = 8  # bytes; anything longer may be private
+SUMMARY_DATA_MAX = 8  # bytes; anything longer may be private
 
 
 def summary_of(entry: bytes, is_public: Callable[[str], bool]) -> str:
@@ -274,15 +274,15 @@ def summary_of(entry: bytes, is_public: Callable[[str], bool]) -> str:
     Path and data are left out unless the node, or a deleted node's parent, `is_public`.
     """
     kind = header_of(entry).type
-    command = _COMMAND_NAMES.get(kind, "")
+    command = COMMAND_NAMES.get(kind, "")
     if command in ("", "multi", "reconfig"):
         return command
-    record, _ = read(_RECORD_TYPES[kind], entry, HEADER_BYTES)
+    record, _ = read(RECORD_TYPES[kind], entry, HEADER_BYTES)
     parent = record.path.rpartition("/")[0] or "/"
     if not is_public(parent if command == "delete" else record.path):
         return command
     words = [command, record.path[:_SUMMARY_PATH_MAX]]
     data = getattr(record, "data", None)
-    if data and len(data) <= _SUMMARY_DATA_MAX and data.isascii():
+    if data and len(data) <= SUMMARY_DATA_MAX and data.isascii():
         words.append(data.decode())
     return " ".join(words)

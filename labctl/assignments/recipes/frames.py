@@ -1,6 +1,6 @@
 """Computes the picture of a failing run: its start, each step shown, and its end."""
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
 from labctl.assignments.recipes.actions import (
     ANNOUNCE,
@@ -38,6 +38,7 @@ from labctl.pictures.client_view.frame import (
     STORAGE,
     Claim,
     Client,
+    Copy,
     Frame,
     Message,
     Outcome,
@@ -116,6 +117,7 @@ class _History:
             watches,
             self._storage,
             message=message,
+            copies=tuple(_old_copies(state)),
         )
 
     def _record(self, step: RunStep) -> None:
@@ -271,7 +273,7 @@ def _znodes(state: State, before: TreeState, mentioned: set[str]) -> tuple[Znode
             znode = znode._replace(change="created")
         elif stat.version != before.znodes[path][1].version:
             znode = znode._replace(change="changed")
-        znodes[shown_path] = znode._replace(old_copies=_old_copies(state, path, data))
+        znodes[shown_path] = znode
         ages[shown_path] = stat.czxid
 
     def place(znode: Znode) -> list[tuple[float, str]]:
@@ -282,13 +284,18 @@ def _znodes(state: State, before: TreeState, mentioned: set[str]) -> tuple[Znode
     return tuple(sorted(znodes.values(), key=place))
 
 
-def _old_copies(state: State, path: str, data: bytes) -> tuple[tuple[str, str], ...]:
-    copies = []
+def _old_copies(state: State) -> Iterator[Copy]:
+    """Yield the outdated data on the server of each lagging client."""
+    now = state.tree.znodes
     for client in state.clients:
-        copy = client.lag.tree.znodes.get(path) if client.lag else None
-        if copy is not None and copy[0] != data:
-            copies.append((client.point.name, printable(repr(copy[0]))))
-    return tuple(copies)
+        old = client.lag.tree.znodes if client.lag else {}
+        znodes = tuple(
+            Znode(printable(path), "", printable(repr(data)), stat.version)
+            for path, (data, stat) in old.items()
+            if path in now and now[path][0] != data
+        )
+        if znodes:
+            yield Copy(None, (client.point.name,), znodes)
 
 
 def _with_harm(frame: Frame, harm: Harm) -> Frame:

@@ -22,6 +22,8 @@ from node.events import EVENTS, Record
 
 _PARTNERS = "Partners"
 _COPY = "ExerciseCopy"  # an older grader would not notice that its own file differs
+# Only the picture needs these fields, so an older grader may drop them.
+_DRAWN_ONLY = {"TxnsProposed.changes", "ClientDid.session", "ClientDid.children"}
 
 
 def _has_input(line: str, event: object) -> bool:
@@ -74,7 +76,7 @@ def format_of(
 ) -> int:
     """Return the lowest format whose graders read this content correctly."""
     items = [origin, *(record.event for record in records)]
-    names = {name for item in items for name in _used_names(item)}
+    names = {name for item in items for name in _used_names(item)} - _DRAWN_ONLY
     if has_partners:
         names.add(_PARTNERS)
     if has_copy:

@@ -1,139 +1,114 @@
-// The parts of a recipe's picture. labctl/assignments/recipes/picture.py describes their data.
+// A client's card: what it believes, its connection and session, and what it was last told.
+/** @import {Client, Frame, Lease} from "../core/client-frame.js" */
 import { el, icon } from "../core/dom.js";
 import { hasPhrase, t } from "../core/i18n.js";
 
-/**
- * @typedef {object} Client
- * @property {string} name
- * @property {"new" | "running" | "waiting" | "sleeping" | "returned" | "crashed"} status
- * @property {number} session
- * @property {"connected" | "disconnected" | "lagging" | "closed"} link
- * @property {number} line
- * @property {string} lastCall
- * @property {{kind: string, value: string, isOutdated: boolean} | null} claim
- * @property {boolean} isHarmed
- */
+const ADMIN = "admin"; // in a recipe, the client that does not run the student's code
+const HUES = 5;
 
 /**
- * @typedef {object} Znode
- * @property {string} path
- * @property {"" | "created" | "changed" | "deleted" | "missing"} change
- * @property {string} data
- * @property {number} version
- * @property {string} owner
- * @property {string[][]} oldCopies
+ * The attributes that give an element a client's colour. Consecutive letters and numbers differ.
+ * @param {string} name
  */
-
-/** @typedef {{token: string, writers: string[], overwritten: string}} Storage */
-
-/**
- * @typedef {object} Frame
- * @property {Client[]} clients
- * @property {Znode[]} znodes
- * @property {{client: string, path: string, onChildren: boolean, hasFired: boolean}[]} watches
- * @property {Storage | null} storage
- * @property {string} actor
- * @property {number} line
- * @property {{client: string, path: string, outcome: string} | null} message
- */
-
-export const STORAGE = "storage";
-const ADMIN = "admin";
-/** Violations in which a client's value contradicts a znode's. */
-const VALUE_HARMS = /-(count|config|read)$/;
-
-/** @param {string} name */
-const badge = (name) => el("b", { class: "badge", "data-client": name }, name === ADMIN ? t("recipe.admin") : name);
+export function inColourOf(name) {
+  const sum = [...name].reduce((total, character) => total + character.charCodeAt(0), 0);
+  return { "data-client": name, "data-hue": name === ADMIN ? "none" : (Number(name) || sum) % HUES };
+}
 
 /**
  * @param {Client} client
  * @param {Frame} frame
- * @param {string} harm
+ * @param {{harm: string, nowMs: number | null}} options
  */
-export function clientCard(client, frame, harm) {
-  const { name, status, claim, isHarmed, lastCall } = client;
+export function clientCard(client, frame, { harm, nowMs }) {
+  const { name, status, claim, isHarmed, link, notice } = client;
   const attributes = {
-    "data-card": name, "data-client": name, "data-status": status, "data-acting": frame.actor === name, "data-harmed": isHarmed,
-    "data-claim": claim && !claim.isOutdated && claim.kind,
+    "data-card": name, "data-status": status, "data-link": link, "data-acting": frame.actor === name, "data-harmed": isHarmed,
+    "data-claim": claim && (claim.isOutdated ? "outdated" : claim.kind), "data-notified": Boolean(notice), ...inColourOf(name),
   };
+  const session = status ? recipeSessionTags(client) : recordedSessionTags(client, nowMs);
   return el("li", attributes,
-    el("div", { class: "who" }, badge(name), ...stateTags(client, harm)),
-    el("div", { class: "facts" }, ...(name === ADMIN ? [] : sessionTags(client)), lastCall && el("code", { title: lastCall }, lastCall)));
-}
-
-/**
- * What a client claims, and what it is doing.
- * @param {Client} client
- * @param {string} harm
- */
-function stateTags({ name, status, claim, isHarmed }, harm) {
-  const tags = [];
-  if (claim) {
-    const key = `recipe.claim.${claim.kind}${claim.isOutdated ? ".outdated" : ""}`;
-    const symbol = { holds: icon("lock"), leads: icon("crown") }[claim.kind];
-    const token = claim.kind === "holds" && claim.value ? ` · ${t("recipe.token", claim)}` : "";
-    tags.push(el("span", { class: "tag claim", "data-outdated": claim.isOutdated }, symbol, t(key, claim) + token));
-  }
-  const isPlain = status === "running" || status === "returned";
-  if (isHarmed && hasPhrase(`recipe.harm.${harm}`)) tags.push(el("span", { class: "tag harm" }, t(`recipe.harm.${harm}`)));
-  else if (name !== ADMIN && !(claim && isPlain)) {
-    const isWaiting = status === "waiting" || status === "sleeping";
-    tags.push(el("span", { class: "tag status" }, isWaiting && icon("clock"), t(`recipe.status.${status}`)));
-  }
-  return tags;
+    el("div", { class: "who" }, el("b", { class: "badge" }, name), claimTag(client), statusTag(client, harm)),
+    el("div", { class: "facts" }, ...session),
+    el("div", { class: "news" }, ...newsTags(client)));
 }
 
 /** @param {Client} client */
-function sessionTags({ name, session, link }) {
+function claimTag({ claim }) {
+  if (!claim) return null;
+  const key = `clients.claim.${claim.kind}${claim.isOutdated ? ".outdated" : ""}`;
+  const symbol = { holds: icon("lock"), leads: icon("crown") }[claim.kind];
+  const token = claim.kind === "holds" && claim.value ? ` · ${t("clients.token", claim)}` : "";
+  return el("span", { class: "tag claim" }, symbol, t(key, claim) + token);
+}
+
+/**
+ * What a client is doing.
+ * @param {Client} client
+ * @param {string} harm
+ */
+function statusTag({ name, status, claim, isHarmed, waitsFor }, harm) {
+  if (isHarmed && hasPhrase(`clients.harm.${harm}`)) return el("span", { class: "tag harm" }, t(`clients.harm.${harm}`));
+  if (waitsFor) return el("span", { class: "tag status waits" }, icon("clock"), t("clients.waits-for", { waitsFor }));
+  const isPlain = status === "running" || status === "returned";
+  if (!status || name === ADMIN || (claim && isPlain)) return null;
+  const isWaiting = status === "waiting" || status === "sleeping";
+  return el("span", { class: `tag status ${isWaiting ? "waits" : ""}` }, isWaiting && icon("clock"), t(`clients.status.${status}`));
+}
+
+/** @param {string} text */
+const trouble = (text) => el("span", { class: "trouble" }, text);
+
+/** @param {Client} client A recipe's run has neither server ids nor time. */
+function recipeSessionTags({ name, session, link }) {
+  if (name === ADMIN) return [];
   const expired = link === "closed" ? session : session - 1;
   return [
-    expired > 0 && el("span", { class: "trouble" }, t("recipe.session.expired", { number: `${name}${expired}` })),
-    link !== "closed" && el("span", {}, t("recipe.session", { number: `${name}${session}` })),
-    (link === "disconnected" || link === "lagging") && el("span", { class: "trouble" }, t(`recipe.link.${link}`)),
+    expired > 0 && trouble(t("clients.session.expired", { number: `${name}${expired}` })),
+    link !== "closed" && el("span", {}, t("clients.session", { number: `${name}${session}` })),
+    (link === "disconnected" || link === "lagging") && trouble(t(`clients.link.${link}`)),
   ];
 }
 
 /**
- * @param {Znode} znode
- * @param {Frame} frame
- * @param {string} harm
+ * @param {Client} client
+ * @param {number | null} nowMs
  */
-export function znodeRow({ path, change, data, version, owner, oldCopies }, frame, harm) {
-  const parent = frame.znodes.findLast((other) => path.startsWith(`${other.path}/`));
-  const depth = frame.znodes.filter((other) => path.startsWith(`${other.path}/`)).length;
-  const watches = frame.watches.filter((watch) => watch.path === path);
-  const harmed = frame.clients.filter((client) => client.isHarmed).map((client) => client.name);
-  const isAwaited = watches.some((watch) => harmed.includes(watch.client));
-  const isGone = change === "deleted" || change === "missing";
-  const attributes = {
-    "data-path": path, "data-change": change, "data-client": !isGone && owner, style: `--depth:${depth}`,
-    "data-harmed": harmed.length > 0 && (harm === "stuck" ? isAwaited : VALUE_HARMS.test(harm) && Boolean(data)),
-  };
-  return el("li", attributes,
-    el("code", { class: "name" }, parent && el("span", {}, `${parent.path}/`), path.slice(parent ? parent.path.length + 1 : 0)),
-    !isGone && data && el("code", { class: "data" }, `= ${data}`),
-    !isGone && (version > 0 || (Boolean(data) && !owner)) && el("span", {}, t("recipe.version", { version })),
-    isGone && el("span", { class: "gone" }, t(`recipe.znode.${change}`)),
-    !isGone && owner && el("span", { class: "mark", "data-client": owner }, t("recipe.znode.ephemeral", { owner })),
-    !isGone && !owner && depth > 0 && el("span", {}, t("recipe.znode.persistent")),
-    ...watches.map((watch) => el("span", { class: "mark watch", "data-client": watch.client }, icon("eye"),
-      t(`recipe.watch.${watch.hasFired ? "fired" : watch.onChildren ? "children" : "set"}`, watch))),
-    ...oldCopies.map(([client, value]) => el("span", { class: "trouble" }, t("recipe.znode.old", { client, value }))));
+function recordedSessionTags({ link, server, lease, session, faults }, nowMs) {
+  return [
+    (link === "connected" || link === "lagging") && el("span", { class: link }, t("clients.link.connected", { server })),
+    (link === "disconnected" || link === "cut-off") && el("span", { class: "tag trouble" }, icon("scissors"), t(`clients.link.${link}`)),
+    lease && leaseTag(lease, nowMs),
+    session > 1 && lease?.state === "renewed" && el("span", { class: "detail" }, t("clients.lease.new")),
+    ...faults.map((kind) => trouble(t(`fault.${kind}`))),
+  ];
 }
 
 /**
- * @param {Storage} storage
- * @param {Frame} frame
- * @param {string} harm
+ * @param {Lease} lease
+ * @param {number | null} nowMs The lab's time, if it passes as the reader's does.
  */
-export function storageBox({ token, writers, overwritten }, frame, harm) {
-  const isOver = frame.clients.some((client) => client.isHarmed);
-  const isRefused = (frame.message?.path === STORAGE && frame.message.outcome === "error") || (isOver && harm === "refused");
-  return el("div", { class: "recipe-box storage", "data-path": STORAGE, "data-harmed": isOver && (isRefused || Boolean(overwritten)) },
-    el("b", {}, t("recipe.storage")),
-    el("span", {}, token ? t("recipe.storage.token", { token }) : t("recipe.storage.unused")),
-    ...writers.map((client) => client === overwritten
-      ? el("span", { class: "tag harm" }, t("recipe.storage.lost", { client }))
-      : el("span", { class: "mark", "data-client": client }, t("recipe.storage.update", { client }))),
-    isRefused && el("span", { class: "tag harm" }, t("recipe.storage.refused", { client: frame.actor })));
+function leaseTag({ state, timeoutMs, leftS, endsMs }, nowMs) {
+  let seconds = timeoutMs / 1000;
+  if (state === "silent") seconds = nowMs === null ? leftS : Math.max(0, Math.round((endsMs - nowMs) / 1000));
+  const isRunning = state === "silent" || state === "renewed";
+  return el("span", { class: "lease", "data-lease": state },
+    isRunning && el("i", { style: `--left:${Math.round((100_000 * seconds) / timeoutMs)}%` }),
+    el("span", { class: state === "renewed" && "detail" }, t(`clients.lease.${isRunning && !seconds ? "due" : state}`, { seconds })));
 }
+
+/** @param {Client} client */
+function newsTags({ notice, lastCall, isUnanswered, staleOn }) {
+  if (notice) {
+    const news = t(`clients.notice.${notice.change}`, notice);
+    return [el("span", { class: "mark" }, icon("bell"), t("clients.notified")), el("span", { class: "detail" }, shortNumbers(news))];
+  }
+  return [
+    lastCall && el("code", { class: "detail", title: lastCall }, shortNumbers(lastCall)),
+    isUnanswered && el("b", {}, `→ ${t("clients.unanswered")}`),
+    staleOn !== null && trouble(t("clients.stale", { staleOn })),
+  ];
+}
+
+/** @param {string} text Sequential znodes differ only at the end, which a narrow card would cut off. */
+const shortNumbers = (text) => text.replace(/(?=\d{10}\b)0{2,9}/g, "…");

@@ -1,50 +1,102 @@
-// The picture of a recipe's run: clients on the left, znodes on the right, and wires between them.
-/** @import {Frame} from "./cards.js" */
+// The picture of clients: what they were told on the left, what the servers decided on the right, and wires between.
+// It draws any frame that it is given, so a page may have several.
+/** @import {Frame} from "../core/client-frame.js" */
+/** @import {Wire} from "./wires.js" */
+import { EMPTY_FRAME } from "../core/client-frame.js";
 import { el, fill, svg } from "../core/dom.js";
 import { t } from "../core/i18n.js";
-import { STORAGE, clientCard, storageBox, znodeRow } from "./cards.js";
-
-/** @typedef {{client: string, path: string, kind: string, isHarmed?: boolean}} Wire */
+import { clientCard } from "./cards.js";
+import { copyBox, storageBox, znodeRow } from "./tree.js";
+import { parcelOn, wireElement, wiresOf } from "./wires.js";
 
 const WIRE_GAP = 9; // pixels between wires that end at the same part
-const ARROW = "M0 0l-8 -4.5v9z";
-const CROSS = "M-5 -5l10 10M5 -5l-10 10";
+const COUNTDOWN_REDRAW_MS = 500;
+// With more, each gets a single line.
+const ROOMY_CLIENTS_MAX = 4;
+const ROOMY_ZNODES_MAX = 6;
 
-export class RecipePicture {
-  /** @type {Frame | null} */
-  #frame = null;
-  #wires = svg("svg", { class: "recipe-wires", "aria-hidden": true });
-  #clients = el("ul", { class: "recipe-clients" });
+/** @param {string} text */
+const remark = (text) => el("p", { class: "remark" }, text);
+
+export class ClientPicture {
+  #frame = EMPTY_FRAME;
+  #harm = "";
+  /** @type {Set<string>} The clients whose notification has been animated. */
+  #notified = new Set();
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  #countdown;
+  #wires = svg("svg", { class: "client-wires", "aria-hidden": true });
+  #parcels = svg("svg", { class: "client-wires", "aria-hidden": true });
+  #clientsTitle = el("b");
+  #clients = el("ul", { class: "client-cards" });
+  #clientsEnd = el("div");
+  #treeTitle = el("b");
+  #strip = el("div", { class: "strip" });
   #tree = el("ul");
-  #storage = el("div");
-  #content = el("div", {},
-    this.#wires,
-    this.#clients,
-    el("div", { class: "recipe-servers" }, el("div", { class: "recipe-box" }, el("b", {}, "ZooKeeper"), this.#tree), this.#storage));
-  element = el("div", { id: "recipe", role: "group", tabindex: 0 }, this.#content);
+  #treeEnd = el("div");
+  #boxes = el("div", { class: "other-boxes" });
+  #content = el("div", {}, this.#wires, this.#parcels,
+    el("div", { class: "told" }, this.#clientsTitle, this.#clients, this.#clientsEnd),
+    el("div", { class: "decided" }, this.#treeTitle, el("div", { class: "tree-box" }, this.#strip, this.#tree, this.#treeEnd), this.#boxes));
 
-  constructor() {
+  /**
+   * @param {string} id
+   * @param {() => number | null} clock The lab's time, if it passes as the reader's does.
+   */
+  constructor(id, clock = () => null) {
+    this.clock = clock;
+    this.element = el("div", { id, class: "client-picture", role: "group", tabindex: 0 }, this.#content);
     const observer = new ResizeObserver(() => this.#drawWires());
-    observer.observe(this.#content);
+    for (const part of [this.#content, this.#clients]) observer.observe(part);
   }
 
   /**
    * @param {Frame} frame
-   * @param {string} harm The kind of violation, which the last frame shows.
+   * @param {{harm?: string, strip?: Element[]}} options The kind of a recipe's violation; the servers, if they are known.
    */
-  draw(frame, harm) {
+  draw(frame, { harm = "", strip = [] } = {}) {
     this.#frame = frame;
-    this.element.setAttribute("aria-label", t("recipe.picture"));
-    this.#content.dataset.clients = String(frame.clients.length);
-    fill(this.#clients, ...frame.clients.map((client) => clientCard(client, frame, harm)));
-    fill(this.#tree, ...frame.znodes.map((znode) => znodeRow(znode, frame, harm)));
-    fill(this.#storage, frame.storage && storageBox(frame.storage, frame, harm));
+    this.#harm = harm;
+    this.element.setAttribute("aria-label", t("clients.picture"));
+    fill(this.#strip, ...strip);
+    this.#drawClients();
+    this.#drawTree();
     this.#drawWires();
   }
 
+  #drawClients() {
+    const frame = this.#frame;
+    const { clients, moreClients, moreNotified } = frame;
+    const nowMs = this.clock();
+    this.#clients.toggleAttribute("data-dense", clients.length > ROOMY_CLIENTS_MAX);
+    fill(this.#clientsTitle, t("clients.told"));
+    fill(this.#clients, ...clients.map((client) => clientCard(client, frame, { harm: this.#harm, nowMs })));
+    fill(this.#clientsEnd,
+      !clients.length && !moreClients && remark(t("clients.none")),
+      moreClients > 0 && remark(t(moreNotified ? "clients.more.notified" : "clients.more", frame)));
+    clearTimeout(this.#countdown);
+    if (nowMs !== null && this.element.offsetParent && clients.some(({ lease }) => lease?.state === "silent")) {
+      this.#countdown = setTimeout(() => this.#drawClients(), COUNTDOWN_REDRAW_MS);
+    }
+  }
+
+  #drawTree() {
+    const frame = this.#frame;
+    const { znodes, copies, storage, unrecorded, moreZnodes } = frame;
+    const isDense = znodes.length > ROOMY_ZNODES_MAX;
+    this.#tree.toggleAttribute("data-dense", isDense);
+    fill(this.#treeTitle, t("clients.decided"));
+    fill(this.#tree, ...znodes.map((znode) => znodeRow(znode, frame, { harm: this.#harm, isDense })));
+    fill(this.#treeEnd,
+      !znodes.length && !unrecorded && remark(t("clients.empty")),
+      moreZnodes > 0 && remark(t("clients.more.znodes", frame)),
+      unrecorded && remark(t(`clients.unrecorded.${unrecorded}`)));
+    fill(this.#boxes, ...copies.map(copyBox), storage && storageBox(storage, frame, this.#harm));
+  }
+
   #drawWires() {
-    if (!this.#frame || !this.element.offsetParent) return;
-    const wires = wiresOf(this.#frame);
+    if (!this.element.offsetParent) return;
+    const wires = this.#frame.clients.flatMap((client) => wiresOf(client, this.#frame));
     const origin = this.#content.getBoundingClientRect();
     /** @type {(wire: Wire, end: "client" | "path") => number[]} */
     const pointOf = (wire, end) => {
@@ -56,46 +108,16 @@ export class RecipePicture {
       return [(end === "client" ? box.right : box.left) - origin.left, y - origin.top].map(Math.round);
     };
     fill(this.#wires, ...wires.map((wire) => wireElement(wire, pointOf(wire, "client"), pointOf(wire, "path"))));
+    this.#sendNotifications(wires);
   }
-}
 
-/**
- * Return a frame's wires, in the order of the clients and then of the znodes, so that few cross.
- * @param {Frame} frame
- */
-function wiresOf({ clients, znodes, watches, message }) {
-  /** @type {Wire[]} */
-  const wires = [];
-  for (const { name: client, isHarmed } of clients) {
-    for (const path of [...znodes.map((znode) => znode.path), STORAGE]) {
-      const znode = znodes.find((other) => other.path === path);
-      const watch = watches.find((other) => other.client === client && other.path === path);
-      if (message?.client === client && message.path === path) {
-        wires.push({ client, path, kind: message.outcome });
-        continue;
-      }
-      if (znode?.owner === client && znode.change !== "deleted") wires.push({ client, path, kind: "owns" });
-      if (watch) wires.push({ client, path, kind: watch.hasFired ? "fired" : "watches", isHarmed });
+  /** @param {Wire[]} wires As they have just been drawn. */
+  #sendNotifications(wires) {
+    const events = wires.filter(({ kind }) => kind === "event");
+    const fresh = events.filter(({ client }) => !this.#notified.has(client));
+    this.#notified = new Set(events.map(({ client }) => client));
+    if (fresh.length || !events.length) {
+      this.#parcels.replaceChildren(...fresh.map((wire) => parcelOn(this.#wires.children[wires.indexOf(wire)], wire.client)));
     }
   }
-  return wires;
-}
-
-/**
- * @param {Wire} wire
- * @param {number[]} from At the client.
- * @param {number[]} to At the znode.
- */
-function wireElement({ client, kind, isHarmed }, [x1, y1], [x2, y2]) {
-  const middle = (x1 + x2) / 2;
-  const reachesZnode = ["ok", "error", "lost-reply"].includes(kind);
-  const reachesClient = ["event", "fired"].includes(kind);
-  const [start, end] = [reachesClient ? x1 + 7 : x1, reachesZnode ? x2 - 7 : x2];
-  return svg("g", { "data-client": client, "data-wire": kind, "data-harmed": isHarmed },
-    svg("path", { class: "line", d: `M${start} ${y1}C${middle} ${y1} ${middle} ${y2} ${end} ${y2}` }),
-    reachesZnode && svg("path", { class: "head", d: ARROW, transform: `translate(${x2} ${y2})` }),
-    reachesClient && svg("path", { class: "head", d: ARROW, transform: `translate(${x1} ${y1}) rotate(180)` }),
-    kind === "owns" && svg("circle", { class: "head", cx: x2, cy: y2, r: 3.5 }),
-    kind.startsWith("lost") && svg("g", { class: "cut", transform: `translate(${middle} ${(y1 + y2) / 2})` },
-      svg("circle", { r: 11 }), svg("path", { d: CROSS })));
 }

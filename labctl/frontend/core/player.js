@@ -1,6 +1,6 @@
 // The position in a timeline, and playback. It fires "change" whenever either changes,
 // and "pace" when the reader chooses one.
-/** @import {Entry} from "./types.js" */
+/** @import {Entry, Subject} from "./types.js" */
 /** @import {Flight} from "./flights.js" */
 import { flightsBetween, legsOf } from "./flights.js";
 import { language, local } from "./i18n.js";
@@ -17,7 +17,7 @@ const PACES = {
 /** @type {Record<string, number>} */
 const READING_MS_PER_CHARACTER = { en: 26, zh: 75 };
 const SILENCE_LEGS = 4; // a timer runs out in the time of so many legs
-const BACKLOG_MAX = 40; // stops; a busier lab is shown as it is now
+const BACKLOG_MAX = { servers: 40, clients: 100 }; // stops; a busier lab is shown as it is now
 
 /**
  * @typedef {object} Step How the player came to its position.
@@ -73,6 +73,7 @@ export class Player extends EventTarget {
 
   /** @param {Timeline} timeline */
   load(timeline, position = timeline.last) {
+    timeline.subject = this.timeline.subject;
     this.timeline = timeline;
     this.seek(position);
   }
@@ -84,7 +85,7 @@ export class Player extends EventTarget {
   append(entries) {
     const following = this.atEnd || this.playing;
     this.timeline.append(entries);
-    if (following && this.timeline.stops(STORY, this.position).length > BACKLOG_MAX) this.end();
+    if (following && this.timeline.stops(STORY, this.position).length > BACKLOG_MAX[this.timeline.subject]) this.end();
     else if (following && !this.playing && !this.atEnd) this.play();
     else this.#changed();
   }
@@ -130,6 +131,12 @@ export class Player extends EventTarget {
   /** @param {number} depth */
   setDepth(depth) {
     this.depth = depth;
+    this.#go(this.position, false);
+  }
+
+  /** @param {Subject} subject */
+  setSubject(subject) {
+    this.timeline.subject = subject;
     this.#go(this.position, false);
   }
 
@@ -207,7 +214,7 @@ export class Player extends EventTarget {
     // At rest, the protocol depths also show what arrived with the last step.
     const atRest = depth === STORY ? to : timeline.stopAt(to - 1, depth);
     const from = animated ? this.position : atRest;
-    const flights = flightsBetween(timeline, from, to, depth);
+    const flights = timeline.subject === "servers" ? flightsBetween(timeline, from, to, depth) : [];
     const { legMs } = this.#paceAt(to);
     const legs = Math.max(legsOf(flights), timeline.entry(to)?.caption?.silence ? SILENCE_LEGS : 0);
     this.position = to;

@@ -1,5 +1,6 @@
 // A recording in memory. A position is the number of entries that have happened.
-/** @import {Entry, Message, Receipt, Recording, Scene, Server} from "./types.js" */
+/** @import {Entry, Message, Receipt, Recording, Scene, Server, Subject} from "./types.js" */
+import { EMPTY_FRAME } from "./client-frame.js";
 
 /** The depths: how much of a recording is shown. */
 export const STORY = 0;
@@ -15,7 +16,7 @@ const CHECKPOINT_EVERY = 200; // entries; going back is as quick as going forwar
 const EMPTY_SCENE = {
   quorum: false, voters: 0, need: 0, have: 0, leader: null, epoch: 0,
   faults: [], sides: [], receipts: [], alarm: null, removed: [], majorities: null, marks: {},
-  servers: {}, blocks: {}, votes: {}, logs: {},
+  servers: {}, blocks: {}, votes: {}, logs: {}, clients: { ...EMPTY_FRAME, names: {} },
 };
 
 /** @type {Server} */
@@ -49,6 +50,7 @@ function applyChanges(scene, changes) {
     blocks: { ...scene.blocks, ...changes.blocks },
     votes: { ...scene.votes, ...changes.votes },
     logs: { ...scene.logs, ...changes.logs },
+    clients: { ...scene.clients, ...changes.clients },
   };
 }
 
@@ -65,6 +67,10 @@ export function isStop(entry, depth) {
 export class Timeline {
   /** @type {Map<number, Partial<Scene>>} By position: changes that are in no recording. */
   #unrecorded = new Map();
+  /** @type {Subject} Each picture has turning points of its own. */
+  subject = "servers";
+  /** @type {Entry[]} The entries with the captions of the picture of clients. */
+  #clientEntries = [];
 
   /** @param {Recording} recording */
   constructor({ voters, observers, before = 0, scene, messages = [], entries = [] }) {
@@ -91,6 +97,7 @@ export class Timeline {
   append(entries) {
     for (const entry of entries) {
       this.entries.push(entry);
+      this.#addClientEntry(entry);
       this.latest = applyChanges(this.latest, entry.changes);
       if (this.entries.length % CHECKPOINT_EVERY === 0) this.checkpoints.push(this.latest);
       for (const update of entry.messages ?? []) {
@@ -99,6 +106,14 @@ export class Timeline {
         else if (update.kind) this.messages.set(update.number, /** @type {Message} */ ({ ...update }));
       }
     }
+  }
+
+  /** @param {Entry} entry */
+  #addClientEntry(entry) {
+    const series = entry.clientCaption?.series;
+    const previous = series ? this.#clientEntries.findLast(({ caption }) => caption) : undefined;
+    if (previous && previous.clientCaption?.series === series) previous.caption = undefined;
+    this.#clientEntries.push({ ...entry, caption: entry.clientCaption });
   }
 
   /**
@@ -125,7 +140,8 @@ export class Timeline {
    * @returns {Entry | undefined} The entry that leads to this position.
    */
   entry(position) {
-    return this.entries[position - this.first - 1];
+    const entries = this.subject === "clients" ? this.#clientEntries : this.entries;
+    return entries[position - this.first - 1];
   }
 
   /** @param {number} position */

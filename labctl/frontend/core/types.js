@@ -1,5 +1,7 @@
 // The data that Python sends. labctl/pictures/entries.py and frames.py produce it.
+/** @import {Frame} from "./client-frame.js" */
 
+/** @typedef {"servers" | "clients"} Subject What the picture shows. */
 /** @typedef {string[]} Translated English and Chinese; one string if they are equal. */
 
 /**
@@ -95,6 +97,7 @@
  * @property {Record<number, Block[]>} blocks
  * @property {Record<number, Record<number, string>>} votes
  * @property {Record<number, Log>} logs
+ * @property {Frame & {names: Record<string, string>}} clients `names`: of the named clients, by session id.
  */
 
 /**
@@ -122,6 +125,7 @@
  * @property {number} [cause]
  * @property {Line} [line] Its narration.
  * @property {Caption} [caption] Present at a turning point.
+ * @property {Caption & {series?: string}} [clientCaption] The same for the picture of clients. It replaces the last one, if that is of the same series.
  * @property {(Partial<Message> & {number: number})[]} [messages] New ones, and how earlier ones ended.
  */
 

@@ -25,6 +25,7 @@ stage.configure({
   fetchView: async (view) => (view === "rows" ? data.rows : unpack(data.diagram)),
 });
 stage.load({ ...data, entries: await unpack(data.entries) });
+stage.setSubject(data.subject);
 player.seek(data.at);
 syncAddress(player);
 expose({ stage, player });

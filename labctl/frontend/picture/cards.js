@@ -86,7 +86,7 @@ function crownOf(sid, server) {
  * @param {number} sid
  * @param {Server} server
  */
-function roleOf(sid, server) {
+export function roleOf(sid, server) {
   if (server.state === "LEADING" && crownOf(sid, server) === "elected") return t("role.elected");
   if (server.state === "FOLLOWING" && server.leader === null) return t("role.joining");
   // It has chosen a leader, which may be out of reach or may never win.

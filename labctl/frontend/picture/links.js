@@ -33,12 +33,16 @@ export function faultsBetween(scene, a, b) {
   return scene.faults.filter((fault) => fault.links.some((link) => link.includes(a) && link.includes(b)));
 }
 
-/** @param {Fault} fault */
-export function faultName(fault) {
+/**
+ * @param {Fault} fault
+ * @param {Record<string, string>} [clients] Their names, by session id.
+ */
+export function faultName(fault, clients) {
   const kind = hasPhrase(`fault.${fault.kind}`) ? t(`fault.${fault.kind}`) : fault.kind;
   const links = fault.links.slice(0, 2).map(([a, b]) => `n${a}→n${b}`).join(", ");
   const where = fault.kind === "partition" ? "" : links || fault.nodes.map((sid) => `n${sid}`).join(", ");
-  return [kind, where, fault.detail].filter(Boolean).join(" · ");
+  const detail = fault.detail.replace(/^0x\w+/, (id) => (clients?.[id] ? t("client.named", { client: clients[id] }) : id));
+  return [kind, where, detail].filter(Boolean).join(" · ");
 }
 
 /** @param {Link} link */

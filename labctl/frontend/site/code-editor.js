@@ -1,4 +1,5 @@
 // The field in which code is written: a plain text area until the editor library has loaded.
+import { inColourOf } from "../clients/cards.js";
 import { el } from "../core/dom.js";
 
 /** @typedef {{modules: Record<string, string>, style: string}} Library As labctl/site/editor.py packs it. */
@@ -96,7 +97,7 @@ export class CodeEditor {
   markClients(clients) {
     for (const badge of this.element.querySelectorAll(".at")) badge.remove();
     for (const { name, line } of clients) {
-      if (line) this.#lines?.[line]?.prepend(el("i", { class: "at", "data-client": name }));
+      if (line) this.#lines?.[line]?.prepend(el("i", { class: "at", ...inColourOf(name) }));
     }
   }
 

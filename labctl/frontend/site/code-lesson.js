@@ -1,6 +1,6 @@
 // The result of a check, as labctl/site/code.py describes it.
 /** @import {Translated} from "../core/types.js" */
-/** @import {Frame} from "../clients/cards.js" */
+/** @import {Frame} from "../core/client-frame.js" */
 import { button, el, scrollWithin } from "../core/dom.js";
 import { local, t } from "../core/i18n.js";
 

@@ -5,11 +5,11 @@
 /** @import {Lesson} from "./code-lesson.js" */
 import { el, fill } from "../core/dom.js";
 import { language, local, t, translations } from "../core/i18n.js";
-import { RecipePicture } from "../clients/picture.js";
+import { ClientPicture } from "../clients/picture.js";
 
 /** A recipe's run. Position 0 is its start, N is after step N, and the last one shows the violation. */
 export class RecipeReplay {
-  #picture = new RecipePicture();
+  #picture = new ClientPicture("recipe");
   #sourceLine = el("p", { id: "recipe-line" });
 
   /**
@@ -45,7 +45,7 @@ export class RecipeReplay {
     const frame = frames[position];
     if (!frame) return -1;
     this.#picture.element.toggleAttribute("data-over", atEnd);
-    this.#picture.draw(frame, kind);
+    this.#picture.draw(frame, { harm: kind });
     const line = atEnd ? blamed : frame.line;
     const code = this.source.split("\n")[line - 1]?.trim();
     fill(this.#sourceLine, code && el("span", {}, t("code.line", { line })), code && el("code", {}, code));

@@ -1,4 +1,5 @@
 // The course, one card at a time. labctl/site/chapters.py makes the cards from the Markdown.
+/** @import {Subject} from "../core/types.js" */
 /** @import {CardLab} from "./course-match.js" */
 /** @import {Lab} from "./lab.js" */
 /** @import {Job, Span} from "./session.js" */
@@ -11,7 +12,7 @@ import { CourseResults } from "./course-results.js";
 import { COMMAND, hasSkippedCommand, holdBack, lastCommands, openAnswer } from "./explanations.js";
 import { printout } from "./terminal.js";
 
-/** @typedef {CardLab & {heading: string, html: string}} Card */
+/** @typedef {CardLab & {heading: string, html: string, subject: Subject}} Card */
 /** @typedef {{id: string, title: string, cards: Card[]}} Chapter */
 
 export class CoursePane {
@@ -71,6 +72,7 @@ export class CoursePane {
   draw() {
     const { id, cards } = this.#chapter;
     const index = this.#cardIndex;
+    if (this.lab.isOnStage) this.lab.app.stage.suggestSubject(cards[index].subject, id);
     const drawn = [id, index, language()].join();
     if (drawn === this.#drawn) return;
     this.#drawn = drawn;

@@ -42,6 +42,7 @@ import { printout } from "./terminal.js";
  * @property {Mark[]} previous The verdicts of the step before, while this one is untouched.
  * @property {number} score
  * @property {number} most
+ * @property {import("../core/types.js").Subject} subject
  * @property {boolean} isSolved
  * @property {boolean} isChecked `ex check` has found it solved.
  * @property {string} explanation

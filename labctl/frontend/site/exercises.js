@@ -151,6 +151,7 @@ export class ExercisesPane {
     const card = this.#isListing ? null : this.#cardSoFar();
     const step = card && new ExerciseStep(this, card);
     if (lab.playback.isOver) this.#settled = this.#latest;
+    if (card && lab.isOnStage) lab.app.stage.suggestSubject(card.subject, card.id);
     if (step?.isSolved) this.#noteSolved(step);
     this.#studentLabel.hidden = Boolean(card);
     this.#student.value ||= this.#latest?.student || studentName();

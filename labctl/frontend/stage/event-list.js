@@ -26,7 +26,7 @@ export class EventList {
   draw() {
     if (!this.element.offsetParent) return;
     const { timeline, depth, position } = this.player;
-    const source = [timeline, depth, language()];
+    const source = [timeline, timeline.subject, depth, language()];
     if (source.some((part, index) => part !== this.#source[index])) {
       this.#source = source;
       this.#items.clear();
@@ -36,7 +36,7 @@ export class EventList {
     const index = stops.findLastIndex((stop) => stop <= position);
     const page = Math.floor(Math.max(0, index) / PAGE);
     const shown = stops.slice(Math.max(0, page - 1) * PAGE, (page + 2) * PAGE);
-    if (shown.length !== this.#items.size || !this.#items.has(shown[0])) {
+    if (shown.length !== this.#items.size || shown.some((stop) => !this.#items.has(stop))) {
       this.#items = new Map(shown.map((stop) => [stop, this.#items.get(stop) ?? this.#item(stop)]));
       this.element.replaceChildren(...this.#items.values());
     }

@@ -5,7 +5,7 @@ import { t, toggleLanguage } from "../core/i18n.js";
 import { SOURCE } from "../core/timeline.js";
 import { PACE_NAMES } from "./transport.js";
 
-const DOCUMENTED = ["space", "arrows", "shift", "ends", "tabs", "speed", "detail", "lang", "step"];
+const DOCUMENTED = ["space", "arrows", "shift", "ends", "tabs", "speed", "detail", "subject", "lang", "step"];
 
 export function showKeys() {
   const rows = DOCUMENTED.flatMap((key) => [el("dt", {}, t(`key.${key}`)), el("dd", {}, t(`does.${key}`))]);
@@ -37,6 +37,7 @@ function shortcuts(stage, event) {
     2: () => stage.openView("diagram"),
     3: () => stage.openView("logs"),
     4: () => stage.openView("votes"),
+    c: () => stage.setSubject(player.timeline.subject === "servers" ? "clients" : "servers"),
     d: () => stage.setDepth((player.depth + 1) % (SOURCE + 1)),
   };
   return { ...always, ...(options.transport && playback), ...(options.details && details) };

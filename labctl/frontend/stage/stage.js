@@ -1,9 +1,12 @@
 // The stage: the picture with its caption, moves, playback controls and other views.
 // The exported page, the live page and every screen of the site use the same one.
-/** @import {Receipt, Recording, Scene, Stepping} from "../core/types.js" */
+/** @import {Receipt, Recording, Scene, Stepping, Subject} from "../core/types.js" */
 /** @import {Target} from "../picture/picture.js" */
 /** @import {Move, Moves} from "./moves.js" */
 /** @import {LogRow} from "./tables.js" */
+import { ClientPicture } from "../clients/picture.js";
+import { serverStrip } from "../clients/strip.js";
+import { wireLegend } from "../clients/wires.js";
 import { commandLine } from "../core/commands.js";
 import { button, el, fill, fillKeepingFocus, icon, keepingFocus, singleClick } from "../core/dom.js";
 import { language, local, onLanguageChange, t } from "../core/i18n.js";
@@ -28,7 +31,7 @@ import { Transport } from "./transport.js";
  * @property {boolean} [board] Keep the servers in their places, and show every link that has a move.
  * @property {boolean} [simple] Leave out the epochs, and the role of a single server.
  * @property {boolean} [transport] Show the playback controls.
- * @property {boolean} [details] Offer the other depths and views.
+ * @property {boolean} [details] Offer the other depths and views, and the picture of clients.
  * @property {boolean} [live] The end of the timeline is the present, so the past is labelled.
  * @property {boolean} [explains] Beside the verdict, say what the ensemble waits for.
  * @property {(view: "rows" | "diagram") => Promise<any>} [fetchView] Supplies the Logs and Messages views.
@@ -36,6 +39,8 @@ import { Transport } from "./transport.js";
  * @property {number} [start] The reader joins at this position, so the caption from before it is not shown.
  */
 
+/** @type {Subject[]} */
+const SUBJECTS = ["servers", "clients"];
 const HELD_MAX = 8; // messages offered in step mode
 const CLIENT_MOVES = ["write", "read", "send"];
 const STEP_MOVES = ["step", "deliver"];
@@ -50,8 +55,10 @@ export class Stage {
   logRows = [];
   /** @type {unknown[]} */
   #fetched = [];
+  #suggestion = "";
 
   picture = new Picture(this.player, (target) => this.#click(target));
+  clients = new ClientPicture("clients", () => (this.picture.showsPresent ? this.picture.clock() : null));
   transport = new Transport(this.player);
   diagram = new DiagramView(this.player);
   /** Covers the picture; a screen may put anything here. */
@@ -65,13 +72,16 @@ export class Stage {
   #depths = [STORY, PROTOCOL, SOURCE].map((depth) =>
     button({ id: `depth-${depth}`, "data-text": `depth.${depth}` }, () => this.setDepth(depth)));
   #depthGroup = el("div", { class: "segments", role: "group", "data-label": "depth" }, ...this.#depths);
+  #subjects = SUBJECTS.map((subject) =>
+    button({ id: `subject-${subject}`, "data-text": `subject.${subject}` }, () => this.setSubject(subject)));
+  #subjectGroup = el("div", { id: "subjects", class: "segments", role: "group", "data-label": "subject" }, ...this.#subjects);
   views = new Tabs("views", {
-    ring: el("div", {}, this.picture.element, this.#legend, this.overlay),
+    ring: el("div", {}, this.picture.element, this.clients.element, this.#legend, this.overlay),
     diagram: this.diagram.element,
     logs: el("div", { tabindex: 0 }),
     votes: el("div", { tabindex: 0 }),
   }, (name) => this.openView(name));
-  #bar = el("div", { class: "stage-bar" }, this.#verdict, this.#past, this.views.element, this.#depthGroup);
+  #bar = el("div", { class: "stage-bar" }, this.#verdict, this.#past, this.views.element, this.#subjectGroup, this.#depthGroup);
   element = el("section", { id: "stage", "data-label": "stage" },
     this.#bar, ...Object.values(this.views.panels), this.#notice, this.#caption, this.#moves, this.transport.element);
 
@@ -98,6 +108,8 @@ export class Stage {
     };
     this.picture.onlyHolds = (target) => options.moves?.(target, this.player.timeline.latest)[0]?.name === "hold";
     this.notify("");
+    this.#suggestion = "";
+    if (!options.details && this.#showsClients) this.setSubject("servers");
     if (!options.details && this.player.depth !== STORY) this.setDepth(STORY);
     this.draw();
   }
@@ -165,6 +177,29 @@ export class Stage {
     this.player.setDepth(depth);
   }
 
+  /** @param {Subject} subject */
+  setSubject(subject) {
+    this.views.show("ring");
+    this.picture.selection = null;
+    this.player.setSubject(subject);
+  }
+
+  /**
+   * Show the picture that a text is about. If the reader switches, that holds until the text or its subject changes.
+   * @param {Subject} subject
+   * @param {string} text The id of a chapter or an exercise.
+   */
+  suggestSubject(subject, text) {
+    const suggestion = `${text} ${subject}`;
+    if (suggestion === this.#suggestion) return;
+    this.#suggestion = suggestion;
+    if (subject !== this.player.timeline.subject) this.setSubject(subject);
+  }
+
+  get #showsClients() {
+    return this.player.timeline.subject === "clients";
+  }
+
   /** @param {string} name */
   openView(name) {
     this.views.show(name);
@@ -172,7 +207,7 @@ export class Stage {
   }
 
   draw() {
-    keepingFocus(this.element, () => this.#drawParts(), this.picture.element);
+    keepingFocus(this.element, () => this.#drawParts(), (this.#showsClients ? this.clients : this.picture).element);
   }
 
   #drawParts() {
@@ -187,20 +222,33 @@ export class Stage {
     this.#verdict.hidden = inPast;
     this.#depthGroup.hidden = !options.details;
     this.#depths.forEach((choice, index) => choice.setAttribute("aria-pressed", String(index === depth)));
+    this.#subjectGroup.hidden = !options.details;
+    this.#subjects.forEach((choice, index) => choice.setAttribute("aria-pressed", String(SUBJECTS[index] === timeline.subject)));
     views.element.hidden = depth === STORY;
     this.transport.element.hidden = !options.transport;
     this.transport.draw();
     this.#drawMoves();
-    if (views.current === "ring") this.picture.draw();
+    if (views.current === "ring") this.#drawPicture();
     // Words must not run ahead of the picture, which waits for the step's messages.
     const shown = timeline.sceneAt(this.picture.position);
     this.#drawVerdict(shown);
     this.#drawCaption(this.picture.position);
-    this.#drawLegend(shown);
+    this.#legend.hidden = !timeline.sids.length;
+    if (this.#showsClients) fill(this.#legend, ...wireLegend());
+    else this.#drawLegend(shown);
     if (views.current === "diagram") this.diagram.draw();
     if (views.current === "logs") fill(views.panels.logs, ...logsView(scene, timeline, this.logRows));
     if (views.current === "votes") fill(views.panels.votes, ...votesView(scene, timeline));
     this.#fetchView();
+  }
+
+  #drawPicture() {
+    const { picture, clients } = this;
+    const { scene, timeline } = this.player;
+    picture.element.hidden = this.#showsClients;
+    clients.element.hidden = !this.#showsClients || !timeline.sids.length;
+    if (this.#showsClients) clients.draw(scene.clients, { strip: serverStrip(scene, timeline.sids, picture) });
+    else picture.draw();
   }
 
   /** @param {Scene} scene */
@@ -254,8 +302,7 @@ export class Stage {
       items.push(item(gapElement("", late), t(late ? "legend.late" : "legend.missing")));
     }
     if (scene.alarm?.kind === "diverged") items.push(item(el("i", { class: "block", "data-conflict": true }), t("legend.conflict")));
-    this.#legend.hidden = !timeline.sids.length;
-    fill(this.#legend, ...items, ...faults.map((fault) => el("span", { class: "fault" }, faultName(fault))));
+    fill(this.#legend, ...items, ...faults.map((fault) => el("span", { class: "fault" }, faultName(fault, scene.clients.names))));
   }
 
   #drawMoves() {
@@ -268,7 +315,7 @@ export class Stage {
     const offered = [...(selection ? [] : this.#stepMoves()), ...(sids.length ? moves(selection, latest) : [])];
     const movable = sids.filter((sid) => moves({ kind: "server", sid }, latest).length);
     const servers = movable.length > 0;
-    const links = sids.some((a) => sids.some((b) => a < b && moves({ kind: "link", a, b }, latest).length));
+    const links = !this.#showsClients && sids.some((a) => sids.some((b) => a < b && moves({ kind: "link", a, b }, latest).length));
     let parts = t(servers === links ? "moves.any" : `moves.${servers ? "server" : "link"}`);
     if (servers && !links && movable.length < sids.length) {
       parts = new Intl.ListFormat(language(), { type: "disjunction" }).format(movable.map((sid) => `n${sid}`));

@@ -4,7 +4,7 @@
 import { el } from "../core/dom.js";
 import { t } from "../core/i18n.js";
 
-/** @typedef {[number, string]} LogRow The last zxid of a row, and its label. */
+/** @typedef {[number, string, string]} LogRow The last zxid of a row, its label, and its write if it has one. */
 
 const SIGNS = { logged: "◔", committed: "●", doomed: "!", cut: "✂", snapshot: "▒" };
 
@@ -36,9 +36,10 @@ function table(headings, rows) {
 export function logsView(scene, { sids }, rows) {
   if (!rows.length) return [el("p", {}, t("logs.empty"))];
   const legend = Object.entries(SIGNS).map(([status, sign]) => `${sign} ${t(`log.${status}`)}`).join(" · ");
-  const writes = new Map(Object.values(scene.blocks).flat().map((block) => [Number(block.zxid), block.label]));
-  const body = rows.map(([zxid, label]) => el("tr", {},
-    el("th", { scope: "row" }, label, writes.has(zxid) && el("b", {}, ` ${writes.get(zxid)}`)),
+  // A zxid that was used twice is named as the servers have it in this scene.
+  const held = new Map(Object.values(scene.blocks).flat().map((block) => [Number(block.zxid), block.label]));
+  const body = rows.map(([zxid, label, write]) => el("tr", {},
+    el("th", { scope: "row" }, label, write && el("b", {}, ` ${held.get(zxid) ?? write}`)),
     ...sids.map((sid) => {
       const status = statusOf(scene.logs[sid] ?? {}, zxid);
       if (!status) return el("td");

@@ -1,18 +1,46 @@
-"""What the Code screen draws of a recipe's run; `frames` computes it."""
+"""One frame of the picture of clients, which `frontend/clients/` draws.
+
+`scene.py` computes frames from a recording, and `assignments/recipes/frames.py` from a
+run of a student's recipe. Each leaves out what its source does not know.
+"""
 
 from typing import Literal, NamedTuple
 
-Status = Literal["new", "running", "waiting", "sleeping", "returned", "crashed"]
+# Of a recipe's code; "" for a client whose code is not known.
+Status = Literal["", "new", "running", "waiting", "sleeping", "returned", "crashed"]
+Link = Literal["connected", "disconnected", "cut-off", "lagging", "closed"]
 Outcome = Literal["ok", "error", "lost-request", "lost-reply", "event"]
+Unrecorded = Literal["", "tree", "writes", "java", "watches"]
 STORAGE = "storage"  # in place of a path: the storage that fencing protects
 
 
 class Claim(NamedTuple):
-    """What a client has told its user."""
+    """What a client believes, or has told its user."""
 
-    kind: Literal["holds", "worked", "leads", "follows", "applied", "returned"]
-    value: str = ""  # a token, a leader's name, data or a result
-    is_outdated: bool = False  # the session behind a lock or a leadership has ended
+    kind: Literal[
+        "owns", "queued", "holds", "worked", "leads", "follows", "applied", "returned"
+    ]
+    value: str = ""  # a path, a token, a leader's name, data or a result
+    is_outdated: bool = False  # the session or the znode behind it is gone
+
+
+class Lease(NamedTuple):
+    """A session's timeout, as the leader counts it."""
+
+    # frozen: no leader counts; unnoticed: expired, and the client has not been told
+    state: Literal[
+        "renewed", "uncertain", "silent", "frozen", "unnoticed", "expired", "closed"
+    ]
+    timeout_ms: int
+    left_s: int = 0  # while it is silent; an estimate, since pings are not recorded
+    ends_ms: int = 0  # the same since 1970, for a page whose clock runs
+
+
+class Notice(NamedTuple):
+    """A notification of a watch."""
+
+    path: str
+    change: str  # NODE_DELETED, …
 
 
 class Client(NamedTuple):
@@ -21,11 +49,18 @@ class Client(NamedTuple):
     name: str
     status: Status
     session: int  # counts from 1
-    link: Literal["connected", "disconnected", "lagging", "closed"]
-    line: int  # where it waits, or else of its last step; 0 for none
+    link: Link
+    line: int  # of a recipe: where it waits, or else of its last step; 0 for none
     last_call: str  # its last request and the result, in short
     claim: Claim | None
     is_harmed: bool = False  # it has a part in the violation
+    server: int | None = None
+    lease: Lease | None = None
+    notice: Notice | None = None  # received since its last request
+    waits_for: str = ""  # the owner of a znode that it watches
+    is_unanswered: bool = False  # `last_call` has no result
+    stale_on: int | None = None  # the server that answered it from an old copy
+    faults: tuple[str, ...] = ()  # their kinds
 
 
 class Znode(NamedTuple):
@@ -33,10 +68,20 @@ class Znode(NamedTuple):
 
     path: str
     change: Literal["", "created", "changed", "deleted", "missing"]  # in this step
-    data: str = ""  # as a Python literal; "" if there is none
+    data: str = ""  # in a recipe, as a Python literal; "" if there is none
     version: int = 0
     owner: str = ""  # of an ephemeral znode
-    old_copies: tuple[tuple[str, str], ...] = ()  # a lagging client, and what it reads
+    place: int = 0  # among ephemeral sequential siblings, from 1
+    has_expired: bool = False  # it was deleted because its owner's session expired
+
+
+class Copy(NamedTuple):
+    """The znodes in which one server's tree differs from the committed one."""
+
+    server: int | None
+    readers: tuple[str, ...]
+    znodes: tuple[Znode, ...]
+    has_diverged: bool = False  # it is not merely behind
 
 
 class Watch(NamedTuple):
@@ -74,3 +119,8 @@ class Frame(NamedTuple):
     actor: str = ""  # the client of the step
     line: int = 0  # of the step, in the student's file
     message: Message | None = None
+    copies: tuple[Copy, ...] = ()
+    more_clients: int = 0  # sessions that are not drawn
+    more_notified: int = 0  # of those
+    more_znodes: int = 0
+    unrecorded: Unrecorded = ""

@@ -44,10 +44,9 @@ def test_counter_starter_ends_with_two_writes_and_one_increment():
 def test_reader_starter_shows_the_copy_on_the_lagging_server():
     end = starter_frames("reader")[-1]
     assert end.clients[0].link == "lagging"
-    assert (end.znodes[0].data, end.znodes[0].old_copies) == (
-        "b'v2'",
-        (("A", "b'v1'"),),
-    )
+    (copy,) = end.copies
+    assert end.znodes[0].data == "b'v2'"
+    assert (copy.readers, copy.znodes[0].data) == (("A",), "b'v1'")
 
 
 def test_a_watch_is_set_then_on_its_way_then_gone():

@@ -1,0 +1,158 @@
+"""One recorded session: its connection, its watches, and what its client was told."""
+
+from typing import Literal, NamedTuple
+
+from labctl.events.lab_events import ClientDid
+from labctl.pictures.client_view.frame import Notice
+from labctl.pictures.client_view.trees import Stat, Tree, Trees
+from labctl.pictures.writes import acknowledged_zxid
+from node.fault_events import WatchFired, WatchRequested
+
+_WATCHES_MAX = 200  # of one session; the newest
+
+
+class SetWatch(NamedTuple):
+    """A watch, from its request until the client has its notification."""
+
+    path: str
+    op: str  # get | exists | children | addwatch
+    seen: Stat | None  # the znode when the watch was set
+    fired: str = ""  # the change that the server has reported
+    fired_ms: float = 0.0
+
+    def is_fired_by(self, event: WatchFired) -> bool:
+        """Return whether this notification is for this watch."""
+        if event.path != self.path or self.fired:
+            return False
+        if event.change == "NODE_DELETED" or self.op == "addwatch":
+            return True
+        return (self.op == "children") == (event.change == "NODE_CHILDREN_CHANGED")
+
+    def is_on_its_way(self, tree: Tree) -> bool:
+        """Return whether it has fired, and its server's tree shows why.
+
+        A server may record a notification just before the commit that causes it.
+        """
+        has_changed = tree.znodes.get(self.path) != self.seen
+        return bool(self.fired) and (has_changed or not tree.is_complete)
+
+
+class Session(NamedTuple):
+    """What a recording says of a session so far."""
+
+    timeout_ms: int
+    server: int | None  # None while it has no connection
+    name: str = ""  # "" until it does something
+    is_named: bool = False  # by `do --client`; the others get numbers
+    number: int = 1  # among the sessions of a named client
+    silent_since_ms: float | None = None  # since when the leader cannot hear it
+    is_expiring: bool = False  # the leader has decided to end it
+    end: Literal["", "unnoticed", "expired", "closed"] = ""
+    watches: tuple[SetWatch, ...] = ()
+    request: str = ""  # of a named client, as typed, until it has an outcome
+    reply: ClientDid | None = None  # the last one
+    created: str = ""  # the path in that reply
+    is_stale: bool = False  # that reply came from an outdated tree
+    notice: Notice | None = None  # since its last request
+    owned: tuple[tuple[str, int], ...] = ()  # as it believes: path and czxid
+
+    def with_watch(self, event: WatchRequested, tree: Tree) -> "Session":
+        """Apply a read with a watch; only `exists` can watch a missing znode."""
+        seen = tree.znodes.get(event.path)
+        is_missing = seen is None and tree.is_complete and not is_built_in(event.path)
+        if is_missing and event.op in ("get", "children"):
+            return self
+        others = [
+            watch
+            for watch in self.watches[-_WATCHES_MAX:]
+            if watch.fired or (watch.path, watch.op) != (event.path, event.op)
+        ]
+        new = SetWatch(event.path, event.op, seen)
+        return self._replace(watches=(*others, new), notice=None)
+
+    def with_fired(self, event: WatchFired, now_ms: float) -> "Session":
+        """Apply a notification that the server has sent."""
+        watches = tuple(
+            watch._replace(fired=event.change, fired_ms=now_ms)
+            if watch.is_fired_by(event)
+            else watch
+            for watch in self.watches
+        )
+        return self._replace(watches=watches)
+
+    def with_notice(self, watch: SetWatch, tree: Tree) -> "Session":
+        """Apply the arrival of a watch's notification."""
+        watches = tuple(other for other in self.watches if other is not watch)
+        if watch.op == "addwatch":  # it is persistent
+            watches += (SetWatch(watch.path, watch.op, tree.znodes.get(watch.path)),)
+        session = self._replace(watches=watches, notice=Notice(watch.path, watch.fired))
+        return (
+            session.disowning(watch.path) if watch.fired == "NODE_DELETED" else session
+        )
+
+    def with_reply(self, reply: ClientDid, trees: Trees) -> "Session":
+        """Apply the outcome of a request."""
+        session = self._replace(
+            request="",
+            reply=reply,
+            created="",
+            notice=None,
+            is_stale=_is_stale(reply, trees),
+        )
+        if reply.result == "SESSION_EXPIRED":
+            return session.told_of_expiry()
+        if reply.result == "NO_NODE" and reply.op != "multi":
+            return session.disowning(reply.path)
+        zxid = acknowledged_zxid(reply)
+        for change in trees.changes.get(zxid, ()):
+            if change.op in ("create", "delete"):
+                session = session.disowning(change.path)
+            if change.op == reply.op == "create":
+                session = session._replace(created=change.path)
+            if change.op == "create" and change.session:
+                session = session._replace(owned=(*session.owned, (change.path, zxid)))
+        return session
+
+    def connected_to(self, server: int | None) -> "Session":
+        """Replace the connection. A client sets its watches again on the next one."""
+        watches = tuple(watch._replace(fired="") for watch in self.watches)
+        return self._replace(server=server, watches=watches)
+
+    def ended(self) -> "Session":
+        """Apply the commit that closes the session."""
+        if self.end:
+            return self
+        session = self._replace(server=None, watches=(), notice=None)
+        if self.is_expiring:
+            return session._replace(end="unnoticed")
+        return session._replace(end="closed", owned=())
+
+    def told_of_expiry(self) -> "Session":
+        """Apply a server's answer that the session has expired."""
+        return self.ended()._replace(end="expired", owned=())
+
+    def disowning(self, path: str) -> "Session":
+        """Apply the news that a znode is gone."""
+        owned = tuple((other, zxid) for other, zxid in self.owned if other != path)
+        return self._replace(owned=owned)
+
+
+def is_built_in(path: str) -> bool:
+    """Return whether a path is in the subtree that no transaction has created."""
+    return f"{path}/".startswith("/zookeeper/")
+
+
+def _is_stale(reply: ClientDid, trees: Trees) -> bool:
+    """Return whether a read missed a committed change of what it asked for."""
+    status, _, zxid = reply.result.partition(" ")
+    if reply.op not in ("get", "exists", "children") or status not in ("ok", "NO_NODE"):
+        return False
+    if zxid == hex(trees.decided.zxid):  # its server has yet to record that commit
+        return False
+    read = trees.on(reply.node).znodes.get(reply.path)
+    decided = trees.decided.znodes.get(reply.path)
+    if read is None or decided is None:
+        return (status == "ok") == (read is not None) != (decided is not None)
+    if reply.op == "children":
+        return read.pzxid < decided.pzxid
+    return read.mzxid < decided.mzxid

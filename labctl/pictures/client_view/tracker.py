@@ -1,0 +1,232 @@
+"""Follows every session through a recording."""
+
+from fnmatch import fnmatchcase
+from math import inf
+
+from labctl.events.cluster_state import ClusterState
+from labctl.events.fault_kinds import ALL_CLIENTS, ClientFault, Hold
+from labctl.events.lab_events import ClientDid, VerbGiven
+from labctl.events.settled import blocked_links
+from labctl.events.verdict import links_of
+from labctl.pictures.client_view.session import Session
+from labctl.pictures.client_view.trees import Tree, Trees
+from labctl.pictures.requests import client_of
+from labctl.pictures.sessions import Sessions
+from node import events, fault_events, service_events
+from node.zxid import show
+
+_SESSIONS_MAX = 100  # further ones are only counted, unless they are named
+
+
+class SessionTracker:
+    """The open sessions, and the ended ones that are still drawn."""
+
+    def __init__(self) -> None:
+        self.by_id: dict[int, Session] = {}
+        self.former_names: dict[int, str] = {}  # of named clients' earlier sessions
+        # By session and fault: how late its notifications are; 0 if they are held.
+        self._delays: dict[tuple[int, str], int] = {}
+        self._decided = Tree()
+
+    def update(
+        self, record: events.Record, state: ClusterState, trees: Trees, names: Sessions
+    ) -> None:
+        """Apply one record, which `state`, `trees` and `names` already include."""
+        event = record.event
+        session_id = self.subject_of(event)
+        if isinstance(event, events.SessionOpened):
+            self._open(event, record.node, names.names.get(session_id, ""))
+        elif session_id in self.by_id:
+            self.by_id[session_id] = self._after(record, session_id, trees)
+        elif isinstance(event, ClientDid) and session_id:  # as on a Java server
+            self._add(session_id, Session(0, event.node).with_reply(event, trees))
+        if isinstance(event, ClientDid) and client_of(event):
+            self._name(session_id, event.client)
+        if trees.decided is not self._decided:
+            self._commit(trees.decided)
+        self._number_active(trees.decided, names)
+        self._delays = {
+            key: ms for key, ms in self._delays.items() if key[1] in state.faults
+        }
+        for key, session in self.by_id.items():
+            if not session.end:
+                self.by_id[key] = _with_connection(key, session, record, state)
+                self._deliver(key, record.at_ms, state, trees)
+
+    def subject_of(self, event: object) -> int:
+        """Return the session that an event is about; 0 for none."""
+        match event:
+            case VerbGiven(verb="do", words=("--client", name, _)):
+                return self._session_of(name)
+        session_id: int = getattr(event, "session", 0)
+        if session_id or not isinstance(event, ClientDid) or event.client == "call":
+            return session_id
+        # An unanswered request has no session, and neither has one of an older release.
+        if name := client_of(event):
+            return self._session_of(name)
+        for key, session in reversed(self.by_id.items()):
+            if session.server == event.node and not session.is_named:
+                return key
+        return 0
+
+    def _session_of(self, name: str) -> int:
+        keys = (key for key, s in self.by_id.items() if s.is_named and s.name == name)
+        return next(keys, 0)
+
+    def _commit(self, tree: Tree) -> None:
+        ended = self._decided.sessions - tree.sessions
+        has_changed = tree.znodes != self._decided.znodes
+        self._decided = tree
+        for key, session in self.by_id.items():
+            if key in ended:
+                self.by_id[key] = session.ended()
+            elif has_changed and session.notice and session.reply is None:
+                # Its requests are not recorded, so none would replace the old news.
+                self.by_id[key] = session._replace(notice=None)
+
+    def _open(self, event: events.SessionOpened, sid: int, name: str) -> None:
+        if known := self.by_id.get(event.session):
+            self.by_id[event.session] = known.connected_to(sid)._replace(
+                timeout_ms=event.timeout_ms, is_expiring=False
+            )
+        elif name or len(self.by_id) < _SESSIONS_MAX:
+            self._add(event.session, Session(event.timeout_ms, sid))
+            # Anybody may connect during a named client's command; its reply will tell.
+            if name and all(s.end or s.name != name for s in self.by_id.values()):
+                self._name(event.session, name)
+
+    def _add(self, session_id: int, session: Session) -> None:
+        """Add a session, and forget the clients without a name that have left."""
+        self.by_id = {
+            key: other
+            for key, other in self.by_id.items()
+            if other.is_named or (other.timeout_ms and not other.end)
+        }
+        self.by_id[session_id] = session
+
+    def _name(self, session_id: int, name: str) -> None:
+        """Give a session its client's name, and the place of that client's last one."""
+        session = self.by_id.get(session_id)
+        if session is None or (session.is_named and session.name == name):
+            return
+        for key, other in list(self.by_id.items()):
+            if other.name == name:
+                if other.end:
+                    self.former_names[key] = name
+                self.by_id[key] = other._replace(name="", is_named=False, reply=None)
+                session = session._replace(number=other.number + bool(other.end))
+        self.by_id[session_id] = session._replace(name=name, is_named=True)
+
+    def _number_active(self, tree: Tree, names: Sessions) -> None:
+        unnamed = {key: s for key, s in self.by_id.items() if not (s.name or s.end)}
+        if not unnamed:
+            return
+        owners = {stat.owner for stat in tree.znodes.values()}
+        for key, session in unnamed.items():
+            if any(s.name == names.names.get(key) for s in self.by_id.values()):
+                del names.names[key]  # that name belongs to another session
+            if session.reply or session.watches or key in owners or key in names.names:
+                self.by_id[key] = session._replace(name=names.name_of(key))
+
+    def _after(self, record: events.Record, session_id: int, trees: Trees) -> Session:
+        session = self.by_id[session_id]
+        match event := record.event:
+            case VerbGiven(words=words):
+                return session._replace(request=words[-1])
+            case ClientDid():
+                return session.with_reply(event, trees)
+            case fault_events.WatchRequested():
+                return session.with_watch(event, trees.on(record.node))
+            case fault_events.WatchFired() if record.node == session.server:
+                return session.with_fired(event, record.at_ms)
+            case events.ClientLost() if record.node == session.server:
+                return session.connected_to(None)
+            case events.SessionExpired() | fault_events.SessionRevoked():
+                return session._replace(is_expiring=True)
+            case events.SessionClosed():
+                return session.ended()
+            case events.SessionRefused(why="expired"):
+                return session.told_of_expiry()
+            case fault_events.MessageDelayed(messages="events" | "replies"):
+                self._delays[session_id, event.fault] = event.delay_ms
+        return session
+
+    def _deliver(
+        self, session_id: int, now_ms: float, state: ClusterState, trees: Trees
+    ) -> None:
+        """Hand over the notifications that no fault keeps from the client."""
+        session = self.by_id[session_id]
+        tree = trees.on(session.server)
+        sent = [watch for watch in session.watches if watch.is_on_its_way(tree)]
+        if not sent or is_cut_off(session_id, state):
+            return
+        for watch in sent:
+            if now_ms - watch.fired_ms >= self._delay_ms(session_id, watch.path, state):
+                session = session.with_notice(watch, tree)
+        self.by_id[session_id] = session
+
+    def _delay_ms(self, session_id: int, path: str, state: ClusterState) -> float:
+        """Return how long a notification takes; it also queues behind a late reply."""
+        delays = [ms for (key, _), ms in self._delays.items() if key == session_id]
+        delays += [
+            fault.delay.ms
+            for fault in faults_of(session_id, state)
+            if fault.messages == "events"
+            and fnmatchcase(path, fault.selection.path or "*")
+        ]
+        return inf if 0 in delays else max(delays, default=-inf)
+
+
+def faults_of(session_id: int, state: ClusterState) -> list[ClientFault]:
+    """Return the active faults between a client and the servers."""
+    kinds = (fault.what for fault in state.faults.values())
+    targets = (ALL_CLIENTS, show(session_id))
+    return [k for k in kinds if isinstance(k, ClientFault) and k.client in targets]
+
+
+def is_cut_off(session_id: int, state: ClusterState) -> bool:
+    """Return whether nothing passes between a client and any server."""
+    return any(fault.action == "isolate" for fault in faults_of(session_id, state))
+
+
+def _with_connection(
+    session_id: int, session: Session, record: events.Record, state: ClusterState
+) -> Session:
+    """Drop a connection whose server has stopped, and start or stop the timeout."""
+    if session.server is not None:
+        peer = state.peers.get(session.server)
+        stops = isinstance(
+            record.event, events.ServingStopped | service_events.ReadOnlyStopped
+        )
+        if not (peer and peer.up) or (stops and record.node == session.server):
+            session = session.connected_to(None)
+    since_ms = session.silent_since_ms
+    if _is_heard(session_id, session.server, state):
+        return session if since_ms is None else session._replace(silent_since_ms=None)
+    if since_ms is None or isinstance(record.event, events.LeaderEstablished):
+        return session._replace(silent_since_ms=record.at_ms)
+    return session
+
+
+def _is_heard(session_id: int, sid: int | None, state: ClusterState) -> bool:
+    """Return whether a client's pings reach the leader."""
+    if sid is None or state.peers[sid].paused:
+        return False
+    if not state.faults:
+        return True
+    for fault in faults_of(session_id, state):
+        holds_pings = fault.kind == "hold-requests" and not any(fault.selection)
+        if holds_pings or fault.action == "isolate":
+            return False
+    leader = state.leader()
+    if leader is None:
+        return True
+    # A follower reports its sessions in its answer to the leader's ping.
+    links = {(sid, leader.sid), (leader.sid, sid)}
+    held = {
+        (leader.sid, to) for fault, to in leader.held_commits if fault in state.faults
+    }
+    for link_fault in state.faults.values():
+        if link_fault.what == Hold():
+            held |= links_of(link_fault)
+    return links.isdisjoint(held | blocked_links(state))

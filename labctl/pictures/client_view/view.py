@@ -1,0 +1,172 @@
+"""Keeps the picture of clients and its captions in step with a recording."""
+
+from typing import Any
+
+from labctl.events.cluster_state import ClusterState
+from labctl.events.lab_events import ClientDid, JavaStarted, NodeEnded
+from labctl.pictures.client_view import captions
+from labctl.pictures.client_view.frame import Frame, Message, Outcome, Unrecorded
+from labctl.pictures.client_view.scene import Scene
+from labctl.pictures.client_view.session import Session
+from labctl.pictures.client_view.tracker import SessionTracker
+from labctl.pictures.client_view.trees import Tree, Trees, parent_of
+from labctl.pictures.json_data import to_json
+from labctl.pictures.sessions import Sessions
+from labctl.pictures.write_captions import Caption, caption
+from labctl.pictures.writes import Writes, acknowledged_zxid
+from node import fault_events
+from node.events import Record
+from node.zxid import show
+
+_VALUES_MAX = 200
+_EMPTY_FRAME = Frame((), (), (), None)
+
+
+class ClientView:
+    """The frame after the last record that was applied."""
+
+    def __init__(self) -> None:
+        self.trees = Trees()
+        self.sessions = SessionTracker()
+        self.frame = _EMPTY_FRAME
+        self.fields: dict[str, Any] = {}  # the frame as JSON, once it shows something
+        self.has_coordination = (
+            False  # a watch was set, or a named client owned a znode
+        )
+        self._earlier = Tree()
+        self._closed: frozenset[int] = frozenset()
+        self._values: dict[int, str] = {}
+        self._java: set[int] = set()
+        self._has_watches = False
+        self._inputs: object = None  # of the frame
+
+    def update(
+        self,
+        record: Record,
+        state: ClusterState,
+        writes: Writes,
+        names: Sessions,
+        usual: Caption | None,
+    ) -> Caption | None:
+        """Apply a record and return its caption; `usual` is that beside the servers."""
+        event = record.event
+        before, old_tree = dict(self.sessions.by_id), self.trees.decided
+        self._note(event)
+        if record.node not in self._java:
+            self.trees.update(record, state, writes.snapshots)
+        self.sessions.update(record, state, self.trees, names)
+        after, tree = self.sessions.by_id, self.trees.decided
+        has_changed = tree is not old_tree and tree.znodes != old_tree.znodes
+        if has_changed:
+            self._earlier, self._closed = old_tree, old_tree.sessions - tree.sessions
+        session = after.get(self.sessions.subject_of(event))
+        if session and (session.watches or (session.owned and session.is_named)):
+            self.has_coordination = True
+        frame = self._next_frame(state, record.at_ms)
+        result = (
+            captions.event_caption(event, session, after, usual)
+            or captions.commit_caption(frame if has_changed else None, before, after)
+            or captions.session_caption(before, after)
+            or _catch_up_caption(self.frame, frame, state)
+        )
+        if result:
+            message = _message(event, session, frame)
+            frame = frame._replace(
+                actor=session.name if session else "", message=message
+            )
+        if frame != self.frame:
+            self.frame = frame
+            self.fields = to_json(frame)
+            # The picture of the servers names the targets of faults by these.
+            self.fields["names"] = {
+                show(k): s.name for k, s in after.items() if s.is_named
+            }
+        return result
+
+    def _note(self, event: object) -> None:
+        match event:
+            case JavaStarted(sid=sid):
+                self._java.add(sid)
+                self.trees.by_server.pop(sid, None)
+            case NodeEnded(sid=sid):
+                self._java.discard(sid)
+            case fault_events.WatchRequested() | fault_events.ClientWrote():
+                self._has_watches = True
+            case ClientDid(op="create" | "set") if zxid := acknowledged_zxid(event):
+                self._values[zxid] = event.value
+                if len(self._values) > _VALUES_MAX:
+                    del self._values[next(iter(self._values))]
+
+    def _next_frame(self, state: ClusterState, now_ms: float) -> Frame:
+        """Compute the frame, unless the record has changed nothing that it shows."""
+        sessions = self.sessions.by_id
+        is_counting = any(s.silent_since_ms and not s.end for s in sessions.values())
+        unrecorded = self._unrecorded(state)
+        inputs = (
+            dict(sessions),
+            [
+                tree.znodes
+                for tree in (self.trees.decided, *self.trees.by_server.values())
+            ],
+            state.faults,
+            [(peer.serving, peer.phase) for peer in state.peers.values()],
+            is_counting and now_ms,
+            unrecorded,
+        )
+        if inputs == self._inputs:
+            return self.frame
+        self._inputs = inputs
+        scene = Scene(
+            state,
+            self.trees,
+            sessions,
+            self.sessions.former_names,
+            self._earlier,
+            self._closed,
+            self._values,
+            now_ms,
+        )
+        return scene.frame()._replace(
+            actor=self.frame.actor, message=self.frame.message, unrecorded=unrecorded
+        )
+
+    def _unrecorded(self, state: ClusterState) -> Unrecorded:
+        """Return the largest part of the picture that the recording lacks."""
+        if self._java:
+            return "java"
+        if any(peer.is_standalone for peer in state.peers.values()):
+            return "writes"
+        if not self.trees.decided.is_complete:
+            return "writes" if self.trees.changes else "tree"
+        may_watch = any(s.name and not s.is_named for s in self.sessions.by_id.values())
+        return "watches" if may_watch and not self._has_watches else ""
+
+
+def _catch_up_caption(
+    before: Frame, after: Frame, state: ClusterState
+) -> Caption | None:
+    behind = {copy.server for copy in after.copies}
+    for sid in (copy.server for copy in before.copies if copy.readers):
+        if sid is not None and sid not in behind and state.peers[sid].serving:
+            return caption("clients.caught-up", node=sid)
+    return None
+
+
+def _message(event: object, session: Session | None, frame: Frame) -> Message | None:
+    """Return the request that this event ends, if a line can show it."""
+    outcome: Outcome
+    if session is None:
+        return None
+    match event:
+        case fault_events.RequestLost(path=path):
+            outcome = "lost-request"
+        case fault_events.ReplyLost(path=path):
+            outcome = "lost-reply"
+        case ClientDid(result=result) if result not in ("unknown", "SESSION_EXPIRED"):
+            path = session.created or event.path
+            outcome = "ok" if result.startswith("ok") else "error"
+        case _:
+            return None
+    if outcome == "lost-request" and all(znode.path != path for znode in frame.znodes):
+        path = parent_of(path)
+    return Message(session.name, path, outcome)

@@ -1,0 +1,94 @@
+"""The picture of clients in a browser: what it says, its layout, and who chooses it."""
+
+import pytest
+
+from labctl.execution.sandbox import Sandbox
+from tests.browser.axe import axe_violations, load_axe
+from tests.labctl.pictures.client_runs import CROWD, QUEUE, STALE_READ, TWO_MASTERS
+from tools.harness.browser.site import Reader, open_reader
+
+pytestmark = pytest.mark.browser
+
+# A run, and a text in each of some parts of its last picture.
+CASES = {
+    "masters": (
+        TWO_MASTERS,
+        {
+            "[data-card=A]": "still believes it owns /master",
+            "[data-card=B]": "believes it owns /master",
+            "[data-path='/master']": "owner B",
+        },
+    ),
+    "queue": (
+        QUEUE,
+        {"[data-card=A]": "holds the lock", "[data-card=C]": "waits for B"},
+    ),
+    "stale": (STALE_READ, {"[data-card=A]": "stale", ".copy": "read by A/x= old"}),
+    "crowd": (CROWD, {"[data-card=J]": "waits for I", "[data-path='/jobs/j7']": "7"}),
+}
+FITS_JS = """(({scrollWidth, clientWidth, scrollHeight, clientHeight}) =>
+  scrollWidth <= clientWidth && scrollHeight <= clientHeight
+)(document.getElementById("clients"))"""
+
+
+def open_export(browser, folder, lines):
+    file = folder / "run.html"
+    with Sandbox(1) as box:
+        for line in (*lines, ["export", "-o", str(file)]):
+            box.run(line, mute=True)
+    browser.open_fresh_tab()
+    browser.set_size(1366, 650)
+    browser.open(file.as_uri())
+    browser.until("Boolean(window.quorumlab)")
+    return Reader(browser, folder)
+
+
+@pytest.mark.full(but=["masters"])
+@pytest.mark.parametrize("case", CASES)
+def test_picture_states_the_outcome_and_fits_every_screen(browser, tmp_path, case):
+    lines, expected = CASES[case]
+    reader = open_export(browser, tmp_path, lines)
+    browser.evaluate("document.getElementById('subject-clients').click()")
+    for selector, text in expected.items():
+        assert text in reader.texts(selector)[0]
+    load_axe(browser)
+    for size, scheme in (((1366, 650), "light"), ((390, 844), "dark")):
+        browser.set_size(*size)
+        browser.emulate_media(
+            prefers_color_scheme=scheme, prefers_reduced_motion="reduce"
+        )
+        assert browser.evaluate(FITS_JS)
+        assert axe_violations(browser) == []
+    assert browser.console_errors == []
+
+
+def test_notification_reaches_one_client_and_the_servers_name_a_cut_one(
+    browser, tmp_path
+):
+    reader = open_export(browser, tmp_path, (*QUEUE, "expire client:B", "cut client:A"))
+    assert len(reader.texts("#clients [data-wire=event]")) == 1
+    assert reader.texts("#clients .parcel[data-client=C]")
+    browser.press("c")
+    assert reader.texts("#legend .fault") == ["cut off from all servers · client A"]
+
+
+@pytest.mark.full
+def test_chapter_and_exercise_choose_the_picture_and_the_reader_may_switch(
+    url, tmp_path
+):
+    with open_reader("chromium", tmp_path) as reader:
+
+        def subject():
+            return reader.page.evaluate("quorumlab.player.timeline.subject")
+
+        reader.visit(f"{url}#course")
+        assert subject() == "clients"
+        reader.click("#subject-servers")
+        reader.click("#card-next")
+        assert subject() == "servers"
+        reader.type("labctl ex start herd-effect --student Ada")
+        reader.page.until("quorumlab.player.timeline.subject === 'clients'")
+        reader.page.evaluate("location.hash = 'levels'")
+        reader.page.until("Boolean(document.querySelector('.levels'))")
+        reader.page.evaluate("location.hash = 'level=next-leader'")
+        reader.page.until("quorumlab.player.timeline.subject === 'servers'")
