@@ -108,6 +108,8 @@ def event_caption(
                 kind = Text(f"page.fault.{fault.kind}")
                 what = Text("caption.clients.fault", {"client": names[0], "kind": kind})
                 return Caption(what, usual.why if usual else None)
+        case _:
+            pass
     is_shown = lab_events.is_lab_event(event) or isinstance(event, _STRIP_EVENTS)
     return usual if is_shown else None
 

@@ -17,6 +17,7 @@ class SetWatch(NamedTuple):
     path: str
     op: str  # get | exists | children | addwatch
     seen: Stat | None  # the znode when the watch was set
+    is_confirmed: bool = True  # the client has the reply to the read that set it
     fired: str = ""  # the change that the server has reported
     fired_ms: float = 0.0
 
@@ -67,7 +68,8 @@ class Session(NamedTuple):
             for watch in self.watches[-_WATCHES_MAX:]
             if watch.fired or (watch.path, watch.op) != (event.path, event.op)
         ]
-        new = SetWatch(event.path, event.op, seen)
+        is_repeated = len(others) < len(self.watches)
+        new = SetWatch(event.path, event.op, seen, is_repeated or not self.request)
         return self._replace(watches=(*others, new), notice=None)
 
     def with_fired(self, event: WatchFired, now_ms: float) -> "Session":
@@ -101,6 +103,10 @@ class Session(NamedTuple):
         )
         if reply.result == "SESSION_EXPIRED":
             return session.told_of_expiry()
+        if reply.result == "unknown":
+            return session
+        watches = tuple(watch._replace(is_confirmed=True) for watch in self.watches)
+        session = session._replace(watches=watches)
         if reply.result == "NO_NODE" and reply.op != "multi":
             return session.disowning(reply.path)
         zxid = acknowledged_zxid(reply)
@@ -115,7 +121,7 @@ class Session(NamedTuple):
 
     def connected_to(self, server: int | None) -> "Session":
         """Replace the connection. A client sets its watches again on the next one."""
-        watches = tuple(watch._replace(fired="") for watch in self.watches)
+        watches = tuple(w._replace(fired="") for w in self.watches if w.is_confirmed)
         return self._replace(server=server, watches=watches)
 
     def ended(self) -> "Session":

@@ -58,7 +58,8 @@ class SessionTracker:
         match event:
             case VerbGiven(verb="do", words=("--client", name, _)):
                 return self._session_of(name)
-        session_id: int = getattr(event, "session", 0)
+            case _:
+                session_id: int = getattr(event, "session", 0)
         if session_id or not isinstance(event, ClientDid) or event.client == "call":
             return session_id
         # An unanswered request has no session, and neither has one of an older release.
@@ -149,6 +150,8 @@ class SessionTracker:
                 return session.told_of_expiry()
             case fault_events.MessageDelayed(messages="events" | "replies"):
                 self._delays[session_id, event.fault] = event.delay_ms
+            case _:
+                pass
         return session
 
     def _deliver(

@@ -83,6 +83,8 @@ class Trees:
             ):
                 if sid in state.peers:
                     self._commit(record, state, snapshots.get(sid, state.agreed))
+            case _:
+                pass
 
     def _commit(
         self, record: events.Record, state: ClusterState, snapshot: Spans
