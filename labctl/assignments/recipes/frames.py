@@ -47,8 +47,8 @@ from labctl.pictures.client_view.frame import (
     Watch,
     Znode,
 )
-from labctl.usercode.program import printable
 from labctl.usercode.source import Source
+from node.usercode.runner import printable
 from node.wire.client import EventType
 from simulator.single_server import is_child_watch
 

@@ -10,7 +10,7 @@ from functools import lru_cache
 from typing import NamedTuple
 
 from labctl.assignments.check import TRACKS
-from labctl.assignments.track import no_progress
+from labctl.assignments.track import filename_of, no_progress
 from labctl.classroom.attempts.code_files import attached_file, decisive_checks
 from labctl.classroom.exercises.exercise import Exercise
 from labctl.classroom.grader.code_process import answers_of
@@ -18,9 +18,9 @@ from labctl.classroom.grader.limits import cpu_limit
 from labctl.classroom.journal import CodeAttached, CodeChecked
 from labctl.errors import LabError
 from labctl.i18n.text import Text
-from labctl.usercode.program import printable
 from labctl.usercode.source import CodeError
 from node.events import Record
+from node.usercode.runner import printable
 
 _REPLAY_CPU_S = 300.0  # a full pass takes about a tenth of this
 
@@ -53,7 +53,7 @@ def verify_code_checks(
         file, problem = _replay_check(check, records, run_code=run_code)
         files.append(file)
         if problem is not None:
-            params = {"track": check.track, "why": problem}
+            params = {"file": filename_of(check.track), "why": problem}
             remarks.append(Text("grade.code.unconfirmed", params))
     if files:
         remarks.append(Text("grade.code.ran" if run_code else "grade.code.replayed"))
