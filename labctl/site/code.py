@@ -98,7 +98,7 @@ def _report_json(report: Report, positions: list[int]) -> Json:
         "status": report.status.value,
         "written": report.written,
         "tried": _translations_of(report.search_summary),
-        "stages": _plain(report.stage_lines),
+        "stages": to_json(report.stage_lines),
         "nextStep": _translations_of(report.next_step),
         "cost": _translations_of(report.cost.text if report.cost else None),
     }
@@ -119,7 +119,7 @@ def _failure(failure: Failure, positions: list[int]) -> Json:
             }
             for step in failure.steps
         ],
-        "messages": _plain(failure.messages),
+        "messages": to_json(failure.messages),
         "note": _translations_of(failure.note),
         "call": _translations_of(call.text if call else None),
         "printed": call.printed if call else failure.printed,

@@ -18,11 +18,13 @@ from node.server import Server
 from node.storage.recovery import Recovery
 from node.tree.acl import OPEN_ACL_ID
 from node.tree.znodes import CONTAINER_OWNER, Tree, Znode
+from node.txn_ranges import BURST_BUDGET, BURST_TXNS_MAX, ProposedRange
 from node.wire.client import ACL, CreateRequest, DeleteRequest, Id, Op, SetDataRequest
 from node.wire.errors import ProtocolViolation
 from node.wire.jute import pack
 from node.wire.quorum import Batch, PacketType
 from node.wire.txn import Proposal
+from node.wire.txn_changes import decode_changes
 from node.zxid import COUNTER_MAX, make_zxid
 
 OPEN = ACL(31, Id("world", "anyone"))
@@ -469,3 +471,13 @@ def test_events_include_only_world_readable_writes_and_only_in_a_lab(
     proposed = [event for event in world.events if isinstance(event, TxnsProposed)]
     expected = tuple(summary for _, _, summary in WRITES) if lab else ()
     assert (proposed[-1].txns, proposed[-1].requests) == (len(WRITES), expected)
+    changes = [c for text in proposed[-1].changes for c in decode_changes(text)]
+    public = [("/open", "1"), *[("", "")] * 4, ("/pin", ""), ("/pin", "2")]
+    assert [(change.path, change.data) for change in changes] == (public if lab else [])
+
+
+def test_changes_of_large_batches_are_recorded_only_within_a_budget():
+    proposed = ProposedRange(in_lab=True)
+    assert not proposed.reserve_changes(BURST_TXNS_MAX + 1)
+    assert sum(50 for _ in range(100) if proposed.reserve_changes(50)) == BURST_BUDGET
+    assert proposed.reserve_changes(1)
