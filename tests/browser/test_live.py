@@ -395,3 +395,20 @@ def test_page_keeps_its_timeline_after_the_lab_is_removed(
     assert browser.evaluate("document.getElementById('verdict').innerText") == ""
     assert browser.evaluate("!document.querySelector('#controls, #picture :enabled')")
     assert browser.evaluate(f"{TIMELINE_JS}.last") > 20
+
+
+def test_picture_of_clients_shows_real_watches_and_an_expiry(page: Page, cli: Cli):
+    def shows(selector, text):
+        page.until(
+            f"document.querySelector('{selector}')?.innerText.includes('{text}')"
+        )
+
+    page.press("c")
+    cli.ok("do", "--client", "A", "--session-timeout", "40s", "create -e /master A")
+    cli.ok("do", "--client", "B", "get -w /master")
+    shows("[data-card=B]", "waits for A")
+    cli.ok("cut", "client:A")
+    shows("[data-card=A]", "cut off")
+    cli.ok("expire", "client:A")
+    shows("[data-card=B]", "/master was deleted")
+    shows("[data-card=A]", "still believes it owns /master")

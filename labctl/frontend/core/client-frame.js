@@ -7,7 +7,7 @@
  * @property {string} name
  * @property {"" | "new" | "running" | "waiting" | "sleeping" | "returned" | "crashed"} status
  * @property {number} session
- * @property {"connected" | "disconnected" | "cut-off" | "lagging" | "closed"} link
+ * @property {"" | "connected" | "disconnected" | "cut-off" | "lagging" | "closed"} link
  * @property {number} line
  * @property {string} lastCall
  * @property {{kind: string, value: string, isOutdated: boolean} | null} claim

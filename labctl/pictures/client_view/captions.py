@@ -15,7 +15,12 @@ from node.zxid import show
 _REQUEST_MAX = 80  # characters
 _NAMES_MAX = 4  # more clients are counted
 # Of the servers' own steps, only these show in their strip.
-_STRIP_EVENTS = (events.NodeStarted, events.LeaderEstablished, events.LeadershipLost)
+_STRIP_EVENTS = (
+    events.NodeStarted,
+    events.ElectionDecided,
+    events.LeaderEstablished,
+    events.LeadershipLost,
+)
 
 SessionsById = Mapping[int, Session]
 

@@ -8,7 +8,7 @@ from typing import Literal, NamedTuple
 
 # Of a recipe's code; "" for a client whose code is not known.
 Status = Literal["", "new", "running", "waiting", "sleeping", "returned", "crashed"]
-Link = Literal["connected", "disconnected", "cut-off", "lagging", "closed"]
+Link = Literal["", "connected", "disconnected", "cut-off", "lagging", "closed"]
 Outcome = Literal["ok", "error", "lost-request", "lost-reply", "event"]
 Unrecorded = Literal["", "tree", "writes", "java", "watches"]
 STORAGE = "storage"  # in place of a path: the storage that fencing protects

@@ -44,6 +44,7 @@ class Scene:
     closed: frozenset[int]  # the sessions that ended with that change
     values: Mapping[int, str]  # by zxid: data that only its writer has recorded
     now_ms: float
+    has_java: bool  # a client may reconnect to such a server without a record
 
     def frame(self) -> Frame:
         """Return the frame, with as many clients and znodes as stay legible."""
@@ -115,13 +116,13 @@ class Scene:
         if is_cut_off(key, self.state):
             return "cut-off"
         if session.server is None:
-            return "disconnected"
+            return "" if self.has_java else "disconnected"
         return "lagging" if session.server in self._copies else "connected"
 
     def _lease(self, session: Session) -> Lease | None:
         if session.end:
             return Lease(session.end, session.timeout_ms)
-        if not session.timeout_ms:
+        if not session.timeout_ms or (self.has_java and session.server is None):
             return None
         if session.silent_since_ms is None:
             is_hindered = self._may_lose_pings(session.server)

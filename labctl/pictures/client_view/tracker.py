@@ -24,6 +24,7 @@ class SessionTracker:
     def __init__(self) -> None:
         self.by_id: dict[int, Session] = {}
         self.former_names: dict[int, str] = {}  # of named clients' earlier sessions
+        self.java: set[int] = set()  # these servers do not record their connections
         # By session and fault: how late its notifications are; 0 if they are held.
         self._delays: dict[tuple[int, str], int] = {}
         self._decided = Tree()
@@ -33,9 +34,12 @@ class SessionTracker:
     ) -> None:
         """Apply one record, which `state`, `trees` and `names` already include."""
         event = record.event
+        peer = state.peers.get(record.node)
         session_id = self.subject_of(event)
         if isinstance(event, events.SessionOpened):
             self._open(event, record.node, names.names.get(session_id, ""))
+        elif isinstance(event, events.SessionClosed) and not (peer and peer.serving):
+            pass  # a server that stops serving also applies what was never committed
         elif session_id in self.by_id:
             self.by_id[session_id] = self._after(record, session_id, trees)
         elif isinstance(event, ClientDid) and session_id:  # as on a Java server
@@ -135,6 +139,8 @@ class SessionTracker:
             case VerbGiven(words=words):
                 return session._replace(request=words[-1])
             case ClientDid():
+                if event.session and not session.end and event.node in self.java:
+                    session = session._replace(server=event.node)
                 return session.with_reply(event, trees)
             case fault_events.WatchRequested():
                 return session.with_watch(event, trees.on(record.node))

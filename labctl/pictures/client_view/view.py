@@ -36,7 +36,6 @@ class ClientView:
         self._earlier = Tree()
         self._closed: frozenset[int] = frozenset()
         self._values: dict[int, str] = {}
-        self._java: set[int] = set()
         self._has_watches = False
         self._inputs: object = None  # of the frame
 
@@ -52,7 +51,7 @@ class ClientView:
         event = record.event
         before, old_tree = dict(self.sessions.by_id), self.trees.decided
         self._note(event)
-        if record.node not in self._java:
+        if record.node not in self.sessions.java:
             self.trees.update(record, state, writes.snapshots)
         self.sessions.update(record, state, self.trees, names)
         after, tree = self.sessions.by_id, self.trees.decided
@@ -86,10 +85,10 @@ class ClientView:
     def _note(self, event: object) -> None:
         match event:
             case JavaStarted(sid=sid):
-                self._java.add(sid)
+                self.sessions.java.add(sid)
                 self.trees.by_server.pop(sid, None)
             case NodeEnded(sid=sid):
-                self._java.discard(sid)
+                self.sessions.java.discard(sid)
             case fault_events.WatchRequested() | fault_events.ClientWrote():
                 self._has_watches = True
             case ClientDid(op="create" | "set") if zxid := acknowledged_zxid(event):
@@ -125,6 +124,7 @@ class ClientView:
             self._closed,
             self._values,
             now_ms,
+            has_java=bool(self.sessions.java),
         )
         return scene.frame()._replace(
             actor=self.frame.actor, message=self.frame.message, unrecorded=unrecorded
@@ -132,7 +132,7 @@ class ClientView:
 
     def _unrecorded(self, state: ClusterState) -> Unrecorded:
         """Return the largest part of the picture that the recording lacks."""
-        if self._java:
+        if self.sessions.java:
             return "java"
         if any(peer.is_standalone for peer in state.peers.values()):
             return "writes"
