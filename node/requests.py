@@ -339,7 +339,7 @@ class Requests:
             entry = prepare(request, zxid, wall_ms)
             proposals.append(Proposal(zxid, entry))
             if describe:  # here, because the next request may change an ACL
-                self._describe(zxid, entry, request.session, len(requests))
+                self._summarize(zxid, entry, request.session, len(requests))
             if request.op == Op.RECONFIG:
                 break
         if self.tracker.now_ms >= self.digest_due_ms:
@@ -351,7 +351,7 @@ class Requests:
                 self.env.publish(note(excess))
         return proposals
 
-    def _describe(self, zxid: int, entry: bytes, session: int, batch_size: int) -> None:
+    def _summarize(self, zxid: int, entry: bytes, session: int, batch_size: int) -> None:
         """Keep a write's changes and its summary, such as `create /a 1`, for a lab."""
         is_public = self.preparer.is_public
         self.proposed.changes[zxid] = encode_changes(entry, is_public)

@@ -101,6 +101,7 @@ def _add_subjects(cards: list[dict[str, Any]]) -> None:
     for card in cards:
         if choice := _PICTURE_PATTERN.search(card["html"]):
             subject = choice[1]
+            card["html"] = _PICTURE_PATTERN.sub("", card["html"])
         card["subject"] = subject
 
 
