@@ -307,7 +307,7 @@ def test_finished_exercise_leads_on_and_the_name_is_asked_once(reader):
 
 
 def test_no_server_stays_selected_when_the_lab_is_gone(reader):
-    reader.click(".server[data-key=n1]")
+    reader.click("#strip-n1")
     assert reader.texts("#moves .subject") == ["n1"]
     reader.type("down --yes")
     assert reader.texts("#moves .subject") == []
@@ -345,7 +345,7 @@ def test_status_lists_no_ports(reader):
 def test_refused_write_is_one_sentence(reader):
     reader.type("partition 1 / rest")
     reader.click("#terminal summary")
-    reader.click(".server[data-key=n1]")
+    reader.click("#strip-n1")
     reader.click("[data-move=write]")
     assert reader.texts("#notice") == [
         "n1 refuses the client, because it has no leader."
@@ -370,6 +370,7 @@ def test_moves_keep_their_places_as_others_come_and_go(reader, size):
 
 def test_open_terminal_does_not_cover_the_servers_on_a_phone(reader):
     reader.page.set_size(*VIEWPORT_SIZES["phone"])
+    reader.click("#subject-servers")
     reader.type("why")
     reader.page.evaluate("document.querySelector('#picture').scrollIntoView(false)")
     picture = box_of(reader.page, "#picture")

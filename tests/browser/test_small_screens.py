@@ -45,6 +45,7 @@ def test_open_terminal_leaves_room_for_the_picture_and_the_course(
 ):
     reader = Reader(browser, tmp_path)
     reader.visit(f"{url}#course")
+    reader.click("#subject-servers")
     reader.type("labctl kill 1")
     reader.page.evaluate("quorumlab.player.end()")
     reader.type("labctl status")
@@ -140,7 +141,7 @@ def test_phone_shows_the_course_s_card_and_then_what_its_command_does(
         reader.click("#card-next")
         assert box_of(browser, "#chapter")["top"] >= 0
     reader.click(".run")
-    assert box_of(browser, "#picture")["top"] >= 0
+    assert box_of(browser, "#clients")["top"] >= 0
     assert box_of(browser, "#caption")["bottom"] <= box_of(browser, "#drawer")["top"]
     while not reader.texts(".enlarge"):
         reader.click("#card-next")
