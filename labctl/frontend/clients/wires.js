@@ -71,6 +71,6 @@ export function parcelOn(wire, client) {
 /** A sample of each common kind of wire, with its meaning. */
 export function wireLegend() {
   return ["owns", "watches", "ok", "event"].map((kind) => el("span", {},
-    svg("svg", { class: "client-wires", "aria-hidden": true }, wireElement({ client: "", path: "", kind }, [1, 6], [26, 6])),
+    svg("svg", { class: "client-wires", "aria-hidden": true }, wireElement({ client: "", path: "", kind }, [1, 6], [18, 6])),
     t(`clients.wire.${kind}`)));
 }

@@ -68,6 +68,7 @@ export class Workbench {
     const prefixes = this.openings.filter((opening) => commandsOf(opening.link).every((command, index) => command === commands[index]));
     const closest = prefixes.sort((a, b) => b.link.length - a.link.length)[0] ?? this.openings[0];
     stage.load(closest.recording);
+    stage.suggestSubject("servers", lab.owner); // until a chapter or an exercise chooses
     this.drawLoading(t("link.loading"));
     return closest;
   }

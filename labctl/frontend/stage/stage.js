@@ -187,7 +187,7 @@ export class Stage {
   /**
    * Show the picture that a text is about. If the reader switches, that holds until the text or its subject changes.
    * @param {Subject} subject
-   * @param {string} text The id of a chapter or an exercise.
+   * @param {string} text The id of a screen, a chapter or an exercise.
    */
   suggestSubject(subject, text) {
     const suggestion = `${text} ${subject}`;
