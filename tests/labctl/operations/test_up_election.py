@@ -7,7 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from labctl.errors import CONFLICT, DONE, TIMED_OUT, USAGE
+from labctl.classroom.attempts.scripted_lab import parse_untrusted
+from labctl.errors import CONFLICT, DONE, TIMED_OUT, USAGE, LabError
 from labctl.execution.sandbox import Sandbox
 from node.events import ElectionDecided, NotificationReceived
 from tests.labctl.assignments.elections import (
@@ -84,6 +85,16 @@ def test_lab_without_a_leader_stays_up_and_points_to_the_check(sandbox):
     assert "quorum: yes (3/3 voters)" in sandbox.run("restart all").out
 
 
+@pytest.mark.system
+def test_lost_votes_are_no_excuse_for_the_code(sandbox):
+    save(WRONG["no-timer"][0])
+    sandbox.run(UP)
+    sandbox.run("cut 1-3 --lose NOTIFICATION --count 3 --out-of-model")
+    sandbox.run("kill 2")
+    assert "labctl code check mine.py" in sandbox.run("why").out
+    assert "A vote from n1 to n3 is lost." in dict(captions(sandbox))
+
+
 def test_only_the_named_nodes_run_the_file(sandbox):
     save(EAGER.replace("\n", "\r\n"), "utf-16")
     assert sandbox.run("up --election 1,3=mine.py").code == DONE
@@ -133,6 +144,12 @@ def test_copied_lab_brings_no_code_and_needs_a_new_reader(sandbox):
     assert "not stored on this machine" in sandbox.run("kill 2").err
     assert sandbox.run("down --yes").code == DONE
     assert not sandbox.folder.exists()
+
+
+def test_submission_cannot_make_the_grader_run_a_file():
+    assert parse_untrusted(["up"]).name == "up"
+    with pytest.raises(LabError):
+        parse_untrusted(["up", "--election=mine.py"])
 
 
 def test_exception_stops_the_server_and_names_the_line(sandbox):
