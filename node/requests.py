@@ -351,11 +351,11 @@ class Requests:
                 self.env.publish(note(excess))
         return proposals
 
-    def _summarize(self, zxid: int, entry: bytes, session: int, batch_size: int) -> None:
+    def _summarize(self, zxid: int, entry: bytes, session: int, count: int) -> None:
         """Keep a write's changes and its summary, such as `create /a 1`, for a lab."""
         is_public = self.preparer.is_public
         self.proposed.changes[zxid] = encode_changes(entry, is_public)
-        if self.proposed.has_room(batch_size):
+        if self.proposed.has_room(count):
             self.proposed.summaries[zxid] = summary_of(entry, is_public), session
 
     def _add_digest(self, batch: list[Proposal]) -> None:
