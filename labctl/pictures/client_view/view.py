@@ -37,6 +37,7 @@ class ClientView:
         self._closed: frozenset[int] = frozenset()
         self._values: dict[int, str] = {}
         self._has_watches = False
+        self._had_java = False
         self._inputs: object = None  # of the frame
 
     def update(
@@ -86,6 +87,7 @@ class ClientView:
         match event:
             case JavaStarted(sid=sid):
                 self.sessions.java.add(sid)
+                self._had_java = True
                 self.trees.by_server.pop(sid, None)
             case NodeEnded(sid=sid):
                 self.sessions.java.discard(sid)
@@ -132,7 +134,7 @@ class ClientView:
 
     def _unrecorded(self, state: ClusterState) -> Unrecorded:
         """Return the largest part of the picture that the recording lacks."""
-        if self.sessions.java:
+        if self.sessions.java or (self._had_java and not self.trees.by_server):
             return "java"
         if any(peer.is_standalone for peer in state.peers.values()):
             return "writes"

@@ -7,13 +7,14 @@ from random import Random
 import pytest
 
 from labctl.events.cluster_state import initial_state
+from labctl.events.lab_events import JavaStarted, NodeEnded
 from labctl.execution.sandbox import Sandbox
 from labctl.lab.runs import load
 from labctl.narration.timeline import start_state
 from labctl.pictures.client_view.frame import Claim, Notice, Watch
 from labctl.pictures.entries import Entries
 from node.clients.connection import OPEN
-from node.events import SessionExpired, SessionRefused
+from node.events import Record, SessionExpired, SessionRefused
 from tests.labctl.pictures.client_runs import CROWD, QUEUE, STALE_READ, TWO_MASTERS
 
 MOVES = 30
@@ -163,6 +164,13 @@ def test_fork_is_not_affected_by_later_records(lab):
     for record in lab.box.records()[fork.number :]:
         fork.add(record)
     assert fork.frames.scene == lab.entries.frames.scene
+
+
+def test_stopped_java_server_is_not_drawn_with_an_empty_tree():
+    entries = Entries(initial_state((1,), ()))
+    for seq, event in enumerate([JavaStarted(1), NodeEnded(1, "killed")]):
+        entries.add(Record(f"0.{seq}", "lab", 0, "boot", seq, 0.0, (), "", event))
+        assert entries.client_view.frame.unrecorded == "java"
 
 
 def test_older_recording_says_that_it_lacks_the_tree():
