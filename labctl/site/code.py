@@ -18,6 +18,7 @@ from labctl.console.console import Console
 from labctl.errors import USAGE, CodeTooLarge
 from labctl.execution.sandbox import Sandbox
 from labctl.i18n.text import ENGLISH, LANGUAGES, Text, text
+from labctl.pictures.json_data import to_json
 from labctl.shipped import SHIPPED
 from labctl.usercode.source import SIZE_MAX, Source
 from node import rules
@@ -98,7 +99,7 @@ def _report_json(report: Report, positions: list[int]) -> Json:
         "written": report.written,
         "tried": _translations_of(report.search_summary),
         "headline": _translations_of(report.headline),
-        "stages": _plain(report.stage_lines),
+        "stages": to_json(report.stage_lines),
         "nextStep": _translations_of(report.next_step),
         "cost": _translations_of(report.cost.text if report.cost else None),
     }
@@ -119,32 +120,15 @@ def _failure(failure: Failure, positions: list[int]) -> Json:
             }
             for step in failure.steps
         ],
-        "messages": _plain(failure.messages),
+        "messages": to_json(failure.messages),
         "note": _translations_of(failure.note),
         "call": _translations_of(call.text if call else None),
         "printed": call.printed if call else failure.printed,
         "line": failure.line or (call.line if call else 0),
         "hint": _translations_of(failure.hint),
-        "frames": _plain(failure.frames) if failure.steps else [],
-        "decision": _plain(decision),
+        "frames": to_json(failure.frames) if failure.steps else [],
+        "decision": to_json(decision),
     }
-
-
-def _plain(value: Any) -> Any:
-    """Convert named tuples and their texts to JSON, with JavaScript's field names."""
-    if isinstance(value, Text):
-        return _translations_of(value)
-    if hasattr(value, "_asdict"):
-        fields = value._asdict().items()
-        return {_camel_case(name): _plain(field) for name, field in fields}
-    if isinstance(value, tuple):
-        return [_plain(item) for item in value]
-    return value
-
-
-def _camel_case(name: str) -> str:
-    first, *others = name.split("_")
-    return first + "".join(map(str.title, others))
 
 
 def _current_step() -> Json:

@@ -1,0 +1,126 @@
+"""One frame of the picture of clients, which `frontend/clients/` draws.
+
+`scene.py` computes frames from a recording, and `assignments/recipes/frames.py` from a
+run of a student's recipe. Each leaves out what its source does not know.
+"""
+
+from typing import Literal, NamedTuple
+
+# Of a recipe's code; "" for a client whose code is not known.
+Status = Literal["", "new", "running", "waiting", "sleeping", "returned", "crashed"]
+Link = Literal["", "connected", "disconnected", "cut-off", "lagging", "closed"]
+Outcome = Literal["ok", "error", "lost-request", "lost-reply", "event"]
+Unrecorded = Literal["", "tree", "writes", "java", "watches"]
+STORAGE = "storage"  # in place of a path: the storage that fencing protects
+
+
+class Claim(NamedTuple):
+    """What a client believes, or has told its user."""
+
+    kind: Literal[
+        "owns", "queued", "holds", "worked", "leads", "follows", "applied", "returned"
+    ]
+    value: str = ""  # a path, a token, a leader's name, data or a result
+    is_outdated: bool = False  # the session or the znode behind it is gone
+
+
+class Lease(NamedTuple):
+    """A session's timeout, as the leader counts it."""
+
+    # frozen: no leader counts; unnoticed: expired, and the client has not been told
+    state: Literal[
+        "renewed", "uncertain", "silent", "frozen", "unnoticed", "expired", "closed"
+    ]
+    timeout_ms: int
+    left_s: int = 0  # while it is silent; an estimate, since pings are not recorded
+    ends_ms: int = 0  # the same since 1970, for a page whose clock runs
+
+
+class Notice(NamedTuple):
+    """A notification of a watch."""
+
+    path: str
+    change: str  # NODE_DELETED, …
+
+
+class Client(NamedTuple):
+    """A client and its session."""
+
+    name: str
+    status: Status
+    session: int  # counts from 1
+    link: Link
+    line: int  # of a recipe: where it waits, or else of its last step; 0 for none
+    last_call: str  # its last request and the result, in short
+    claim: Claim | None
+    is_harmed: bool = False  # it has a part in the violation
+    server: int | None = None
+    lease: Lease | None = None
+    notice: Notice | None = None  # received since its last request
+    waits_for: str = ""  # the owner of a znode that it watches
+    is_unanswered: bool = False  # `last_call` has no result
+    stale_on: int | None = None  # the server that answered it from an old copy
+    faults: tuple[str, ...] = ()  # their kinds
+
+
+class Znode(NamedTuple):
+    """A znode, or the place of a missing one that a client watches or asks for."""
+
+    path: str
+    change: Literal["", "created", "changed", "deleted", "missing"]  # in this step
+    data: str = ""  # in a recipe, as a Python literal; "" if there is none
+    version: int = 0
+    owner: str = ""  # of an ephemeral znode
+    place: int = 0  # among ephemeral sequential siblings, from 1
+    has_expired: bool = False  # it was deleted because its owner's session expired
+
+
+class Copy(NamedTuple):
+    """The znodes in which one server's tree differs from the committed one."""
+
+    server: int | None
+    readers: tuple[str, ...]
+    znodes: tuple[Znode, ...]
+    has_diverged: bool = False  # it is not merely behind
+
+
+class Watch(NamedTuple):
+    """A watch that is set, or whose event is on its way to the client."""
+
+    client: str
+    path: str
+    on_children: bool
+    has_fired: bool
+
+
+class Storage(NamedTuple):
+    """The storage outside ZooKeeper in the recipe `fencing`."""
+
+    token: str  # the highest that it has seen; "" for none
+    writers: tuple[str, ...]  # of the updates that it has accepted
+    overwritten: str = ""  # the writer whose update is lost
+
+
+class Message(NamedTuple):
+    """The request or watch event of a step."""
+
+    client: str
+    path: str
+    outcome: Outcome
+
+
+class Frame(NamedTuple):
+    """The clients and ZooKeeper after one step."""
+
+    clients: tuple[Client, ...]
+    znodes: tuple[Znode, ...]
+    watches: tuple[Watch, ...]
+    storage: Storage | None
+    actor: str = ""  # the client of the step
+    line: int = 0  # of the step, in the student's file
+    message: Message | None = None
+    copies: tuple[Copy, ...] = ()
+    more_clients: int = 0  # sessions that are not drawn
+    more_notified: int = 0  # of those
+    more_znodes: int = 0
+    unrecorded: Unrecorded = ""
