@@ -17,6 +17,7 @@ from labctl.system.home import default_runtime, has_started_exercise
 from labctl.system.ownership import check_free, has_server_data, remove_files
 
 if TYPE_CHECKING:
+    from labctl.config.topology import LabSpec
     from labctl.runtimes.sim_script import Script
 
 lifecycle_command = partial(command, topic="lifecycle", access=Access.CHANGE)
@@ -73,12 +74,7 @@ def up(
     spec = LabSpec(nodes, observers, chosen, base_port, config, dynamic)
     spec = spec._replace(impl=impl, election=election)
     if file is not None:
-        from labctl.config.lab_file import read_lab_file  # it imports YAML
-
-        spec, together_in_file = read_lab_file(file, spec)
-        if together_in_file and together is None:
-            together = True
-            ctx.invocation.args.append("--together")  # a replay reads no file
+        spec, together = _with_lab_file(ctx, file, spec, together=together)
     if settings := {**ctx.caller.settings, **(PATIENT_SETTINGS if patient else {})}:
         spec = spec._replace(settings={**(spec.settings or {}), **settings})
     retire_ended_lab(ctx.lab, console)
@@ -104,6 +100,19 @@ def up(
         remove_files(ctx.folder, only="sim")
     _check_seed_and_bug(ctx.folder, seed, bug)
     return bring_up()
+
+
+def _with_lab_file(
+    ctx: Context, file: Path, spec: "LabSpec", *, together: bool | None
+) -> tuple["LabSpec", bool | None]:
+    """Fill in from a lab file the options that were not typed."""
+    from labctl.config.lab_file import read_lab_file  # it imports YAML
+
+    spec, together_in_file = read_lab_file(file, spec)
+    if together_in_file and together is None:
+        together = True
+        ctx.invocation.args.append("--together")  # a replay reads no file
+    return spec, together
 
 
 def _default_runtime() -> str | None:
