@@ -58,6 +58,7 @@ simulated:
   labctl code new *: {after: []}
   labctl code check: {after: [code new lock], add: [lock.py], exit: 1}
   labctl code check lock.py: {after: [code new lock], exit: 1}
+  labctl code check server_election.py: {after: [code new server-election], exit: 1}
   labctl code check rules.py: {after: [code new rules], exit: 1}
 
   labctl ex new: {after: [], add: [my-first]}

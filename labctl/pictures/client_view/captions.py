@@ -1,13 +1,14 @@
 """Captions for the picture of clients: what has changed from one frame to the next."""
 
+import re
 from collections.abc import Mapping
 
 from labctl.events import lab_events
 from labctl.events.fault_kinds import ClientFault
+from labctl.faults.client_targets import CLIENT_NAME_PATTERN
 from labctl.i18n.text import Text
 from labctl.pictures.client_view.frame import Frame
 from labctl.pictures.client_view.session import Session
-from labctl.pictures.requests import request_of
 from labctl.pictures.write_captions import Caption, caption
 from node import events, fault_events
 from node.zxid import show
@@ -94,6 +95,8 @@ def event_caption(
     """Caption an event of this session; `usual` is its caption beside the servers."""
     match event:
         case lab_events.VerbGiven(verb="do", words=("--client", name, line)):
+            if not re.fullmatch(CLIENT_NAME_PATTERN, name):
+                return None  # it is recorded, and then refused
             params = {"client": name, "request": line[:_REQUEST_MAX]}
             return Caption(Text("caption.clients.request", params), None)
         case lab_events.ClientDid() if session and usual:
@@ -125,11 +128,13 @@ def _reply_caption(
     params = {
         "client": session.name,
         "node": reply.node,
-        "request": request_of(reply)[:_REQUEST_MAX],
+        "request": session.asked[:_REQUEST_MAX],
     }
     if reply.result == "unknown":
         return caption("clients.unanswered", **params)
     why = Text("caption.clients.stale", params) if session.is_stale else usual.why
+    if session.created not in ("", reply.path):
+        why = Text("caption.clients.numbered", {"path": session.created})
     what = Text("caption.clients.reply", params) if session.is_named else usual.what
     return Caption(what, why)
 

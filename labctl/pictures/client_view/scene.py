@@ -22,7 +22,6 @@ from labctl.pictures.client_view.frame import (
 from labctl.pictures.client_view.session import Session, is_built_in
 from labctl.pictures.client_view.tracker import faults_of, is_cut_off
 from labctl.pictures.client_view.trees import Stat, Tree, Trees, parent_of
-from labctl.pictures.requests import request_of
 from node.wire.txn_changes import OMITTED_DATA
 
 CLIENTS_MAX = 10
@@ -79,7 +78,8 @@ class Scene:
 
         def name_order(key: int) -> tuple[bool, int, str]:
             session = self.sessions[key]
-            return not session.is_named, len(session.name), session.name
+            digits = 0 if session.is_named else len(session.name)
+            return not session.is_named, digits, session.name
 
         def is_idle(key: int) -> tuple[bool, bool]:
             session = self.sessions[key]
@@ -158,9 +158,10 @@ class Scene:
         if not paths:
             return None
         place = self._places.get(paths[0], 0)
-        # It cannot know that its turn has come while its notification is outstanding.
+        # It knows that its turn has come only when told that all before it are gone.
         queue = parent_of(paths[0])
         awaited = [w.path for w in session.watches if w.path not in decided.znodes]
+        awaited += session.ahead - decided.znodes.keys()
         if place > 1 or (place and queue in map(parent_of, awaited)):
             return Claim("queued", str(place))
         is_lock = _LOCK_NAME.search(paths[0].rpartition("/")[0 if place else 2])
@@ -305,7 +306,7 @@ def _last_call(session: Session) -> str:
         return f"{_shorten(session.request)} …"
     if reply is None:
         return ""
-    request = _shorten(request_of(reply))
+    request = _shorten(session.asked)
     if reply.result == "unknown":
         return request
     if not reply.result.startswith("ok"):

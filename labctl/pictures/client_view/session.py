@@ -4,7 +4,8 @@ from typing import Literal, NamedTuple
 
 from labctl.events.lab_events import ClientDid
 from labctl.pictures.client_view.frame import Notice
-from labctl.pictures.client_view.trees import Stat, Tree, Trees
+from labctl.pictures.client_view.trees import Stat, Tree, Trees, parent_of
+from labctl.pictures.requests import request_of
 from labctl.pictures.writes import acknowledged_zxid
 from node.fault_events import WatchFired, WatchRequested
 
@@ -52,10 +53,12 @@ class Session(NamedTuple):
     watches: tuple[SetWatch, ...] = ()
     request: str = ""  # of a named client, as typed, until it has an outcome
     reply: ClientDid | None = None  # the last one
+    asked: str = ""  # the request behind that reply, with its flags if they are known
     created: str = ""  # the path in that reply
     is_stale: bool = False  # that reply came from an outdated tree
     notice: Notice | None = None  # since its last request
     owned: tuple[tuple[str, int], ...] = ()  # as it believes: path and czxid
+    ahead: frozenset[str] = frozenset()  # their older siblings, for all it knows
 
     def with_watch(self, event: WatchRequested, tree: Tree) -> "Session":
         """Apply a read with a watch; only `exists` can watch a missing znode."""
@@ -97,6 +100,7 @@ class Session(NamedTuple):
         session = self._replace(
             request="",
             reply=reply,
+            asked=self.request or request_of(reply),
             created="",
             notice=None,
             is_stale=_is_stale(reply, trees),
@@ -109,6 +113,10 @@ class Session(NamedTuple):
         session = session._replace(watches=watches)
         if reply.result == "NO_NODE" and reply.op != "multi":
             return session.disowning(reply.path)
+        if reply.op == "children" and reply.result.startswith("ok"):
+            listed = trees.on(reply.node).znodes
+            gone = {p for p in self.ahead - {*listed} if parent_of(p) == reply.path}
+            return session._replace(ahead=self.ahead - gone)
         zxid = acknowledged_zxid(reply)
         for change in trees.changes.get(zxid, ()):
             if change.op in ("create", "delete"):
@@ -116,8 +124,19 @@ class Session(NamedTuple):
             if change.op == reply.op == "create":
                 session = session._replace(created=change.path)
             if change.op == "create" and change.session:
-                session = session._replace(owned=(*session.owned, (change.path, zxid)))
+                session = session.owning(change.path, zxid, trees.decided)
         return session
+
+    def owning(self, path: str, zxid: int, tree: Tree) -> "Session":
+        """Apply the news that its ephemeral znode was created."""
+        older = {
+            other
+            for other, stat in tree.znodes.items()
+            if stat.owner and stat.czxid < zxid and parent_of(other) == parent_of(path)
+        }
+        elsewhere = {p for p in self.ahead if parent_of(p) != parent_of(path)}
+        owned = (*self.owned, (path, zxid))
+        return self._replace(owned=owned, ahead=frozenset(elsewhere | older))
 
     def connected_to(self, server: int | None) -> "Session":
         """Replace the connection. A client sets its watches again on the next one."""
@@ -140,7 +159,7 @@ class Session(NamedTuple):
     def disowning(self, path: str) -> "Session":
         """Apply the news that a znode is gone."""
         owned = tuple((other, zxid) for other, zxid in self.owned if other != path)
-        return self._replace(owned=owned)
+        return self._replace(owned=owned, ahead=self.ahead - {path})
 
 
 def is_built_in(path: str) -> bool:

@@ -111,6 +111,21 @@ def test_first_in_line_holds_the_lock_only_once_it_is_notified(lab):
     assert lab.play("heal --all").clients[1].claim == Claim("holds")
 
 
+def test_client_that_has_lost_only_its_predecessor_must_look_again(lab):
+    frame = lab.play(*QUEUE, "expire client:B", "expire client:A")
+    assert frame.clients[2].claim == Claim("queued", "1")
+    client = lab.play("do --client C 'ls -w /lock'").clients[2]
+    assert client.claim == Claim("holds")
+    assert client.last_call == "ls -w /lock → n-0000000002"
+
+
+def test_request_under_an_invalid_name_is_not_told_as_sent(lab):
+    lab.play("up")
+    assert lab.box.run("do --client a_b 'ls /'").code == 2
+    lab.play("wait 1s")
+    assert not [caption for caption in lab.captions if "a_b" in caption]
+
+
 def test_session_behind_a_held_commit_counts_down_and_expires(lab):
     assert [c.lease.state for c in lab.play(*STALE_READ).clients] == [
         "silent",
