@@ -81,7 +81,7 @@ def test_last_frame_shows_the_violation(name):
     elif failure.kind == "stuck":
         assert [client.status for client in clients] == ["waiting"]
     else:  # the page marks a client's claim, or has words for the violation
-        assert all(claims) or f"tab.recipe.harm.{failure.kind}" in CATALOG
+        assert all(claims) or f"page.clients.harm.{failure.kind}" in CATALOG
     # Computing the frames must not have added to the record of the check.
     replayed = TRACKS[name.split("-")[0]].replay(report.answers, no_progress)
     assert replayed.status is report.status
