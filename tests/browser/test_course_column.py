@@ -127,6 +127,7 @@ def test_command_shows_that_it_runs_and_is_explained_if_the_page_turns(reader):
 def test_server_with_few_links_left_shows_them(reader):
     reader.type("down --yes")
     reader.type("up --nodes 5 --patient")
+    reader.click("#subject-servers")
     shown = []
     for link in ("1-2", "1-4"):
         reader.type(f"cut {link}")
