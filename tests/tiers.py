@@ -6,8 +6,8 @@
 
 A test marked `long` runs only with `--long`, as it does every night.
 
-`system`, `full` and `long` take `but=["kill-leader-*"]`, which keeps the cases with a
-matching id one level lower. A case that `full` keeps is never long.
+A marker can list the ids of cases that run one tier lower: `system(in_quick=["en"])`,
+`full(in_system=["kill-*"])` or `long(in_full=["0"])`. The lowest listing counts.
 """
 
 import re
@@ -21,6 +21,7 @@ SYSTEM_MARKERS = {
     "site", "chinese", "terminal", "systemd", "promtool", "wine",
 }  # fmt: skip
 FULL_MARKERS = {"full", "long", "torture", "cluster"}
+LOWER_TIER_KEYWORDS = {"system": "in_quick", "full": "in_system", "long": "in_full"}
 FULL_TIMEOUT_S = 3600  # only stops a test that hangs
 
 
@@ -40,15 +41,27 @@ def _is_long(item):
 
 
 def _is_exempt(item, name):
-    """Return whether every marker of this name, if any, lists the case under `but`."""
+    """Return whether every marker of this name, if any, lists the case."""
+    keyword = LOWER_TIER_KEYWORDS[name]
     return all(
-        any(_has_id(item, case) for case in marker.kwargs.get("but", ()))
+        any(_has_id(item, case) for case in marker.kwargs.get(keyword, ()))
         for marker in item.iter_markers(name)
     )
 
 
 def _has_id(item, pattern):
     return fnmatchcase(item.callspec.id, pattern)
+
+
+def _check_marker(marker, cases):
+    """Reject a wrong keyword or case id, either of which would drop a test from CI."""
+    keyword = LOWER_TIER_KEYWORDS[marker.name]
+    if marker.args or set(marker.kwargs) - {keyword}:
+        pytest.fail(f"mark.{marker.name} takes only {keyword}=[...]", pytrace=False)
+    for pattern in marker.kwargs.get(keyword, ()):
+        if not any(_has_id(case, pattern) for case in cases):
+            message = f"{cases[0].originalname} has no case '{pattern}'"
+            pytest.fail(message, pytrace=False)
 
 
 def _parse_shard(text):
@@ -79,14 +92,11 @@ def pytest_addoption(parser):
 
 @pytest.hookimpl(wrapper=True)
 def pytest_pycollect_makeitem():
-    """Reject a `but` without a matching case, which would drop a test from CI."""
     cases = yield
     if isinstance(cases, list) and cases:
         for marker in cases[0].iter_markers():
-            for pattern in marker.kwargs.get("but", ()):
-                if not any(_has_id(case, pattern) for case in cases):
-                    message = f"{cases[0].originalname} has no case '{pattern}'"
-                    pytest.fail(message, pytrace=False)
+            if marker.name in LOWER_TIER_KEYWORDS:
+                _check_marker(marker, cases)
     return cases
 
 

@@ -10,8 +10,8 @@ __all__ = ["file", "page"]  # fixtures
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 
 
-@pytest.mark.full(but=["light-en"])
-@pytest.mark.long(but=["dark-zh"])
+@pytest.mark.full(in_system=["light-en"])
+@pytest.mark.long(in_full=["dark-zh"])
 @pytest.mark.parametrize("lang", ["en", "zh"])
 @pytest.mark.parametrize("scheme", ["light", "dark"])
 def test_axe_finds_no_accessibility_violations(

@@ -55,7 +55,7 @@ def answer(reader: Reader, choice: int) -> list[str]:
     return list(dict.fromkeys(captions))
 
 
-@pytest.mark.full(but=["chromium*"])
+@pytest.mark.full(in_system=["chromium*"])
 @pytest.mark.long
 def test_clicked_step_of_a_lesson_stays_in_view(reader, url):
     reader.visit(f"{url}#story=return", (1440, 700))
@@ -66,7 +66,7 @@ def test_clicked_step_of_a_lesson_stays_in_view(reader, url):
     assert reader.page.evaluate("document.querySelector('#steps').scrollTop") == 0
 
 
-@pytest.mark.full(but=["chromium*"])
+@pytest.mark.full(in_system=["chromium*"])
 @pytest.mark.long
 def test_lesson_opens_in_the_lab_view_and_the_back_button_returns_to_it(reader, url):
     reader.visit(f"{url}#story=1")  # as a released site wrote it
@@ -156,7 +156,7 @@ def test_a_double_click_answers_no_second_question_and_makes_one_move(url, tmp_p
 
 
 @pytest.mark.full
-@pytest.mark.long(but=["chromium"])
+@pytest.mark.long(in_full=["chromium"])
 def test_course_chapters_can_be_completed_by_clicking_their_commands(reader, tmp_path):
     reader.click("#to-course")
     paths = sorted((ROOT / "docs/course").glob("[01][0-9]*.md"))
@@ -259,7 +259,7 @@ def test_course_asks_before_it_shows_and_then_marks_the_prediction(url, tmp_path
         assert reader.leader == 3, "the skipped card kills the leader"
 
 
-@pytest.mark.full(but=["chromium*"])
+@pytest.mark.full(in_system=["chromium*"])
 @pytest.mark.long
 def test_browser_submissions_get_the_same_grade_from_the_cli(reader):
     reader.click("#to-lab")
@@ -296,7 +296,7 @@ def test_browser_submissions_get_the_same_grade_from_the_cli(reader):
 
 
 @pytest.mark.full
-@pytest.mark.long(but=["firefox"])
+@pytest.mark.long(in_full=["firefox"])
 def test_terminal_runs_every_command_with_completion_colour_and_prompts(reader):
     reader.click("#to-lab")
     reader.type("labctl kill l", "Tab")
@@ -326,7 +326,7 @@ def test_terminal_runs_every_command_with_completion_colour_and_prompts(reader):
 
 
 @pytest.mark.full
-@pytest.mark.long(but=["chromium-firefox"])
+@pytest.mark.long(in_full=["chromium-firefox"])
 @pytest.mark.parametrize("browsers", [BROWSERS, BROWSERS[::-1]], ids="-".join)
 def test_shared_link_reproduces_the_run_in_another_browser(browsers, url, tmp_path):
     with open_reader(browsers[0], tmp_path) as reader:
@@ -345,7 +345,7 @@ def test_shared_link_reproduces_the_run_in_another_browser(browsers, url, tmp_pa
         assert reader.texts("img[src=x]") == []
 
 
-@pytest.mark.full(but=["chromium*"])
+@pytest.mark.full(in_system=["chromium*"])
 @pytest.mark.parametrize("browser", BROWSERS)
 def test_reopened_tab_restores_its_lab_offline(browser, site, tmp_path):
     with open_reader(browser, tmp_path) as reader:
@@ -380,8 +380,8 @@ def test_browser_storage_from_an_earlier_release_is_restored(url, tmp_path):
         assert "6 of 12 points" in reader.texts("#card h2")[0]
 
 
-@pytest.mark.full(but=["0238ed93"])
-@pytest.mark.long(but=["f3567cf8"])
+@pytest.mark.full(in_system=["0238ed93"])
+@pytest.mark.long(in_full=["f3567cf8"])
 @pytest.mark.parametrize("entry", STORAGE)
 def test_progress_stored_by_a_released_site_is_shown(entry, url, tmp_path):
     with open_reader("chromium", tmp_path) as reader:
@@ -409,7 +409,7 @@ def test_progress_stored_by_a_released_site_is_shown(entry, url, tmp_path):
 
 
 @pytest.mark.full
-@pytest.mark.long(but=["chromium"])
+@pytest.mark.long(in_full=["chromium"])
 def test_a_command_or_a_link_that_takes_too_long_is_stopped(reader):
     endless_command = "load --clients 20 --for 50m"
     reader.click("#to-lab")
@@ -428,7 +428,7 @@ def test_a_command_or_a_link_that_takes_too_long_is_stopped(reader):
 
 
 @pytest.mark.full
-@pytest.mark.long(but=["chromium"])
+@pytest.mark.long(in_full=["chromium"])
 @pytest.mark.parametrize("browser", BROWSERS)
 def test_single_file_build_runs_without_a_web_server(browser, site, tmp_path):
     file = tmp_path / "lab.html"
@@ -547,7 +547,7 @@ def test_page_warns_of_data_loss_unless_browser_storage_is_persistent(url, tmp_p
         assert notices() == []
 
 
-@pytest.mark.full(but=["chromium*"])
+@pytest.mark.full(in_system=["chromium*"])
 @pytest.mark.parametrize("browser", ALL_BROWSERS)
 def test_browser_console_errors_fail_the_test(browser, tmp_path):
     script = "console.error('logged'); throw Error('thrown')"
@@ -574,7 +574,7 @@ def test_lessons_play_when_the_python_runtime_fails_to_load(site, tmp_path):
 
 
 @pytest.mark.full
-@pytest.mark.long(but=["chromium-light", "firefox-dark"])
+@pytest.mark.long(in_full=["chromium-light", "firefox-dark"])
 @pytest.mark.chinese
 @pytest.mark.parametrize("scheme", ["light", "dark"])
 @pytest.mark.parametrize("browser", BROWSERS)
@@ -675,8 +675,8 @@ def test_the_page_says_when_a_link_or_a_saved_lab_replays_differently(url, tmp_p
         assert "its events differ" in reader.texts("#notice")[0]
 
 
-@pytest.mark.full(but=["chromium*"])
-@pytest.mark.long(but=["webkit"])
+@pytest.mark.full(in_system=["chromium*"])
+@pytest.mark.long(in_full=["webkit"])
 @pytest.mark.parametrize("browser", ALL_BROWSERS)
 def test_second_visit_loads_python_from_a_memory_snapshot(browser, url, tmp_path):
     link = f"{url}#do=up&do=kill+leader"

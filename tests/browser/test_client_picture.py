@@ -43,7 +43,7 @@ def open_export(browser, folder, lines):
     return Reader(browser, folder)
 
 
-@pytest.mark.full(but=["masters"])
+@pytest.mark.full(in_system=["masters"])
 @pytest.mark.parametrize("case", CASES)
 def test_picture_states_the_outcome_and_fits_every_screen(browser, tmp_path, case):
     lines, expected = CASES[case]

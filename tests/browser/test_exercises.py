@@ -35,8 +35,8 @@ OUTCOMES_JS = (
 )
 
 
-@pytest.mark.full(but=["chromium-kill-leader"])
-@pytest.mark.long(but=["firefox-read-the-log", "webkit-first-quorum"])
+@pytest.mark.full(in_system=["chromium-kill-leader"])
+@pytest.mark.long(in_full=["firefox-read-the-log", "webkit-first-quorum"])
 @pytest.mark.parametrize(("browser", "name"), CASES)
 def test_browser_solution_of_each_exercise_earns_full_marks(
     browser, name, url, tmp_path
@@ -74,7 +74,7 @@ def test_browser_solution_of_each_exercise_earns_full_marks(
 
 
 @pytest.mark.full
-@pytest.mark.long(but=["write-rules"])
+@pytest.mark.long(in_full=["write-rules"])
 @pytest.mark.parametrize("name", [path.stem for path in library.code_files()])
 def test_browser_solution_of_a_code_exercise_earns_full_marks(name, url, tmp_path):
     steps = library.find(name).steps

@@ -50,7 +50,7 @@ FIND_UNREADABLE_TEXT_JS = """(() => {
 
 
 @pytest.mark.full
-@pytest.mark.long(but=["chromium-wide-en", "webkit-phone-zh"])
+@pytest.mark.long(in_full=["chromium-wide-en", "webkit-phone-zh"])
 @pytest.mark.parametrize("lang", ["en", "zh"])
 @pytest.mark.parametrize("size", ["wide", "phone"])
 @pytest.mark.parametrize("browser", ALL_BROWSERS)

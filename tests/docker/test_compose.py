@@ -95,7 +95,7 @@ EMPTY_DATA_NOTICE = "quorumlab: /data has no data: this server starts empty"
 
 
 # Current compose refuses conda-forge's buildx, which reports its version as 0.0.0.
-@pytest.mark.full(but=["installed-buildkit"])
+@pytest.mark.full(in_system=["installed-buildkit"])
 @pytest.mark.parametrize(
     ("version", "builder"),
     [("installed", "buildkit"), ("installed", "classic"), ("current", "classic")],
@@ -142,7 +142,7 @@ def test_empty_volumes_of_a_renamed_compose_project_are_reported(
 
 
 @pytest.mark.full
-@pytest.mark.long(but=["*=lab *"])
+@pytest.mark.long(in_full=["*=lab *"])
 @pytest.mark.parametrize("line", documented_lines("compose"))
 def test_compose_project_name_from_the_docs_prefixes_the_volume_names(
     line: str, project: ComposeProject

@@ -54,7 +54,7 @@ def disconnect(ensemble, *sids):
         docker("network", "disconnect", ensemble.name, f"{ensemble.name}-{sid}")
 
 
-@pytest.mark.full(but=["mixed"])
+@pytest.mark.full(in_system=["mixed"])
 @pytest.mark.parametrize("kind", ["mixed", *KINDS])
 def test_advised_removal_keeps_the_data_on_named_volumes(kind, ensemble, cli):
     start(ensemble, kind, storage="named")
@@ -182,7 +182,7 @@ def test_no_fault_ends_a_container_that_the_engine_would_remove(ensemble, cli):
     ensemble.wait_serving()
 
 
-@pytest.mark.full(but=["no"])
+@pytest.mark.full(in_system=["no"])
 @pytest.mark.parametrize("restart", ["no", "always"])
 def test_container_that_shares_a_myid_is_named_with_its_error(
     restart, ensemble, cli, tmp_path

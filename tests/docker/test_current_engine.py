@@ -41,7 +41,7 @@ def test_engine_is_current_and_uses_the_containerd_image_store():
     assert "io.containerd.snapshotter" in info
 
 
-@pytest.mark.long(but=["lab"])
+@pytest.mark.long(in_full=["lab"])
 @pytest.mark.parametrize(
     "paths",
     [
@@ -73,7 +73,7 @@ def test_first_up_uses_buildkit_unless_it_is_turned_off(setting, builder, tmp_pa
     assert ("buildkit.dockerfile" in output) == (builder == "BuildKit")
 
 
-@pytest.mark.long(but=["manager"])
+@pytest.mark.long(in_full=["manager"])
 @pytest.mark.parametrize("current_host", [1, 2], ids=["manager", "worker"])
 def test_advised_copy_of_the_image_works_between_image_stores(
     current_host, cli, image, tmp_path, monkeypatch

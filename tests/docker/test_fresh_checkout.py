@@ -12,7 +12,7 @@ from tests.docs.shell import run
 pytestmark = [pytest.mark.docker, pytest.mark.slow]
 
 
-@pytest.mark.full(but=["buildkit"])
+@pytest.mark.full(in_system=["buildkit"])
 @pytest.mark.parametrize("builder", ["buildkit", "classic"])
 def test_image_builds_without_a_wheels_folder(builder, pip_base, tmp_path):
     checkout = fresh_checkout(tmp_path / "checkout")

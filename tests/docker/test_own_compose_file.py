@@ -171,8 +171,8 @@ def on_host(image):
     return {"services": services}
 
 
-@pytest.mark.full(but=["official"])
-@pytest.mark.long(but=["bitnami"])
+@pytest.mark.full(in_system=["official"])
+@pytest.mark.long(in_full=["bitnami"])
 @pytest.mark.parametrize("form", ["official", "bitnami", "mounted", "on_host"])
 def test_a_failover_and_a_compose_stop_are_narrated(form, project, cli, image):
     forms = {"official": official, "bitnami": bitnami, "on_host": on_host}
@@ -377,7 +377,7 @@ def test_lab_and_volumes_of_the_first_release_with_compose_keep_working(
 
 
 @pytest.mark.full
-@pytest.mark.long(but=["anonymous"])
+@pytest.mark.long(in_full=["anonymous"])
 @pytest.mark.parametrize("volumes", ["named", "anonymous"])
 def test_advised_compose_commands_do_their_job_and_keep_the_data(
     volumes, project, cli, image

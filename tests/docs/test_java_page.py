@@ -13,7 +13,7 @@ from tools.harness.labs import Cli
 from tools.harness.pages import JAVA_PAGES
 
 
-@pytest.mark.full(but=["docs/guides/apache-zookeeper.md"])
+@pytest.mark.full(in_system=["docs/guides/apache-zookeeper.md"])
 @pytest.mark.long
 @pytest.mark.interop
 @pytest.mark.parametrize("page", JAVA_PAGES)

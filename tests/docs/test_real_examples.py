@@ -94,8 +94,8 @@ def test_downloaded_snapshot_restores_the_old_tree(cli, tmp_path):
     wait_for(is_restored, "the restored tree")
 
 
-@pytest.mark.full(but=["labctl limit 2 --cpus 0.1 --for 20s"])
-@pytest.mark.long(but=["labctl cut *", "labctl delay *"])
+@pytest.mark.full(in_system=["labctl limit 2 --cpus 0.1 --for 20s"])
+@pytest.mark.long(in_full=["labctl cut *", "labctl delay *"])
 @pytest.mark.docker
 @pytest.mark.parametrize("line", documented_lines("container_faults"))
 def test_container_fault_is_listed_and_healed(line, cli):
@@ -250,7 +250,7 @@ def test_web_command_serves_a_page(line, cli, tmp_path):
 
 
 @pytest.mark.full
-@pytest.mark.long(but=["make site"])
+@pytest.mark.long(in_full=["make site"])
 @pytest.mark.site
 @pytest.mark.parametrize("line", documented_lines("site_served"))
 def test_site_is_served_by_the_documented_command(line, cli):
@@ -258,7 +258,7 @@ def test_site_is_served_by_the_documented_command(line, cli):
 
 
 @pytest.mark.full
-@pytest.mark.long(but=["labctl site lab.html"])
+@pytest.mark.long(in_full=["labctl site lab.html"])
 @pytest.mark.site
 @pytest.mark.parametrize("line", documented_lines("site_written"))
 def test_site_is_written_by_the_documented_command(line, cli, tmp_path):

@@ -90,7 +90,7 @@ def test_uv_puts_its_tools_on_the_path(user, tmp_path):
 
 
 @pytest.mark.full
-@pytest.mark.long(but=["*containers*"])
+@pytest.mark.long(in_full=["*containers*"])
 @pytest.mark.parametrize("line", documented_lines("pip_install"))
 def test_pip_installs_into_a_new_environment(line, tmp_path):
     """The new environment sees our dependencies, so that pip need not fetch them."""
@@ -107,7 +107,7 @@ def test_pip_installs_into_a_new_environment(line, tmp_path):
 
 
 @pytest.mark.full
-@pytest.mark.long(but=["wheel"])
+@pytest.mark.long(in_full=["wheel"])
 @pytest.mark.parametrize(
     "script",
     scripts_of("term_install"),

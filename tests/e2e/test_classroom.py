@@ -93,8 +93,8 @@ def solutions() -> list[tuple[str, str]]:
     return found
 
 
-@pytest.mark.full(but=["kill-leader-", "stale-read-", "broken-ensemble-"])
-@pytest.mark.long(but=["reconfig-", "trunc-uncommitted-"])
+@pytest.mark.full(in_system=["kill-leader-", "stale-read-", "broken-ensemble-"])
+@pytest.mark.long(in_full=["reconfig-", "trunc-uncommitted-"])
 @pytest.mark.parametrize(("name", "variant"), solutions())
 def test_reference_solution_earns_full_marks_on_real_servers(
     cli: Cli, name: str, variant: str

@@ -14,8 +14,8 @@ from tools.harness.labs import Cli
 pytestmark = [pytest.mark.docker, pytest.mark.slow]
 
 
-@pytest.mark.full(but=["kill-leader"])
-@pytest.mark.long(but=["session-expiry"])
+@pytest.mark.full(in_system=["kill-leader"])
+@pytest.mark.long(in_full=["session-expiry"])
 @pytest.mark.parametrize("name", ["kill-leader", "stale-read", "session-expiry"])
 def test_an_exercise_is_solved_in_containers(cli: Cli, name: str) -> None:
     assert "docker" in library.find(name).runtimes
@@ -24,7 +24,7 @@ def test_an_exercise_is_solved_in_containers(cli: Cli, name: str) -> None:
 
 
 @pytest.mark.full
-@pytest.mark.long(but=["kill"])
+@pytest.mark.long(in_full=["kill"])
 @pytest.mark.parametrize("verb", [documented_command("docker_kill")[1], "stop"])
 def test_plain_docker_earns_the_marks_also_in_a_rerun(cli: Cli, verb: str) -> None:
     def docker(action: str, *sids: int) -> None:

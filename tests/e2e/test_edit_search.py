@@ -111,7 +111,7 @@ def run_case(cli, seed, *up_options):
     return {sid: state for sid, state in states.items() if writes[sid]}
 
 
-@pytest.mark.full(but=["0", "1", "2"])
+@pytest.mark.full(in_system=["0", "1", "2"])
 @pytest.mark.parametrize("seed", [*range(5), *fresh_seeds(95, step=7)])
 def test_status_and_why_agree_with_srvr_and_a_write_on_each_server(cli, seed):
     run_case(cli, seed)
@@ -120,8 +120,8 @@ def test_status_and_why_agree_with_srvr_and_a_write_on_each_server(cli, seed):
 # Seed 0 gives one server a majority alone. Whether it elects itself or first hears of
 # the leader is a race, which Java's server and ours decide differently.
 @pytest.mark.interop
-@pytest.mark.full(but=["1"])
-@pytest.mark.long(but=["1", "4"])
+@pytest.mark.full(in_system=["1"])
+@pytest.mark.long(in_full=["1", "4"])
 @pytest.mark.parametrize("seed", range(1, 11))
 def test_java_servers_come_to_the_same_outcome_on_the_same_files(cli, seed):
     ours = run_case(cli, seed)

@@ -107,7 +107,7 @@ def test_new_lab_on_the_data_of_a_lost_one_shows_the_edits(lab_cli):
     assert remarks(lab_cli, "up", *options).count(f"- {EDIT}") == 3
 
 
-@pytest.mark.full(but=["sim"])
+@pytest.mark.full(in_system=["sim"])
 @pytest.mark.parametrize("runtime", RUNTIMES)
 def test_adding_a_removed_server_shows_its_edit_and_nothing_else(cli, runtime):
     cli.runtime = runtime

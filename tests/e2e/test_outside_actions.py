@@ -29,7 +29,7 @@ def cleanup():
         yield stack
 
 
-@pytest.mark.full(but=["process-*", "docker-watching"])
+@pytest.mark.full(in_system=["process-*", "docker-watching"])
 @pytest.mark.parametrize("watching", [True, False], ids=["watching", "afterwards"])
 @pytest.mark.parametrize("runtime", RUNTIMES)
 def test_every_outside_action_is_told_truly(cli, cleanup, runtime, watching):
@@ -41,8 +41,8 @@ def test_every_outside_action_is_told_truly(cli, cleanup, runtime, watching):
     game.check_recording()
 
 
-@pytest.mark.full(but=["process-42"])
-@pytest.mark.long(but=["*-1"])
+@pytest.mark.full(in_system=["process-42"])
+@pytest.mark.long(in_full=["*-1"])
 @pytest.mark.parametrize("seed", [1, 42, *fresh_seeds(48)])
 @pytest.mark.parametrize("runtime", RUNTIMES)
 def test_random_mix_of_actions_is_told_truly(cli, cleanup, runtime, seed):
@@ -52,7 +52,7 @@ def test_random_mix_of_actions_is_told_truly(cli, cleanup, runtime, seed):
     game.check_recording()
 
 
-@pytest.mark.full(but=["process-0", "docker-0"])
+@pytest.mark.full(in_system=["process-0", "docker-0"])
 @pytest.mark.parametrize("seed", [0, 1, *fresh_seeds(10)])
 @pytest.mark.parametrize("runtime", RUNTIMES)
 def test_views_agree_before_the_timeout_and_advice_works(cli, cleanup, runtime, seed):

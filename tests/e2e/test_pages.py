@@ -38,7 +38,7 @@ _ANSWER_PATTERN = re.compile(
 _DATA_LOST_TEXT = "written but not yet synced"
 
 
-@pytest.mark.full(but=["*/03-election.md"])
+@pytest.mark.full(in_system=["*/03-election.md"])
 @pytest.mark.long
 @pytest.mark.parametrize("page", sorted(set(PAGES_WITH_LABS) - set(TERMINAL_PAGES)))
 def test_cli_output_matches_the_docs_exactly(
@@ -48,8 +48,8 @@ def test_cli_output_matches_the_docs_exactly(
         assert matches(command.shown, printed), "\n".join([command.line, *printed])
 
 
-@pytest.mark.full(but=["*/quick-start.md", "*/article.md"])
-@pytest.mark.long(but=["*/faults.md", "*/clients.md"])
+@pytest.mark.full(in_system=["*/quick-start.md", "*/article.md"])
+@pytest.mark.long(in_full=["*/faults.md", "*/clients.md"])
 @pytest.mark.parametrize("page", PROCESS_PAGES)
 def test_documented_verdicts_hold_on_real_processes(
     page: str, cli: Cli, tmp_path: Path
@@ -63,7 +63,7 @@ def test_documented_verdicts_hold_on_real_processes(
 
 
 @pytest.mark.full
-@pytest.mark.long(but=["process"])
+@pytest.mark.long(in_full=["process"])
 @pytest.mark.parametrize(
     "runtime", ["process", pytest.param("docker", marks=pytest.mark.docker)]
 )
@@ -86,8 +86,8 @@ def check_chapter(outputs: Outputs) -> None:
             assert all_answers[-len(answers) :] == answers, output
 
 
-@pytest.mark.full(but=["*/06-partitions.md-process"])
-@pytest.mark.long(but=["*/05-*-docker", "*/07-*-process", "*/12-*-process"])
+@pytest.mark.full(in_system=["*/06-partitions.md-process"])
+@pytest.mark.long(in_full=["*/05-*-docker", "*/07-*-process", "*/12-*-process"])
 @pytest.mark.parametrize(
     "runtime", ["process", pytest.param("docker", marks=pytest.mark.docker)]
 )

@@ -49,7 +49,7 @@ def random_run(world, rng):
 
 
 @pytest.mark.full(
-    but=[
+    in_system=[
         "counter-blind-retry",
         "election-sorted-by-name",
         "fencing-paused-holder",
@@ -58,7 +58,7 @@ def random_run(world, rng):
         "watcher-gap",
     ]
 )
-@pytest.mark.long(but=["counter-*", "fencing-*", "lock-orphan"])
+@pytest.mark.long(in_full=["counter-*", "fencing-*", "lock-orphan"])
 @pytest.mark.parametrize("name", sorted({*WRONG_RECIPES} - {"reader-gives-up-sync"}))
 def test_counterexample_happens_on_real_servers(name):
     source = source_of(name)
@@ -76,7 +76,13 @@ def test_stale_read_just_after_a_reconnect_is_reported_as_unconfirmed():
 
 
 @pytest.mark.full(
-    but=["counter-list", "*-queue", "fencing-czxid", "reader-sync", "watcher-loop"]
+    in_system=[
+        "counter-list",
+        "*-queue",
+        "fencing-czxid",
+        "reader-sync",
+        "watcher-loop",
+    ]
 )
 @pytest.mark.long
 @pytest.mark.parametrize("name", CORRECT_RECIPES)

@@ -36,7 +36,7 @@ def events_of_command(cli, number):
     return recorded[starts[number] : starts[number + 1]]
 
 
-@pytest.mark.full(but=["process-[01]", "docker-0"])
+@pytest.mark.full(in_system=["process-[01]", "docker-0"])
 @pytest.mark.long
 @pytest.mark.parametrize("seed", [0, 1, *fresh_seeds(28)])
 def test_real_servers_agree_with_the_simulator(real_cli, seed):
@@ -50,8 +50,8 @@ def test_real_servers_agree_with_the_simulator(real_cli, seed):
         assert outcome(run) == expected, transcript
 
 
-@pytest.mark.full(but=["docker-kill*", "process-crash*"])
-@pytest.mark.long(but=["process-*", "docker-partition*"])
+@pytest.mark.full(in_system=["docker-kill*", "process-crash*"])
+@pytest.mark.long(in_full=["process-*", "docker-partition*"])
 @pytest.mark.parametrize(
     "line", ["kill 2,3", "stop 2,3", "crash 2,3", "pause 2,3", "partition 1 / 2 / 3"]
 )
@@ -64,7 +64,7 @@ def test_nobody_is_elected_between_the_parts_of_one_command(real_cli, line):
     assert not kinds & {events.VoteChanged, events.ElectionDecided}
 
 
-@pytest.mark.full(but=["docker-kill"])
+@pytest.mark.full(in_system=["docker-kill"])
 @pytest.mark.parametrize("command", ["kill", "stop"])
 def test_paused_server_ends_without_rejoining_first(real_cli, command):
     real_cli.up()

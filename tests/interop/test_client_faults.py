@@ -111,7 +111,7 @@ def check_long_isolation(lab, client, observer):
     assert client.next_output("state") == "expired"
 
 
-@pytest.mark.full(but=["kazoo-process", "java-process"])
+@pytest.mark.full(in_system=["kazoo-process", "java-process"])
 @pytest.mark.parametrize(
     ("library", "runtime"),
     [

@@ -41,7 +41,7 @@ def wipe_and_resync(cli, load, sid):
 
 
 @pytest.mark.full
-@pytest.mark.long(but=["30"])
+@pytest.mark.long(in_full=["30"])
 @pytest.mark.parametrize("duration_s", [30, 120])
 def test_random_kills_lose_no_writes(cli, duration_s):
     cli.up("--nodes", "5", "--observers", "2", "--impl", "2,4,6=java", "--together")

@@ -13,8 +13,8 @@ from tools.harness.kazoos import connected
 pytestmark = [pytest.mark.interop, pytest.mark.slow]
 
 
-@pytest.mark.full(but=["java-ours-3"])
-@pytest.mark.long(but=["ours-java-5"])
+@pytest.mark.full(in_system=["java-ours-3"])
+@pytest.mark.long(in_full=["ours-java-5"])
 @pytest.mark.parametrize("size", [3, 5])
 @pytest.mark.parametrize(("first", "other"), [(java, ours), (ours, java)])
 def test_mixed_ensemble_handles_elections_late_joins_sessions_and_watches(

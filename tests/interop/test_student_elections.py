@@ -27,7 +27,7 @@ def leader_of(cli):
     return [node["state"] for node in cli.status()["nodes"]].index("LEADING") + 1
 
 
-@pytest.mark.long(but=["eager-*"])
+@pytest.mark.long(in_full=["eager-*"])
 @pytest.mark.parametrize(("name", "runtime"), CASES)
 def test_right_election_loses_no_write_beside_java(cli, tmp_path, name, runtime):
     file = tmp_path / "mine.py"

@@ -133,7 +133,7 @@ def test_every_mutation_kind_is_generated(tmp_path: Path):
     assert not [m for m in mutants_of_file(path) if m.before == m.after]
 
 
-@pytest.mark.system(but=["broadcast"])
+@pytest.mark.system(in_quick=["broadcast"])
 @pytest.mark.parametrize("package", MUTANT_COUNTS)
 def test_mutant_sample_is_reproducible_and_keys_are_unique(
     package: str,
@@ -175,7 +175,7 @@ def test_mutation_report_combines_results_with_manual_reviews(
     assert "not judged yet" in page
 
 
-@pytest.mark.system(but=["broadcast"])
+@pytest.mark.system(in_quick=["broadcast"])
 @pytest.mark.parametrize("package", MUTANT_COUNTS)
 def test_every_mutated_file_belongs_to_its_package(package):
     one_of_each_file = {mutant.file: mutant for mutant in mutants_of_package(package)}

@@ -87,7 +87,7 @@ def test_saved_code_exercise_keeps_its_score(tab, entry):
     assert (step["score"], step["most"], len(step["hints"])) == (2.5, 15, 1)
 
 
-@pytest.mark.system(but=["0238ed93"])
+@pytest.mark.system(in_quick=["0238ed93"])
 @pytest.mark.parametrize("lab", SAVED_LABS.values(), ids=SAVED_LABS)
 def test_link_reproduces_the_events_the_release_recorded(tab, lab):
     restore(tab, lab["state"])

@@ -72,7 +72,7 @@ def test_released_formats_are_listed():
 
 
 @pytest.mark.full
-@pytest.mark.long(but=["0238ed93"])
+@pytest.mark.long(in_full=["0238ed93"])
 def test_submissions_keep_their_marks_when_they_are_run_again(box, entry):
     options = ("-f", "json", "--rerun", "--seed", "1", "--run-code")
     report = ok(box, "grade", str(box.home / "submissions"), *options)

@@ -10,8 +10,8 @@ from tools.harness.labs import Cli
 pytestmark = pytest.mark.slow
 
 
-@pytest.mark.full(but=["3c1348b", "0238ed93"])
-@pytest.mark.long(but=["7d925a5f", "2b6a516e"])
+@pytest.mark.full(in_system=["3c1348b", "0238ed93"])
+@pytest.mark.long(in_full=["7d925a5f", "2b6a516e"])
 @pytest.mark.parametrize("commit", RELEASED_COMMITS)
 def test_running_lab_of_a_release_can_be_managed_by_current_labctl(
     commit: str, cli: Cli

@@ -78,7 +78,7 @@ def test_every_planted_bug_is_found() -> None:
 
 
 @pytest.mark.torture
-@pytest.mark.long(but=["half-is-enough", "diff-never-logged", "follower-expires"])
+@pytest.mark.long(in_full=["half-is-enough", "diff-never-logged", "follower-expires"])
 @pytest.mark.parametrize("name", BUGS)
 def test_planted_bug_is_found_in_a_simulated_lab(name: str) -> None:
     with Sandbox() as sandbox:

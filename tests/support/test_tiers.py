@@ -29,12 +29,12 @@ def test_java(): ...
 @mark.torture
 def test_kills(): ...
 
-@mark.system(but=["en"])
+@mark.system(in_quick=["en"])
 @mark.parametrize("lang", ["en", "zh"])
 def test_page(lang): ...
 
-@mark.full(but=["a*"])
-@mark.long(but=["b*"])
+@mark.full(in_system=["a*"])
+@mark.long(in_full=["b*"])
 @mark.parametrize("case", ["a1", "b1", "c1", *fresh_seeds(1)])
 def test_search(case): ...
 """
@@ -152,3 +152,9 @@ def test_renamed_case_does_not_leave_the_system_tier_unnoticed(tmp_path):
     result = collect(tmp_path, suite=SUITE.replace('"a1"', '"c1"'))
     assert result.returncode == pytest.ExitCode.INTERRUPTED
     assert "test_search has no case 'a*'" in result.stdout
+
+
+def test_keyword_of_another_marker_is_rejected(tmp_path):
+    result = collect(tmp_path, suite=SUITE.replace("in_system", "in_quick"))
+    assert result.returncode == pytest.ExitCode.INTERRUPTED
+    assert "mark.full takes only in_system=[...]" in result.stdout

@@ -92,7 +92,7 @@ def test_lab_survives_quitting_at_a_breakpoint_in_the_source(checkout):
     assert (code, output.count("n3 in new_epoch")) == (0, 1)
 
 
-@pytest.mark.full(but=["syntax", "replay"])
+@pytest.mark.full(in_system=["syntax", "replay"])
 @pytest.mark.parametrize("name", MISTAKES)
 def test_mistake_is_cited_and_leaves_the_lab_as_it_was(checkout, name):
     file, anchor, mistake = MISTAKES[name]
@@ -153,7 +153,7 @@ def test_edit_of_the_course_page_elects_n1(checkout):
     assert "changed rule" in output
 
 
-@pytest.mark.full(but=["breakpoint()"])
+@pytest.mark.full(in_system=["breakpoint()"])
 @pytest.mark.parametrize("line", ["breakpoint()", "oops"])
 def test_processes_that_cannot_start_cite_the_line(checkout, line):
     place = checkout.insert("node/rules.py", COMPARISON, line)

@@ -55,7 +55,7 @@ def test_simulated_election_stops_only_after_the_kill(cli, launch):
     assert not cli.home.exists()
 
 
-@pytest.mark.full(but=["together"])
+@pytest.mark.full(in_system=["together"])
 @pytest.mark.parametrize("how", ["together", "singly"])
 def test_real_servers_stop_at_a_breakpoint_and_are_narrated(cli, launch, how):
     cli.environment["LABCTL_LAB"] = "ide"

@@ -23,7 +23,7 @@ def make_windows(args, **variables):
 
 
 @under_wine
-@pytest.mark.full(but=["short"])
+@pytest.mark.full(in_system=["short"])
 @pytest.mark.long
 @pytest.mark.parametrize("args", ["--short", ""], ids=["short", "whole"])
 def test_lab_works_on_cpython_for_windows(args):
@@ -58,7 +58,7 @@ def test_lab_works_on_an_engine_behind_a_named_pipe():
     assert "1 passed" in output
 
 
-@pytest.mark.full(but=["short"])
+@pytest.mark.full(in_system=["short"])
 @pytest.mark.long
 @pytest.mark.parametrize(
     "paths", ["tests/systems tests/e2e/test_tls.py", ""], ids=["short", "whole"]

@@ -30,7 +30,7 @@ def processes(cli: Cli) -> str:
     )
 
 
-@pytest.mark.long(but=["2"])
+@pytest.mark.long(in_full=["2"])
 @pytest.mark.parametrize("round_count", [2, 20])
 def test_docker_lab_cycles_leave_no_resources(cli: Cli, round_count: int) -> None:
     durations = []

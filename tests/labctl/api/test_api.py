@@ -143,7 +143,7 @@ def test_importing_the_grades_module_first_leaves_commands_usable():
     assert subprocess.check_output([sys.executable, "-c", program], text=True) == "0\n"
 
 
-@pytest.mark.system(but=["set"])
+@pytest.mark.system(in_quick=["set"])
 @pytest.mark.parametrize("collection", [list, tuple, set])
 def test_nodes_may_be_given_as_a_collection(collection):
     nodes = collection([1, 2])

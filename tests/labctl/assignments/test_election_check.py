@@ -45,7 +45,7 @@ def check_command(sandbox, source):
     return sandbox.run(f"code check {FILE}")
 
 
-@pytest.mark.full(but=["no-wait"])
+@pytest.mark.full(in_system=["no-wait"])
 @pytest.mark.parametrize("name", RIGHT)
 def test_right_election_passes_every_stage(name):
     report = check(Source(RIGHT[name], FILE))
@@ -53,7 +53,7 @@ def test_right_election_passes_every_stage(name):
     assert report.stages == STAGES
 
 
-@pytest.mark.full(but=["half", "only-zxids", "silent-after", "old-ballots"])
+@pytest.mark.full(in_system=["half", "only-zxids", "silent-after", "old-ballots"])
 @pytest.mark.parametrize("name", WRONG)
 def test_wrong_election_fails_at_the_stage_of_its_mistake(name):
     source, stage, kind = WRONG[name]
@@ -85,7 +85,7 @@ def test_right_election_survives_other_random_runs(seed):
     assert play(Source(EAGER, FILE), StoredElection, scenario).trial.harm is None
 
 
-@pytest.mark.full(but=["random run 1"])
+@pytest.mark.full(in_system=["random run 1"])
 @pytest.mark.parametrize("scenario", SCENARIOS, ids=lambda scenario: scenario.name)
 def test_built_in_election_keeps_the_properties(sandbox, scenario):
     for command in scenario.commands:
@@ -129,7 +129,7 @@ def test_starter_file_elects_nobody(sandbox, lang):
     assert "quorum: no" in sandbox.run("status").out
 
 
-@pytest.mark.system(but=["exception"])
+@pytest.mark.system(in_quick=["exception"])
 @pytest.mark.parametrize(
     ("code", "message"),
     [

@@ -29,7 +29,7 @@ pytestmark = pytest.mark.slow
 
 
 @pytest.mark.full(
-    but=[
+    in_system=[
         "counter-list",
         "election-queue",
         "fencing-czxid",
@@ -38,7 +38,7 @@ pytestmark = pytest.mark.slow
         "watcher-loop",
     ]
 )
-@pytest.mark.long(but=["*-polls", "*-retry-class"])
+@pytest.mark.long(in_full=["*-polls", "*-retry-class"])
 @pytest.mark.parametrize("name", CORRECT_RECIPES)
 def test_correct_recipe_passes(name):
     report = check(source_of(name))

@@ -104,8 +104,12 @@ def test_incomplete_recorded_answers_are_refused():
         replay({"is_quorum({9}, {9})": True}, no_progress)
 
 
-@pytest.mark.full(but=["vote-*", "quorum-half", "sync-never-*", "ack-before-fsync"])
-@pytest.mark.long(but=["epoch-before-history", "commit-first-disk", "session-in-ticks"])
+@pytest.mark.full(
+    in_system=["vote-*", "quorum-half", "sync-never-*", "ack-before-fsync"]
+)
+@pytest.mark.long(
+    in_full=["epoch-before-history", "commit-first-disk", "session-in-ticks"]
+)
 @pytest.mark.parametrize("name", WRONG_RULES | SUBTLY_WRONG_RULES)
 def test_typical_rules_mistake_fails_both_the_check_and_its_replay(name):
     report = checked((WRONG_RULES | SUBTLY_WRONG_RULES)[name])
@@ -114,8 +118,8 @@ def test_typical_rules_mistake_fails_both_the_check_and_its_replay(name):
     assert replay(answers, no_progress).failure.kind == report.failure.kind
 
 
-@pytest.mark.full(but=["reference"])
-@pytest.mark.long(but=["casting-vote"])
+@pytest.mark.full(in_system=["reference"])
+@pytest.mark.long(in_full=["casting-vote"])
 @pytest.mark.parametrize("name", CORRECT_RULES | UNUSUAL_RULES)
 def test_a_correct_solution_passes(name):
     assert checked((CORRECT_RULES | UNUSUAL_RULES)[name]).status is Status.PASSED
@@ -224,7 +228,7 @@ def test_trial_on_a_rewound_lab_plays_as_on_a_new_one():
     assert trials[1].harm.kind == "lost"
 
 
-@pytest.mark.full(but=["starter"])
+@pytest.mark.full(in_system=["starter"])
 @pytest.mark.long
 @pytest.mark.filterwarnings("ignore:.*multi-threaded:DeprecationWarning")
 @pytest.mark.parametrize("track_file", ["starter", "reference"])

@@ -47,7 +47,7 @@ def test_safe_rule_breaks_no_requirement(name):
     assert sweep(loaded((CORRECT_RULES | UNUSUAL_RULES)[name])) == []
 
 
-@pytest.mark.system(but=["quorum-*"])
+@pytest.mark.system(in_quick=["quorum-*"])
 @pytest.mark.parametrize("name", WRONG_RULES | SUBTLY_WRONG_RULES)
 def test_rule_that_fails_a_scenario_breaks_a_requirement(name):
     assert sweep(loaded((WRONG_RULES | SUBTLY_WRONG_RULES)[name]))

@@ -94,7 +94,7 @@ def test_grading_work_is_linear_in_events(name: str) -> None:
     assert steps(make_events(name, 200)) < 2.3 * steps(make_events(name, 100))
 
 
-@pytest.mark.system(but=["FaultSet"])
+@pytest.mark.system(in_quick=["FaultSet"])
 @pytest.mark.parametrize("name", sorted(ACCUMULATING_EVENTS))
 def test_oversized_state_is_refused_at_the_first_excess_event(name: str) -> None:
     records = make_events(name, OVER_LIMIT_COUNT)

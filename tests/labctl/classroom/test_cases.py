@@ -127,8 +127,8 @@ def test_every_exercise_version_has_the_same_maximum_score(name):
     assert len({mark(load(path), [], 0).max_score for path in paths}) == 1
 
 
-@pytest.mark.full(but=["first-quorum", "kill-leader"])
-@pytest.mark.long(but=["stale-read", "trunc-uncommitted"])
+@pytest.mark.full(in_system=["first-quorum", "kill-leader"])
+@pytest.mark.long(in_full=["stale-read", "trunc-uncommitted"])
 @pytest.mark.parametrize("name", EXERCISES_WITH_CASES)
 def test_lint_solves_every_exercise_variant(name):
     *_, newest = versions(library.path_of(name)).values()
@@ -140,8 +140,8 @@ def test_lint_solves_every_exercise_variant(name):
     ] == []
 
 
-@pytest.mark.full(but=["first-quorum", "kill-leader"])
-@pytest.mark.long(but=["no-majority"])
+@pytest.mark.full(in_system=["first-quorum", "kill-leader"])
+@pytest.mark.long(in_full=["no-majority"])
 @pytest.mark.parametrize("name", VARYING_EXERCISES)
 def test_copied_answers_lose_points_for_most_of_the_class(name):
     work_by_variant = {}  # by what was drawn: a solution, and the right predictions
@@ -193,8 +193,8 @@ def test_copied_answers_lose_points_for_most_of_the_class(name):
         assert sum(score < 100 for score in others) > len(others) / 2
 
 
-@pytest.mark.full(but=["first-quorum", "kill-leader"])
-@pytest.mark.long(but=["reconfig", "next-in-line", "session-expiry"])
+@pytest.mark.full(in_system=["first-quorum", "kill-leader"])
+@pytest.mark.long(in_full=["reconfig", "next-in-line", "session-expiry"])
 @pytest.mark.parametrize("name", EXERCISES_WITH_CASES)
 def test_named_student_passes_by_following_the_printed_commands(name):
     with Sandbox() as sandbox:

@@ -87,7 +87,7 @@ def json_copy(data):
     return json.loads(json.dumps(data))
 
 
-@pytest.mark.system(but=["0"])
+@pytest.mark.system(in_quick=["0"])
 @pytest.mark.parametrize("seed", [*range(4), *fresh_seeds(100)])
 def test_random_edit_keeps_the_score_or_is_declined_until_it_is_accepted(
     box, folder, seed

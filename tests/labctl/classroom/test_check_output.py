@@ -66,7 +66,7 @@ class Terminal(io.StringIO):
         return True
 
 
-@pytest.mark.system(but=["en-you predicted"])
+@pytest.mark.system(in_quick=["en-you predicted"])
 @pytest.mark.parametrize(("lang", "said"), [("en", "you predicted"), ("zh", "你预测")])
 def test_predictions_and_points_stay_on_a_small_terminal(monkeypatch, lang, said):
     screen = Terminal()

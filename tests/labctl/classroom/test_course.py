@@ -91,7 +91,7 @@ def run(sandbox: Sandbox, console: str) -> list[str]:
     ]
 
 
-@pytest.mark.system(but=["2-leader n3"])
+@pytest.mark.system(in_quick=["2-leader n3"])
 @pytest.mark.parametrize(
     ("chapter", "answer"),
     [

@@ -67,7 +67,7 @@ def test_printed_solution_earns_full_marks(name: str, variant: str) -> None:
     assert report["submissions"][0]["percent"] == 100
 
 
-@pytest.mark.full(but=["first-quorum"])
+@pytest.mark.full(in_system=["first-quorum"])
 @pytest.mark.long
 @pytest.mark.parametrize("name", ["first-quorum", "session-expiry", "reconfig"])
 def test_same_seed_gives_an_identical_recording(name: str) -> None:

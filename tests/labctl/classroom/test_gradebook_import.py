@@ -38,7 +38,7 @@ def canvas(heading, maximum, *cells):
     return "\n".join(rows)
 
 
-@pytest.mark.system(but=["2,50-expected1"])
+@pytest.mark.system(in_quick=["2,50-expected1"])
 @pytest.mark.parametrize(
     ("maximum", "expected"),
     [

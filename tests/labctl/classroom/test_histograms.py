@@ -56,7 +56,7 @@ def test_right_answer_is_named_only_if_it_is_everybodys():
     assert [bar.answers for bar in histogram.bars if bar.passed] == [()]
 
 
-@pytest.mark.system(but=["en"])
+@pytest.mark.system(in_quick=["en"])
 @pytest.mark.parametrize("lang", ["en", "zh"])
 def test_question_leaves_out_the_values_that_differ_between_students(lang):
     path = library.path_of("session-expiry")

@@ -21,7 +21,7 @@ pytestmark = [
 DEAD_END_LEVELS = [name for name in level_ids() if library.find(name).puzzle.dead_end]
 
 
-@pytest.mark.full(but=["two-of-three", "next-leader", "amnesia", "read-the-past"])
+@pytest.mark.full(in_system=["two-of-three", "next-leader", "amnesia", "read-the-past"])
 @pytest.mark.parametrize("name", level_ids())
 def test_level_solution_meets_the_move_target_and_wrong_attempts_fail(name):
     level = library.find(name)
@@ -40,8 +40,8 @@ def test_level_solution_never_reaches_a_dead_end(name):
             assert not game.status()["deadEnd"], line
 
 
-@pytest.mark.full(but=["two-of-three", "next-leader", "catch-up"])
-@pytest.mark.long(but=["crown-the-smallest", "any-one-crash", "read-the-past"])
+@pytest.mark.full(in_system=["two-of-three", "next-leader", "catch-up"])
+@pytest.mark.long(in_full=["crown-the-smallest", "any-one-crash", "read-the-past"])
 @pytest.mark.parametrize("name", level_ids())
 def test_no_run_beats_par_or_reaches_an_impossible_goal(name):
     level = library.find(name)
@@ -64,7 +64,7 @@ def test_search_shows_the_solution_that_missed_the_lesson():
 
 
 @pytest.mark.full
-@pytest.mark.long(but=["read-the-past"])
+@pytest.mark.long(in_full=["read-the-past"])
 @pytest.mark.parametrize("name", ["crown-the-smallest", "amnesia", "read-the-past"])
 def test_merging_runs_hides_no_position(name):
     level = library.find(name)

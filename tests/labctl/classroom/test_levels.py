@@ -104,7 +104,7 @@ def test_lint_reports_a_wrong_attempt_that_reaches_the_goal():
     assert [problem.key for problem in level_problems(level)] == ["level.lint.wrong"]
 
 
-@pytest.mark.system(but=["changes0-level.lint.shorter"])
+@pytest.mark.system(in_quick=["changes0-level.lint.shorter"])
 @pytest.mark.parametrize(
     ("changes", "key"),
     [

@@ -129,7 +129,7 @@ def test_settings_of_a_lab_file_are_compared(tmp_path, settings, is_same_lab):
     assert fulfils(changes, "up") == is_same_lab
 
 
-@pytest.mark.system(but=["--"])
+@pytest.mark.system(in_quick=["--"])
 @pytest.mark.parametrize(
     ("old", "new", "keys"),
     [

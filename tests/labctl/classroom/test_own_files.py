@@ -67,7 +67,7 @@ def test_exercise_check_can_match_on_the_vote_count(tmp_path, count, solved):
     assert (not list(lint(path, 1))) == solved
 
 
-@pytest.mark.system(but=["-warnings0"])
+@pytest.mark.system(in_quick=["-warnings0"])
 @pytest.mark.parametrize(
     ("basis", "warnings"),
     [("", ["lint.doubt.stated"]), ("basis: written", []), ("basis: reasoning", [])],

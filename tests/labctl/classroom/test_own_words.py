@@ -73,7 +73,9 @@ def play(box, script):
     return [box.run(fill(line, variables)).out for line in lines]
 
 
-@pytest.mark.full(but=["stop", "interim-leader", "probes", "by-hand", "corrected"])
+@pytest.mark.full(
+    in_system=["stop", "interim-leader", "probes", "by-hand", "corrected"]
+)
 @pytest.mark.parametrize("name", FAIR_RUNS)
 def test_another_way_finishes_the_step_without_a_warning(box, name):
     *outputs, check = play(box, FAIR_RUNS[name] + "; ex check")

@@ -167,7 +167,7 @@ def test_interactive_user_must_confirm_before_forfeiting_a_prediction(
     assert "locked" in run(sandbox, "ex predict 2")
 
 
-@pytest.mark.system(but=["y-3"])
+@pytest.mark.system(in_quick=["y-3"])
 @pytest.mark.parametrize(("answer", "score"), [("y", 3), ("n", 0)])
 def test_a_real_lab_is_replaced_only_with_consent(sandbox, monkeypatch, answer, score):
     run(sandbox, "ex start kill-leader", *KILL_LEADER_COMMANDS[:-1])
@@ -200,7 +200,7 @@ def test_the_hint_after_a_command_names_the_next_action_of_the_step(sandbox):
         assert hints == [f" next     {next_line}"]
 
 
-@pytest.mark.system(but=["0"])
+@pytest.mark.system(in_quick=["0"])
 @pytest.mark.parametrize(
     "lines", [[], ["down -y"], ["down -y", *KILL_LEADER_COMMANDS]], ids=len
 )
@@ -307,7 +307,7 @@ def check_interleaving(seed, home):
         assert interleaved_scores[name] == (expected, expected), (name, script)
 
 
-@pytest.mark.full(but=["0", "1"])
+@pytest.mark.full(in_system=["0", "1"])
 @pytest.mark.parametrize("seed", [*range(3), *fresh_seeds(9)])
 def test_interleaved_attempts_score_as_they_do_alone(seed, tmp_path):
     check_interleaving(seed, tmp_path / "home")

@@ -193,7 +193,7 @@ INVALID_EVENTS: dict[str, Any] = {
 }
 
 
-@pytest.mark.system(but=["words"])
+@pytest.mark.system(in_quick=["words"])
 @pytest.mark.parametrize("name", INVALID_EVENTS)
 def test_invalid_command_stops_the_rerun(name: str) -> None:
     event = INVALID_EVENTS[name]

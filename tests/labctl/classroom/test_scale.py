@@ -192,7 +192,7 @@ def test_paster_runs_the_listed_commands_and_not_the_solution():
     assert paster_marks(exercise, 1, perform(exercise, 1)).score == 1
 
 
-@pytest.mark.system(but=["detour0"])
+@pytest.mark.system(in_quick=["detour0"])
 @pytest.mark.parametrize(
     "detour",
     [(), ("ex retry --yes",), ("kill 1", "undo"), ("ex start next-leader --again",)],

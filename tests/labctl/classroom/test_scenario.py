@@ -42,7 +42,7 @@ def earned(exercise, records, prediction):
     return {item.id.partition("/")[2] for item in marks.of("equal") if item.score}
 
 
-@pytest.mark.system(but=["typo"])
+@pytest.mark.system(in_quick=["typo"])
 @pytest.mark.parametrize(
     "script",
     [

@@ -83,13 +83,13 @@ def spoiled_steps(path):
     return set.intersection(*by_case)
 
 
-@pytest.mark.system(but=["kill-leader"])
+@pytest.mark.system(in_quick=["kill-leader"])
 @pytest.mark.parametrize("name", ids())
 def test_no_step_gives_its_answer_away(name):
     assert spoiled_steps(library.path_of(name)) == set()
 
 
-@pytest.mark.system(but=["rolling-restart-*"])
+@pytest.mark.system(in_quick=["rolling-restart-*"])
 @pytest.mark.parametrize(
     ("name", "step"),
     [

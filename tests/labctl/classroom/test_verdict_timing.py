@@ -44,7 +44,7 @@ def reply(lang="en"):
     return entry.text.render(lang, {})
 
 
-@pytest.mark.system(but=["bundled"])
+@pytest.mark.system(in_quick=["bundled"])
 def test_no_verdict_is_shown_before_its_event(sandbox, listed):
     for line in ("ex show", *listed[:2]):
         run(sandbox, line)
@@ -74,7 +74,7 @@ def test_answers_alone_earn_nothing_in_a_bundled_exercise(sandbox):
     assert [result["passed"] for result in work["results"][:2]] == [None, None]
 
 
-@pytest.mark.system(but=["bundled"])
+@pytest.mark.system(in_quick=["bundled"])
 def test_next_shows_the_verdicts_that_check_has_not(sandbox, listed):
     output = run(sandbox, *listed, "ex next")
     assert output.index("it was no") < output.index(reply()) < output.index("step 2")
@@ -83,7 +83,7 @@ def test_next_shows_the_verdicts_that_check_has_not(sandbox, listed):
     assert card_of(sandbox)["previous"] == []
 
 
-@pytest.mark.system(but=["bundled"])
+@pytest.mark.system(in_quick=["bundled"])
 def test_next_does_not_repeat_what_check_has_shown(sandbox, listed):
     assert "you predicted" not in run(sandbox, *listed, "ex check", "ex next")
 

@@ -83,8 +83,8 @@ def test_every_exercise_has_three_mistake_scenarios():
     assert sorted(name for name, _, _ in MISTAKES) == sorted(ids() * 3)
 
 
-@pytest.mark.full(but=["*-1-*"])
-@pytest.mark.long(but=["disk-loss-*"])
+@pytest.mark.full(in_system=["*-1-*"])
+@pytest.mark.long(in_full=["disk-loss-*"])
 @pytest.mark.parametrize(
     ("name", "step", "mistake"),
     [
@@ -125,8 +125,8 @@ def mistype_commands(run):
     return mistype
 
 
-@pytest.mark.full(but=["leftover"])
-@pytest.mark.long(but=["typos"])
+@pytest.mark.full(in_system=["leftover"])
+@pytest.mark.long(in_full=["typos"])
 @pytest.mark.parametrize(
     "repeated_mistake", ["leftover", "copied", "slow", "typos", "closes"]
 )

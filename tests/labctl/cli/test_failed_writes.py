@@ -129,14 +129,14 @@ def check_each_write(tmp_path, line, setup, *, stays_full):
             assert state == new, where
 
 
-@pytest.mark.system(but=["ex predict 2"])
+@pytest.mark.system(in_quick=["ex predict 2"])
 @pytest.mark.parametrize("line", QUICK_CASES)
 def test_a_full_disk_leaves_the_old_state_or_the_new(tmp_path, line):
     check_each_write(tmp_path, line, QUICK_CASES[line], stays_full=True)
 
 
-@pytest.mark.full(but=["ex submit*", "down*"])
-@pytest.mark.long(but=["up-once", "kill*-once", "undo-once", "ex *-once"])
+@pytest.mark.full(in_system=["ex submit*", "down*"])
+@pytest.mark.long(in_full=["up-once", "kill*-once", "undo-once", "ex *-once"])
 @pytest.mark.parametrize("stays_full", [False, True], ids=["once", "for-good"])
 @pytest.mark.parametrize("line", [*SLOW_CASES, *QUICK_CASES])
 def test_any_failed_write_leaves_the_old_state_or_the_new(tmp_path, line, stays_full):

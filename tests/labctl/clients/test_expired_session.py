@@ -32,7 +32,7 @@ def rebuilt(box):
     return box.run("wait 1s").err
 
 
-@pytest.mark.system(but=["set /x late"])
+@pytest.mark.system(in_quick=["set /x late"])
 @pytest.mark.parametrize(
     "request_line", ["set /x late", "get /x", "deleteall /x", "multi 'set /x late'"]
 )

@@ -18,7 +18,7 @@ def as_client(lab, request):
     return json.loads(lab.run(["do", "--client", "A", "--json", request]).out)
 
 
-@pytest.mark.system(but=["fault0"])
+@pytest.mark.system(in_quick=["fault0"])
 @pytest.mark.parametrize("fault", [["kill 1"], ["pause 1", "wait 8s"]])
 def test_session_moves_when_its_first_server_fails(lab, fault):
     assert "n1 answered" in lab.run('do --client A --node 1 "create -e /here 1"').out

@@ -44,7 +44,7 @@ def requests(lab):
     return [(event.op, event.path, event.result.split()[0]) for event in events[4:]]
 
 
-@pytest.mark.system(but=["sh"])
+@pytest.mark.system(in_quick=["sh"])
 @pytest.mark.parametrize("client", CLIENTS)
 def test_getting_started_session_runs(lab, client):
     outcome = send(lab, client, *GETTING_STARTED)
@@ -58,7 +58,7 @@ def test_getting_started_session_runs(lab, client):
         assert expected in outcome.out
 
 
-@pytest.mark.system(but=["sh"])
+@pytest.mark.system(in_quick=["sh"])
 @pytest.mark.parametrize("client", [*CLIENTS, "call"])
 def test_reads_show_the_stat_the_subtree_and_the_acl(lab, client):
     assert "czxid=0x100000002" in send(lab, client, "get -s /a").out
@@ -82,7 +82,7 @@ def test_watches_fire_once(lab, client):
     assert output.count("watch: the children of /a/b/c changed") == 1
 
 
-@pytest.mark.system(but=["sh"])
+@pytest.mark.system(in_quick=["sh"])
 @pytest.mark.parametrize("client", [*CLIENTS, "do --async"])
 def test_deleteall_is_recorded_as_its_deletes(lab, client):
     assert send(lab, client, "deleteall /a").code == 0

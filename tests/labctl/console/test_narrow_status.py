@@ -6,7 +6,7 @@ from labctl.console.spans import SpanStream
 from labctl.execution.sandbox import Sandbox, environment
 
 
-@pytest.mark.system(but=["en"])
+@pytest.mark.system(in_quick=["en"])
 @pytest.mark.parametrize("lang", ["en", "zh"])
 def test_status_keeps_states_and_zxids_whole_at_every_width(lang):
     with Sandbox() as box:

@@ -27,7 +27,7 @@ def stops(output):
     return re.findall(r"stopped  n(\d) in (\S+)", output)
 
 
-@pytest.mark.system(but=["new_epoch"])
+@pytest.mark.system(in_quick=["new_epoch"])
 @pytest.mark.parametrize(
     "place",
     [
@@ -47,7 +47,7 @@ def test_prompt_and_option_stop_at_the_same_calls(box, place):
     assert found == expected != []
 
 
-@pytest.mark.system(but=["b self._finalize-expected0"])
+@pytest.mark.system(in_quick=["b self._finalize-expected0"])
 @pytest.mark.parametrize(
     ("command", "expected"),
     [

@@ -273,7 +273,7 @@ each_zip_method = pytest.mark.parametrize(
 )
 
 
-@pytest.mark.system(but=["deflate"])
+@pytest.mark.system(in_quick=["deflate"])
 @each_zip_method
 def test_zip_member_is_unpacked_only_as_far_as_it_is_read(method, tmp_path):
     size = 24 << 20

@@ -71,7 +71,7 @@ def test_healthy_ensemble_has_no_findings_in_any_deployment_format(ensemble, tmp
         assert finding_severities(form, ensemble, tmp_path) == set(), form.__name__
 
 
-@pytest.mark.system(but=["even*"])
+@pytest.mark.system(in_quick=["even*"])
 @pytest.mark.parametrize(("key", "ensemble", "applicable_forms"), FAULTS)
 def test_mistake_gives_the_same_finding_in_every_deployment_format(
     key, ensemble, applicable_forms, tmp_path

@@ -125,7 +125,7 @@ FOLDERS = ("ZOO_CONF_DIR", "ZOO_DATA_DIR", "ZOO_DATA_LOG_DIR")
 SERVERS = "server.1=0.0.0.0:2888:3888 server.2=zoo2:2888:3888"
 
 
-@pytest.mark.system(but=["ZOOKEEPER_SERVERS"])
+@pytest.mark.system(in_quick=["ZOOKEEPER_SERVERS"])
 @pytest.mark.parametrize(
     "variables",
     [

@@ -31,7 +31,7 @@ def status(box):
     return json.loads(box.run("status --json").out)
 
 
-@pytest.mark.system(but=["disk 1,3*"])
+@pytest.mark.system(in_quick=["disk 1,3*"])
 @pytest.mark.parametrize(
     ("faults", "sentence"),
     [
@@ -56,7 +56,7 @@ def test_no_write_commits_with_full_disks_or_lost_messages(box, faults, sentence
     assert box.run(WRITE).code
 
 
-@pytest.mark.system(but=["disk followers*"])
+@pytest.mark.system(in_quick=["disk followers*"])
 @pytest.mark.parametrize(
     ("faults", "sentence"),
     [

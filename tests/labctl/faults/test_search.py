@@ -8,7 +8,7 @@ from tests.support.seeds import fresh_seeds
 
 
 @pytest.mark.slow
-@pytest.mark.full(but=["[0-5]", "27"])
+@pytest.mark.full(in_system=["[0-5]", "27"])
 @pytest.mark.parametrize("seed", [*range(30), *fresh_seeds(970)])
 def test_random_faults_on_the_simulator(seed):
     with Sandbox(seed, limit_s=600) as box:  # no command waits for a patient lab
@@ -16,7 +16,7 @@ def test_random_faults_on_the_simulator(seed):
 
 
 @pytest.mark.e2e
-@pytest.mark.full(but=["1"])
+@pytest.mark.full(in_system=["1"])
 @pytest.mark.parametrize("seed", [0, 1, *fresh_seeds(18)])
 def test_random_faults_on_processes(cli, seed):
     def execute(args):

@@ -112,7 +112,7 @@ def test_page_requires_the_token_from_the_link_or_its_cookie() -> None:
     play(scene)
 
 
-@pytest.mark.system(but=["evil.example"])
+@pytest.mark.system(in_quick=["evil.example"])
 @pytest.mark.parametrize(
     "host", ["evil.example", "evil.example:{port}", "127.0.0.1", "192.0.2.1:{port}", ""]
 )
@@ -124,7 +124,7 @@ def test_a_foreign_host_is_refused(host: str) -> None:
     play(scene)
 
 
-@pytest.mark.system(but=["prefs=*"])
+@pytest.mark.system(in_quick=["prefs=*"])
 @pytest.mark.parametrize(
     "other",
     [
@@ -223,7 +223,7 @@ def test_idle_connections_do_not_block_new_clients() -> None:
     play(scene)
 
 
-@pytest.mark.system(but=["GET //*"])
+@pytest.mark.system(in_quick=["GET //*"])
 @pytest.mark.parametrize(
     ("line", "header", "refused"),
     [

@@ -293,7 +293,7 @@ def test_events_of_an_edit_do_not_change_the_digest_of_a_run():
     assert found
 
 
-@pytest.mark.system(but=["0"])
+@pytest.mark.system(in_quick=["0"])
 @pytest.mark.parametrize("seed", [*range(4), *fresh_seeds(60)])
 def test_status_why_and_a_write_agree_after_random_edits(box, seed, tmp_path):
     case = edits.draw(seed)

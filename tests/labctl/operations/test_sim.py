@@ -108,7 +108,7 @@ TRACES = {
 }
 
 
-@pytest.mark.full(but=["kill", "partition", "client"])
+@pytest.mark.full(in_system=["kill", "partition", "client"])
 @pytest.mark.sim
 @pytest.mark.parametrize("kind", KINDS)
 def test_every_simulator_fault_is_applied_to_the_lab_and_healed(kind: str) -> None:
@@ -130,7 +130,7 @@ def test_same_seed_exports_the_same_page_and_leaves_no_lab(tmp_path: Path) -> No
 
 
 @pytest.mark.torture
-@pytest.mark.long(but=["10"])
+@pytest.mark.long(in_full=["10"])
 @pytest.mark.parametrize("count", [10, 100])
 def test_simulation_without_a_planted_bug_reports_no_violation(count: int) -> None:
     with Sandbox() as sandbox:

@@ -25,7 +25,7 @@ def recording_of(box):
     return parse("", map(encode, box.records()))
 
 
-@pytest.mark.full(but=["docs/course/06-*"])
+@pytest.mark.full(in_system=["docs/course/06-*"])
 @pytest.mark.parametrize("page", CHAPTERS)
 def test_every_frame_of_a_chapter_is_consistent(page, tmp_path, monkeypatch):
     recordings = {}  # whether each has a planted bug

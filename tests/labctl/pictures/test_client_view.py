@@ -279,8 +279,8 @@ def check_server(lab, frame, sid, names):
 
 
 @pytest.mark.slow
-@pytest.mark.full(but=["0"])
-@pytest.mark.long(but=["0", "2", "35", "37"])
+@pytest.mark.full(in_system=["0"])
+@pytest.mark.long(in_full=["0", "2", "35", "37"])
 @pytest.mark.parametrize("seed", range(40))
 def test_settled_frames_agree_with_tree_sessions_and_watches(seed):
     rng = Random(seed)

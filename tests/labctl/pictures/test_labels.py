@@ -14,7 +14,7 @@ EVENTS_PER_RUN = 160
 STYLES_DIR = Path(__file__).parents[3] / "labctl" / "frontend"
 
 
-@pytest.mark.full(but=["0"])
+@pytest.mark.full(in_system=["0"])
 @pytest.mark.long
 @pytest.mark.sim
 @pytest.mark.parametrize("first", range(0, SEED_COUNT, SEEDS_PER_TEST))

@@ -18,7 +18,7 @@ def last_sides(box, voters, observers=()):
     return entries.frames.scene["sides"]
 
 
-@pytest.mark.system(but=["0"])
+@pytest.mark.system(in_quick=["0"])
 @pytest.mark.parametrize("seed", range(6))
 def test_only_a_side_that_is_shown_as_a_majority_takes_a_write(seed):
     rng = random.Random(seed)

@@ -78,7 +78,7 @@ def check_views_and_advice(box):
     output(box, "do --node leader 'create -s /w 1'")
 
 
-@pytest.mark.system(but=["pause 2*"])
+@pytest.mark.system(in_quick=["pause 2*"])
 @pytest.mark.parametrize(
     ("faults", "sentence", "advice"),
     [
@@ -280,7 +280,7 @@ def test_condensed_recording_ends_in_the_same_state(box):
 
 
 @pytest.mark.slow
-@pytest.mark.full(but=["0", "1", "2"])
+@pytest.mark.full(in_system=["0", "1", "2"])
 @pytest.mark.parametrize("seed", [*range(8), *fresh_seeds(32)])
 def test_views_agree_and_advice_works_after_random_faults(box, seed):
     rng = Random(seed)

@@ -209,7 +209,7 @@ def test_replay_does_not_need_the_original_input_files(tmp_path: Path) -> None:
     assert b'"init_limit":11' in before[1]
 
 
-@pytest.mark.system(but=["-1"])
+@pytest.mark.system(in_quick=["-1"])
 @pytest.mark.parametrize(("bug", "code"), [("", 1), ("ephemerals-stay", 0)])
 @pytest.mark.usefixtures("folder")
 def test_planted_bug_is_observable_with_ordinary_commands(bug: str, code: int):
@@ -252,7 +252,7 @@ def test_sandbox_commands_never_block_indefinitely() -> None:
         assert sandbox.records() == before
 
 
-@pytest.mark.system(but=["stop"])
+@pytest.mark.system(in_quick=["stop"])
 @pytest.mark.parametrize("end", ["stop", "kill", "crash", "restart", "wipe"])
 def test_stopping_a_paused_node_clears_the_pause(end: str) -> None:
     with Sandbox() as sandbox:
@@ -261,7 +261,7 @@ def test_stopping_a_paused_node_clears_the_pause(end: str) -> None:
         assert "labctl heal" not in sandbox.run("start 1").out
 
 
-@pytest.mark.system(but=["do*"])
+@pytest.mark.system(in_quick=["do*"])
 @pytest.mark.parametrize("command", ["do --client A 'get /'", "step 0", "hold 1-2"])
 def test_undo_leaves_no_file_of_the_undone_command(command) -> None:
     def files():

@@ -73,7 +73,7 @@ def assert_refused(desk, line, output, path):
     assert "would overwrite" in result.err
 
 
-@pytest.mark.system(but=["grade in -f csv -o"])
+@pytest.mark.system(in_quick=["grade in -f csv -o"])
 @pytest.mark.parametrize("line", LINES)
 def test_no_file_that_a_command_reads_can_be_its_output(desk, tmp_path, line):
     inputs = files_read_by(desk, f"{line} {(tmp_path / 'out').as_posix()}")

@@ -31,7 +31,7 @@ def versions(folder: Path, image: Image) -> tuple[int, int]:
     return members.committed.version, members.last_seen.version
 
 
-@pytest.mark.system(but=["linux"])
+@pytest.mark.system(in_quick=["linux"])
 @pytest.mark.parametrize("system", ["linux", "darwin", "win32"])
 def test_power_cut_during_reconfig_leaves_the_old_or_new_members(
     tmp_path: Path, system: str

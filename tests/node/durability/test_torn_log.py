@@ -104,7 +104,7 @@ def test_recovery_handles_any_flipped_bit_in_the_last_record(size: int) -> None:
     check_images("bits", logs_with_flipped_bit(), [1, 2, 3, 4])
 
 
-@pytest.mark.system(but=["extra0-3600-0"])
+@pytest.mark.system(in_quick=["extra0-3600-0"])
 @pytest.mark.parametrize("first", range(0, 512, 23))
 @pytest.mark.parametrize(("extra", "size"), [([4], 3600), ([4, 5, 6, 7], 850)])
 def test_recovery_handles_any_subset_of_the_last_eight_sectors(

@@ -55,7 +55,7 @@ def read(file: bytes, rng: Random) -> Tree:
     return reader.finish()
 
 
-@pytest.mark.system(but=["0"])
+@pytest.mark.system(in_quick=["0"])
 @pytest.mark.parametrize("seed", range(3))
 def test_snapshot_image_is_unaffected_by_concurrent_tree_changes(seed: int) -> None:
     tree, rng = populated_tree(3000), Random(seed)

@@ -159,7 +159,7 @@ RECORD_ENDS = [
 ]  # where each record ends; they are of one size
 
 
-@pytest.mark.system(but=["*-0"])
+@pytest.mark.system(in_quick=["*-0"])
 @pytest.mark.parametrize("padding", [0, 100])
 @pytest.mark.parametrize("size", range(len(HEADER), len(FOUR_RECORD_LOG) + 1))
 def test_torn_tail_loses_only_the_incomplete_record(size: int, padding: int) -> None:

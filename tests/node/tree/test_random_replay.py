@@ -136,7 +136,7 @@ def random_moments(
     return history.moments[start].zxid, moment_of
 
 
-@pytest.mark.system(but=["?", "1?"])
+@pytest.mark.system(in_quick=["?", "1?"])
 @pytest.mark.parametrize("seed", range(100))
 def test_log_replay_repairs_any_fuzzy_snapshot(seed: int) -> None:
     history, rng = RandomHistory(seed).run_steps(60), random.Random(seed)

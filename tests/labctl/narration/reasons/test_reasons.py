@@ -140,7 +140,7 @@ def test_why_command_compares_only_votes_that_the_node_received():
     assert "over n1: n3's vote is better: same epoch 1, same zxid 0x0" in elected
 
 
-@pytest.mark.system(but=["remove leader"])
+@pytest.mark.system(in_quick=["remove leader"])
 @pytest.mark.parametrize("command", ["remove leader", "reconfig 2=observer"])
 def test_why_explains_a_handover(command):
     commands = ["up --dynamic", command]

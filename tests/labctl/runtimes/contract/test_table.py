@@ -71,8 +71,8 @@ def test_commands_give_their_specified_outcomes_in_a_sandbox(
         assert_contract(scene, labctl, tmp_path)
 
 
-@pytest.mark.full(but=["*-life", "process-pauses", "process-steps"])
-@pytest.mark.long(but=["sim-*", "process-clients", "process-disks", "docker-links"])
+@pytest.mark.full(in_system=["*-life", "process-pauses", "process-steps"])
+@pytest.mark.long(in_full=["sim-*", "process-clients", "process-disks", "docker-links"])
 @pytest.mark.parametrize("scene", SCENES)
 @pytest.mark.parametrize("runtime", RUNTIMES)
 def test_commands_give_their_specified_outcomes_through_the_cli(
