@@ -10,14 +10,16 @@ import time
 from collections.abc import Callable, Mapping
 from pathlib import Path
 from random import Random, SystemRandom
-from typing import NoReturn, TypeVar
+from typing import TYPE_CHECKING, NoReturn, TypeVar
 
 from node.config import Config
 from node.faults.node_faults import NodeFaults
 from node.shell.storage import StoreOwner, open_store
 from node.shell.timers import monotonic_ms
 from node.storage.store import Store
-from node.usercode.actions import ElectionCode
+
+if TYPE_CHECKING:
+    from node.usercode.actions import ElectionCode
 
 T = TypeVar("T")
 
@@ -38,7 +40,7 @@ class SystemServices:
         """Open the store in the directories that zoo.cfg names."""
         return open_store(config, owner, faults)
 
-    def load_election(self, config: Config, filename: str) -> ElectionCode:
+    def load_election(self, config: Config, filename: str) -> "ElectionCode":
         """Return the student's election that a lab has put beside zoo.cfg."""
         from node.usercode.election import ElectionProgram  # few servers need it
 

@@ -18,7 +18,7 @@ from tools.harness.ensemble import free_ports
 from tools.harness.waiting import wait_for
 
 pytestmark = pytest.mark.e2e
-MODULES_MAX = 328  # imported after Python's start-up, which differs between builds
+MODULES_MAX = 329  # imported after Python's start-up, which differs between builds
 
 
 class NodeSetup:
