@@ -184,7 +184,7 @@ def test_level_says_when_no_move_is_left(browser, url, tmp_path):
     reader = Reader(browser, tmp_path)
     reader.visit(f"{url}#level=grand-coalition")
     wait_until_settled(reader)
-    for move in ("kill 4", "kill 1", "start 3", "start 5", "start 1"):
+    for move in ("kill 4", "start 5", "start 3", "kill 1", "start 1"):
         click_move(reader, f"labctl {move}")
     assert "No move is left" not in "".join(reader.texts("#notice"))
     click_move(reader, "labctl start 4")
