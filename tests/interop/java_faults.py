@@ -109,7 +109,9 @@ def election_port_rejected(setup):
 
 def proxy_closes(setup):
     setup.listen_and_close("127.0.0.1", ELECTION_PORT)
-    return wait_for_log(setup.server(2), "Notification time out", 3)
+    log = setup.server(2)
+    wait_for_log(log, "Interrupting SendWorker", 3)  # ends each broken connection
+    return wait_for_log(log, "Notification time out", 3)
 
 
 def peer_name_misspelt(setup):

@@ -42,7 +42,8 @@ def test_first_log_finding_names_the_injected_fault(
 ):
     command = [*isolated, sys.executable, "-m", "tests.interop.java_faults"]
     subprocess.run([*command, fault, tmp_path], check=True, cwd=pytestconfig.rootpath)
-    first = find(read_files([str(tmp_path / f"{fault}.log")]))[0]
+    log = tmp_path / f"{fault}.log"
+    first = find(read_files([str(log)]))[0]
     cause = first.failure.candidates()[0].key if first.failure else None
-    assert (first.key, cause) == FIRST_FINDING_BY_FAULT[fault]
+    assert (first.key, cause) == FIRST_FINDING_BY_FAULT[fault], log.read_text()
     assert first.act
