@@ -1,4 +1,4 @@
-"""`make bench SUITE=site`: the browser lab's five targets, each beside its limit.
+"""`make bench SUITE=site`: the browser lab's targets, each beside its limit.
 
 The site is built and served on the loopback, so download time is not included. Times
 are medians. `--commands 360` then runs that many commands in one lab, which with
@@ -42,6 +42,7 @@ ROUND = (
 # The picture is drawn and painted.
 PICTURE_MS = """Math.max(...["picture", "first-contentful-paint"].map(
   (name) => performance.getEntriesByName(name)[0]?.startTime ?? Infinity))"""
+CHAPTER_MS = PICTURE_MS.replace("picture", "chapter")
 LIVE_MS = "performance.getEntriesByName('live')[0].startTime"
 SNAPSHOT_CACHED = "caches.match('memory').then(Boolean)"
 # From the next click to the first frame with an animation in the picture, and to the
@@ -89,7 +90,7 @@ def row(name: str, times_ms: list[float], limit_ms: int = 0) -> str:
     return line
 
 
-def first_picture(reader: Reader, site: Path, fragment: str) -> list[float]:
+def first_paint(reader: Reader, site: Path, fragment: str, time_js: str) -> list[float]:
     """Open the site with an empty cache each time: a new port is a new origin."""
     times = []
     for _ in range(VISITS):
@@ -97,8 +98,8 @@ def first_picture(reader: Reader, site: Path, fragment: str) -> list[float]:
             reader.page.reopen()
             reader.page.set_size(1440, 900)
             reader.page.open(url + fragment)
-            reader.page.until(f"{PICTURE_MS} < Infinity")
-            times.append(reader.page.evaluate(PICTURE_MS))
+            reader.page.until(f"{time_js} < Infinity")
+            times.append(reader.page.evaluate(time_js))
             reader.page.until("quorumlab.session.python.running")  # it has the bundle
     return times
 
@@ -176,8 +177,10 @@ def measure(reader: Reader, site: Path, options: argparse.Namespace) -> Iterator
         if options.commands:
             yield from long_use(reader, url, options.commands, options.pause)
     for name, fragment in (("first visit", ""), ("shared link", SHARED_LINK)):
-        times = first_picture(reader, site, fragment)
+        times = first_paint(reader, site, fragment, PICTURE_MS)
         yield row(f"first picture, {name}, empty cache", times, 500)
+    times = first_paint(reader, site, "#course=recovery", CHAPTER_MS)
+    yield row("a chapter's text, empty cache", times, 500)
 
 
 def main() -> None:

@@ -7,6 +7,7 @@ import re
 import shutil
 import tempfile
 from collections.abc import Sequence
+from dataclasses import asdict
 from hashlib import sha256
 from html import escape
 from importlib.metadata import distribution
@@ -165,7 +166,7 @@ def course_contents(user_folder: Path | None) -> Contents:
         levels = level_map()
     if user_folder:
         _check_readable_in_browser(user_folder, exercises)
-    course = {lang: chapters(lang) for lang in LANGUAGES}
+    course = {lang: list(map(asdict, chapters(lang))) for lang in LANGUAGES}
     course_order = re.findall(r"labctl ex start ([\w-]+)", json.dumps(course[ENGLISH]))
     exercises.sort(
         key=lambda item: [*course_order, item.public_name].index(item.public_name)

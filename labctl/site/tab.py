@@ -284,7 +284,10 @@ class Tab:
         return False
 
     def _open_link(self, request: Json) -> Json:
-        """Open a shared link: run its commands in a new lab."""
+        """Open a shared link: run its commands in a new lab.
+
+        They behave as in the release that made it, or with `asTyped` as they do today.
+        """
         from labctl.clients.stored_input import without_refused_lines
 
         self._reset(link.SEED, {})
@@ -296,7 +299,7 @@ class Tab:
             # A few commands replay quickly.
             if index >= max(DISK_CHECKPOINTS_MAX, len(commands) - DISK_CHECKPOINTS_MAX):
                 self.box.checkpoint(self.box.folder)
-            stored = without_refused_lines(stdin)
+            stored = None if request.get("asTyped") else without_refused_lines(stdin)
             result = self.box.run(args, mute=True, stored_input=stored)
             lines.append(f"$ labctl {join_command(args)}\n{result.err}")
         events_differ = events_digest not in ("", self._events_digest())

@@ -2,7 +2,6 @@
 
 import base64
 import json
-import re
 import shutil
 import zlib
 
@@ -13,8 +12,9 @@ from labctl.execution.declaration import subcommands
 from labctl.execution.sandbox import Sandbox
 from labctl.site import build
 from tests.browser.axe import axe_violations, load_axe
+from tests.browser.course import STEP_BUTTON, open_chapter
 from tests.browser.storage import saved_files
-from tests.browser.test_exported_page import ROOT, VIEWPORT_SIZES, screenshot_path
+from tests.browser.test_exported_page import VIEWPORT_SIZES, screenshot_path
 from tests.released.test_browser import STORAGE, STORED_RECORD_JSON
 from tools.harness.browser.site import (
     ALL_BROWSERS,
@@ -29,9 +29,6 @@ from tools.harness.waiting import wait_for
 
 pytestmark = [pytest.mark.browser, pytest.mark.site, pytest.mark.slow]
 
-COMMAND_SELECTOR = "#chapter .run:not(.inline)"
-STORE_NUMBERED_CHAPTER_JS = """import('quorumlab/site/storage.js').then((storage) =>
-  storage.saveLab({...quorumlab.lab.saved, chapter: 10, card: 3}, null))"""
 FIND_OVERFLOW_JS = """[document.documentElement].flatMap((all) =>
   [all.scrollWidth > innerWidth, all.scrollHeight > innerHeight])"""
 
@@ -155,108 +152,9 @@ def test_a_double_click_answers_no_second_question_and_makes_one_move(url, tmp_p
         assert reader.texts(".receipt b") == ["x=1"]
 
 
-@pytest.mark.full
-@pytest.mark.long(in_full=["chromium"])
-def test_course_chapters_can_be_completed_by_clicking_their_commands(reader, tmp_path):
-    reader.click("#to-course")
-    paths = sorted((ROOT / "docs/course").glob("[01][0-9]*.md"))
-    for path in [path for path in paths if ".zh" not in path.suffixes][:12]:
-        clicked_commands, codes = [], []
-        is_last_card = False
-        with Sandbox(7) as box, pytest.MonkeyPatch.context() as patch:
-            patch.chdir(tmp_path)
-            while not is_last_card:
-                assert reader.texts(".skipped") == []
-                if reader.texts(".prediction"):
-                    reader.click(".prediction button")
-                for index, command in enumerate(reader.texts(COMMAND_SELECTOR)):
-                    clicked_commands.append(command)
-                    reader.run(COMMAND_SELECTOR, index)
-                    if command.startswith("labctl ex start"):
-                        focused_id = reader.page.evaluate("document.activeElement.id")
-                        assert focused_id == "student"
-                        reader.click("#tab-course")
-                        continue
-                    if command.startswith("labctl up"):
-                        box.run("down --yes")
-                    assert reader.code == box.run(command).code, reader.output
-                    assert reader.texts(".run[data-outcome=failed]") == []
-                    codes.append(reader.code)
-                is_last_card = bool(reader.texts("#card-next[data-last=true]"))
-                reader.click("#card-next")
-        source = path.read_text("utf-8")
-        assert clicked_commands == re.findall(
-            r"(?m)^\$ (labctl (?!down|export).*)", source
-        )
-        failures = re.findall(r"(?m)^\(exit (\d+)\)$", source)
-        assert [str(code) for code in codes if code] == failures
-
-
-# Scripts that WebDriver evaluates in other browsers do not see the page's import map.
-@pytest.mark.parametrize("reader", BROWSERS[:1], indirect=True)
-def test_place_that_a_release_stored_opens_the_chapter_with_its_subject(reader):
-    def title():
-        return reader.page.evaluate("chapters.selectedOptions[0].textContent")
-
-    reader.click("#to-course")
-    assert title() == "1. Why ZooKeeper"
-    reader.click("#to-lab")
-    reader.type("status")
-    reader.page.evaluate(STORE_NUMBERED_CHAPTER_JS)
-    reader.reload()
-    reader.click("#to-course")
-    assert title() == "10. What a client cannot know"
-    for _ in range(2):
-        reader.click("#card-back")
-    reader.reload()
-    assert title() == "9. What a client can rely on"
-    reader.click("#chapter a[href^='#level']")
-    assert "Read the past" in reader.texts("h2")
-
-
 def test_explain_finds_the_courses_answers(reader):
     reader.click("#to-lab")
     assert "connect string" in reader.type("explain what is a chroot")
-
-
-@pytest.mark.full
-def test_course_asks_before_it_shows_and_then_marks_the_prediction(url, tmp_path):
-    with open_reader("chromium", tmp_path) as reader:
-        reader.visit(f"{url}#course")
-        reader.page.evaluate(
-            "chapters.value = 'three-config-files',"
-            " chapters.dispatchEvent(new Event('change'))"
-        )
-        while not reader.texts(".prediction"):
-            reader.click("#card-next")
-        assert reader.texts(".server") == [], "no crown gives the answer away"
-        reader.click(".prediction button", 2)
-        reader.reload()
-        assert reader.texts(".prediction [aria-pressed=true]") == ["It was chance"]
-        while not reader.texts(".outcome"):
-            reader.click("#card-next")
-        assert reader.texts(".outcome") == [
-            "✕ You predicted “It was chance”. The answer is “n3 came too late”."
-        ]
-
-        # The next chapter gets its own servers even after this one's exercise.
-        while not reader.texts("#chapter [data-exercise]"):
-            reader.click("#card-next")
-        reader.click("#chapter [data-exercise]")
-        reader.fill("#student", "Ada")
-        reader.click("#ex-begin")
-        for line in ("ex predict 4", "ex predict 3", "up --nodes 7"):
-            reader.type(line)
-        assert len(reader.texts(".server")) == 7
-        reader.click("#tab-course")
-        for _ in range(2):  # past the summary
-            reader.click("#card-next")
-        assert len(reader.texts(".server")) == 3
-
-        while "labctl votes" not in reader.texts(COMMAND_SELECTOR):
-            reader.click("#card-next")
-        reader.click(".skipped button")
-        assert reader.leader == 3, "the skipped card kills the leader"
 
 
 @pytest.mark.full(in_system=["chromium*"])
@@ -583,7 +481,6 @@ def test_site_is_accessible_and_fits_every_window_size_in_screenshots(
 ):
     def check_layout(stage_name: str, command: str = "") -> None:
         for suffix in ("", ".zh"):
-            page.set_size(*VIEWPORT_SIZES["wide"])
             if command:
                 reader.type(command)
                 reader.click("#terminal summary")
@@ -599,11 +496,12 @@ def test_site_is_accessible_and_fits_every_window_size_in_screenshots(
                 assert page.evaluate(FIND_OVERFLOW_JS) in ([0, 0], [0, may_scroll]), (
                     name
                 )
+            page.set_size(*VIEWPORT_SIZES["wide"])
             reader.click("#language")
 
     with open_reader(browser, tmp_path, scheme) as reader:
         page = reader.page
-        reader.visit(url)
+        reader.visit(url, VIEWPORT_SIZES["wide"])
         assert page.evaluate(f"matchMedia('(prefers-color-scheme: {scheme})').matches")
         load_axe(page)
         reader.click("#progress button", 5)
@@ -611,12 +509,13 @@ def test_site_is_accessible_and_fits_every_window_size_in_screenshots(
         reader.click("#progress button", 4)
         answer(reader, 1)
         check_layout("rule")
-        page.set_size(*VIEWPORT_SIZES["wide"])
-        reader.click("#to-course")
+        open_chapter(reader, "partitions", "cut-the-leader-off")
+        reader.run(STEP_BUTTON)
+        check_layout("course")
+        reader.click("#to-lab")
         reader.click("[data-move=write]")
         reader.click("[data-move=kill-leader]")
         check_layout("lab", "labctl do 'set /x 2'")
-        page.set_size(*VIEWPORT_SIZES["wide"])
         reader.click("#tab-exercises")
         reader.fill("#student", "Ada")
         reader.click(".exercise[data-id=kill-leader]")

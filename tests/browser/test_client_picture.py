@@ -81,11 +81,12 @@ def test_chapter_and_exercise_choose_the_picture_and_the_reader_may_switch(
         def subject():
             return reader.page.evaluate("quorumlab.player.timeline.subject")
 
-        reader.visit(f"{url}#course")
+        reader.visit(f"{url}#course=why-zookeeper&section=a-server-crashes")
         assert subject() == "clients"
         reader.click("#subject-servers")
-        reader.click("#card-next")
+        reader.click(".step .action", 1)
         assert subject() == "servers"
+        reader.click("#aside")
         reader.type("labctl ex start herd-effect --student Ada")
         reader.page.until("quorumlab.player.timeline.subject === 'clients'")
         reader.page.evaluate("location.hash = 'levels'")

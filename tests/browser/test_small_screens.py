@@ -44,8 +44,8 @@ def test_open_terminal_leaves_room_for_the_picture_and_the_course(
     browser, url, tmp_path
 ):
     reader = Reader(browser, tmp_path)
-    reader.visit(f"{url}#course")
-    reader.click("#subject-servers")
+    reader.visit(f"{url}#course=election")
+    reader.click("#aside")
     reader.type("labctl kill 1")
     reader.page.evaluate("quorumlab.player.end()")
     reader.type("labctl status")
@@ -129,27 +129,6 @@ def test_short_window_shows_a_whole_story_and_a_level_s_move_count(
     browser.evaluate("quorumlab.app.navigate('level=figure-eight')")
     wait_until_settled(reader)
     assert box_of(browser, ".count")["bottom"] <= box_of(browser, ".actions")["top"]
-
-
-def test_phone_shows_the_course_s_card_and_then_what_its_command_does(
-    browser, url, tmp_path
-):
-    reader = Reader(browser, tmp_path)
-    reader.visit(f"{url}#course", VIEWPORT_SIZES["phone"])
-    assert box_of(browser, "#card-next")["bottom"] <= box_of(browser, "#drawer")["top"]
-    while not reader.texts(".run"):
-        reader.click("#card-next")
-        assert box_of(browser, "#chapter")["top"] >= 0
-    reader.click(".run")
-    assert box_of(browser, "#clients")["top"] >= 0
-    assert box_of(browser, "#caption")["bottom"] <= box_of(browser, "#drawer")["top"]
-    while not reader.texts(".enlarge"):
-        reader.click("#card-next")
-    reader.click(".enlarge")
-    assert 0 < box_of(browser, ".enlarged")["right"] <= VIEWPORT_SIZES["phone"][0]
-    browser.press("Escape")
-    browser.evaluate("quorumlab.app.navigate('do=up&do=kill+1')")
-    assert box_of(browser, "#stage")["top"] < box_of(browser, "#panel")["top"]
 
 
 def test_phone_shows_the_premise_the_changed_rule_and_undo_without_scrolling(

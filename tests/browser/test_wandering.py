@@ -8,8 +8,8 @@ import pytest
 from labctl.classroom.attempts import submission
 from labctl.classroom.journal import CommandGiven, events_of, is_journal_record
 from labctl.execution.sandbox import Sandbox
+from tests.browser.course import open_chapter
 from tests.browser.levels import wait_until_settled
-from tests.browser.test_course_column import open_chapter
 from tests.browser.test_exercises import submit
 from tools.harness.browser.site import IS_IDLE_JS, open_reader
 
@@ -20,9 +20,9 @@ ON_LAB_JS = "document.body.dataset.screen === 'lab'"
 
 def read_the_course(reader, rng):
     reader.click("#to-course")
-    open_chapter(reader, rng.choice(["election", "partitions", "sessions"]))
-    for _ in range(rng.randrange(1, 4)):
-        reader.click("#card-next")
+    chapter = rng.choice(["election", "partitions", "sessions"])
+    open_chapter(reader, chapter, rng.choice(["", "predict", "a-new-case"]))
+    reader.click("#aside")
     reader.type(rng.choice(["kill leader", 'do "create /diary private"', "down"]))
     reader.click("#tab-exercises")
 

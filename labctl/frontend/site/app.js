@@ -99,8 +99,8 @@ export class App {
     this.stage.player.setDefaultPace("normal");
     this.stage.overlay.replaceChildren();
     this.stage.configure({});
+    window.scrollTo(0, 0);
     screen.open(route, address);
     translate(document);
-    window.scrollTo(0, 0);
   }
 }

@@ -1,28 +1,65 @@
-// Where the reader is in the course, and what they have done there. The browser keeps it.
-/** @import {SavedLab} from "./storage.js" */
-import { placeInCourse } from "./course-place.js";
+// What the reader has done in the course. It only ever grows, so that two tabs can share it.
+/** @import {Block, Chapter} from "./chapter-types.js" */
+import { releasedPredictions, releasedSteps } from "./course-released.js";
 import { readSetting, writeSetting } from "./storage.js";
 
 export class CourseProgress {
-  /** @type {{chapter: string, card: number}} No chapter stands for the first. */
-  place = readSetting("course place") ?? { chapter: "", card: 0 };
-  /** @type {Set<string>} The chapters that were read to their last card. */
-  finished = new Set(readSetting("chapters finished") ?? []);
-  /** @type {Set<string>} The commands whose explanations the reader has reached. */
-  explained = new Set(readSetting("explained") ?? []);
-  /** @type {Record<string, number>} The chosen button, by chapter and prediction. */
-  predictions = readSetting("predictions") ?? {};
+  /** @type {Set<string>} The chapters that were read to their end. */
+  finished = new Set();
+  /** @type {Record<string, number>} The reader's choice for each prediction. */
+  predictions = {};
+  /** @type {Set<string>} The predictions at which a chapter no longer stops. */
+  skipped = new Set();
+  /** @type {Set<string>} The steps that have been played. */
+  played = new Set(releasedSteps(readSetting("explained") ?? []));
 
-  /** @param {SavedLab[]} labs Releases stored the place in each of the reader's labs. */
-  adoptPlace(labs) {
-    const { chapter, card } = labs.find((saved) => saved.chapter !== undefined) ?? {};
-    if (!this.place.chapter && chapter !== undefined) this.place = placeInCourse({ chapter, card });
+  constructor() {
+    this.load();
+  }
+
+  /** Take in what any tab has saved. The first answer to a prediction stands. */
+  load() {
+    const predictions = readSetting("predictions") ?? {};
+    this.predictions = { ...this.predictions, ...releasedPredictions(predictions), ...predictions };
+    for (const [name, keys] of this.#sets) {
+      for (const key of readSetting(name) ?? []) keys.add(key);
+    }
   }
 
   save() {
-    writeSetting("course place", this.place);
-    writeSetting("chapters finished", [...this.finished]);
-    writeSetting("explained", [...this.explained]);
+    this.load();
     writeSetting("predictions", this.predictions);
+    for (const [name, keys] of this.#sets) writeSetting(name, [...keys]);
+  }
+
+  /**
+   * The block after which the text would give an answer away: an open prediction, or a step that decides it.
+   * @param {Chapter} chapter
+   */
+  stopIn(chapter) {
+    if (this.finished.has(chapter.id)) return undefined;
+    return chapter.blocks.find((block) => this.#predictionAwaitedAt(block));
+  }
+
+  /** @param {Block[]} blocks The chapter will not stop at any of these. */
+  skip(blocks) {
+    for (const block of blocks) {
+      const prediction = this.#predictionAwaitedAt(block);
+      if (prediction) this.skipped.add(prediction);
+    }
+    this.save();
+  }
+
+  /** @param {Block} block */
+  #predictionAwaitedAt(block) {
+    let key = "";
+    if (block.kind === "prediction" && !(block.key in this.predictions)) key = block.key;
+    if (block.kind === "step" && !this.played.has(block.key)) key = block.prediction;
+    return this.skipped.has(key) ? "" : key;
+  }
+
+  /** Each with the name of its setting. */
+  get #sets() {
+    return Object.entries({ "chapters finished": this.finished, "predictions skipped": this.skipped, "steps played": this.played });
   }
 }

@@ -1,17 +1,43 @@
-// The Course screen. It has a lab of its own, so reading never touches an exercise.
+// The Course screen: a chapter, and a picture that follows the reading.
+// An experiment runs in a lab of its own, so it touches neither the chapter's run nor an exercise.
 /** @import {App} from "./app.js" */
+/** @import {StepView} from "./chapter-step.js" */
+/** @import {Chapter, LabPicture, Place} from "./chapter-types.js" */
 /** @import {LabScreen} from "./lab-screen.js" */
-import { onLanguageChange, t } from "../core/i18n.js";
-import { CoursePane } from "./course.js";
+import { byId, el } from "../core/dom.js";
+import { language, onLanguageChange } from "../core/i18n.js";
+import { ChapterPage, phone } from "./chapter-page.js";
+import { ChapterPicture } from "./chapter-picture.js";
+import { addressOf } from "./chapter-views.js";
+import { CourseBar } from "./course-bar.js";
+import { CourseProgress } from "./course-progress.js";
+import { releasedPlace } from "./course-released.js";
 import { Lab } from "./lab.js";
-import { savedLabs } from "./storage.js";
+import { readSetting, savedLabs, writeSetting } from "./storage.js";
 import { Workbench } from "./workbench.js";
 
 const EXERCISE_COMMAND = /^(\$ +)?(labctl +)?ex\b/;
 
+/** @returns {Promise<Place>} */
+async function lastPlace() {
+  const place = readSetting("course section");
+  if (place) return place;
+  const released = readSetting("course place") ?? (await savedLabs()).find(({ chapter }) => chapter !== undefined);
+  return releasedPlace(released ?? {}, language());
+}
+
 export class CourseScreen {
   name = "course";
+  progress = new CourseProgress();
+  /** @type {ChapterPage | null} */
+  page = null;
+  /** Whether the reader has stepped aside to experiment. */
+  isAside = false;
   #visit = 0;
+  /** The last one that this screen has put into the address bar. */
+  #address = "";
+  #bar = new CourseBar(this);
+  #pane = el("div", { class: "reading", onclick: (event) => this.#onClick(event) }, this.#bar.element);
 
   /**
    * @param {App} app
@@ -19,22 +45,27 @@ export class CourseScreen {
    */
   constructor(app, labScreen) {
     this.app = app;
-    this.lab = new Lab(app, this.name);
+    this.labScreen = labScreen;
+    this.lab = new Lab(app, this.name, { isExperiment: true });
     this.lab.divert = (line) => {
       const isExercise = EXERCISE_COMMAND.test(line);
       if (isExercise) labScreen.runForExercise(line);
       return isExercise;
     };
-    this.course = new CoursePane(this.lab, (id) => labScreen.startFromCourse(id));
-    this.bench = new Workbench(this.lab, { course: this.course.element }, (name) => {
-      if (name === "exercises") app.navigate("exercises");
-      else this.bench.tabs.show(name);
-    });
+    this.bench = new Workbench(this.lab, { course: this.#pane }, (name) => this.#onTab(name));
+    this.picture = new ChapterPicture(this.bench);
     this.panel = this.bench.panel;
     this.panel.toggleAttribute("data-first", true);
     this.drawer = this.lab.terminal.element;
     this.tools = this.bench.tools;
-    onLanguageChange(() => this.lab.isOnStage && this.#draw());
+    onLanguageChange(() => this.lab.isOnStage && this.page && this.#show(this.#placeOf(this.page)));
+    phone.addEventListener("change", () => this.lab.isOnStage && this.#onResize());
+    window.addEventListener("scroll", () => this.page?.onScroll());
+  }
+
+  /** @returns {Chapter[]} */
+  get chapters() {
+    return this.app.data.contents[language()].chapters;
   }
 
   home() {
@@ -46,29 +77,150 @@ export class CourseScreen {
     return route.has("course");
   }
 
-  async open() {
-    const { lab, bench, course } = this;
+  /** @param {URLSearchParams} route Without a chapter, the reading goes on where it was left. */
+  async open(route) {
     const visit = ++this.#visit;
-    const isFirstVisit = !lab.isSelected;
-    bench.enter(lab.link || bench.openings[0].link);
-    bench.tabs.show("course");
-    if (isFirstVisit) {
-      const [[saved], readersLabs] = await Promise.all([savedLabs(this.name), savedLabs()]);
-      if (visit !== this.#visit) return;
-      course.progress.adoptPlace(readersLabs);
-      lab.select(saved ?? null, saved?.link ?? bench.openings[0].link);
-    }
+    const chapter = route.get("course");
+    this.progress.load();
+    this.bench.tabs.show("course");
     this.app.remember("course");
-    this.#draw();
-    bench.show(() => (lab.saved ? course.checkLab() : course.prepareLab()));
+    if (chapter) {
+      this.#show({ chapter, section: route.get("section") ?? "" });
+    } else if (this.page && this.chapters.includes(this.page.chapter)) {
+      this.returnToChapter();
+    } else {
+      const place = await lastPlace();
+      if (visit === this.#visit) this.#show(place);
+    }
   }
 
   close() {
     this.#visit++;
+    this.#address = "";
+    this.isAside = false;
+    this.picture.leave();
+    this.#placeStage(byId("main"));
   }
 
-  #draw() {
-    document.title = `${t("screen.course")} · quorumlab`;
-    if (this.lab.isSelected) this.course.draw();
+  /** Bring the address, the lists and the picture in line with the block that is being read. */
+  followReading() {
+    const { page } = this;
+    if (!page || !this.lab.isOnStage) return;
+    const place = this.#placeOf(page);
+    if (addressOf(place) !== this.#address) {
+      this.#address = addressOf(place);
+      this.app.setAddress(this.#address);
+      writeSetting("course section", place);
+      document.title = `${page.chapter.title} · quorumlab`;
+    }
+    this.#bar.draw(page);
+    if (this.isAside || phone.matches || page.picture === null) return;
+    const { pictures } = page.chapter;
+    this.picture.show(pictures[page.picture], pictures.slice(page.picture + 1).find(({ kind }) => kind === "lab"));
+  }
+
+  /** @param {StepView} step One that has events. */
+  playStep({ block, page, slot }) {
+    const labs = /** @type {LabPicture[]} */ (page.chapter.pictures);
+    if (this.isAside) this.#takeStage();
+    if (phone.matches) {
+      this.#placeStage(slot);
+      this.app.setLayout("split");
+    }
+    return this.picture.play(labs[Number(block.picture)], labs[Number(block.result)]);
+  }
+
+  /**
+   * Hand the reader a copy of the lab that the text describes, with the moves and the terminal.
+   * @param {string[]} lines Commands to run there.
+   */
+  stepAside(lines = []) {
+    const { page, lab, bench } = this;
+    if (!page) return;
+    if (!this.isAside) {
+      const link = page.lab?.started ? page.lab.link : "";
+      const { subject } = this.app.stage.player.timeline;
+      this.isAside = true;
+      this.picture.leave();
+      this.#arrange();
+      this.#bar.draw(page);
+      bench.enter(link);
+      this.app.stage.setSubject(subject);
+      lab.restartFrom(link);
+      bench.show(() => {});
+    }
+    for (const line of lines) {
+      if (!lab.divert(line)) lab.run(line);
+    }
+    if (lines.length) lab.terminal.unfold();
+  }
+
+  returnToChapter() {
+    this.#takeStage();
+    this.page?.resume();
+    this.page?.focusCurrent();
+  }
+
+  /** @param {Place} place */
+  #show(place) {
+    const { chapters } = this;
+    const index = Math.max(0, chapters.findIndex(({ id }) => id === place.chapter));
+    this.page?.element.remove();
+    this.page = new ChapterPage(chapters[index], chapters[index + 1], this);
+    this.#pane.append(this.page.element);
+    this.#address = "";
+    if (!this.isAside) this.#takeStage();
+    this.page.openSection(place.section);
+    if (document.activeElement === document.body) this.page.focusCurrent();
+    performance.mark("chapter"); // for bench/site.py
+  }
+
+  #takeStage() {
+    this.isAside = false;
+    this.app.session.enter(this.name); // an experiment's last commands no longer draw
+    this.picture.leave();
+    this.picture.enter();
+    this.#arrange();
+  }
+
+  #arrange() {
+    const { page, isAside } = this;
+    this.drawer.hidden = this.tools.hidden = !isAside;
+    this.#pane.classList.toggle("aside", isAside);
+    const hasPane = isAside || (!phone.matches && page?.chapter.pictures.length);
+    this.app.setLayout(hasPane ? "split" : "panel");
+    this.#placeStage(byId("main"));
+  }
+
+  /** @param {HTMLElement} parent */
+  #placeStage(parent) {
+    const { element } = this.app.stage;
+    if (element.parentElement !== parent) parent.prepend(element);
+  }
+
+  #onResize() {
+    if (!this.isAside) this.returnToChapter();
+  }
+
+  /** @param {ChapterPage} page */
+  #placeOf({ chapter, current }) {
+    return { chapter: chapter.id, section: current.section };
+  }
+
+  /** @param {string} name */
+  #onTab(name) {
+    if (name === "exercises") this.app.navigate("exercises");
+    else this.bench.tabs.show(name);
+    if (name === "course") this.page?.resume();
+  }
+
+  /** @param {MouseEvent} event The buttons within the text say in `name` and `value` what they start. */
+  #onClick(event) {
+    const target = /** @type {HTMLElement} */ (event.target).closest("button");
+    if (!target?.name) return;
+    const view = this.page?.views.find(({ element }) => element.contains(target));
+    if (view) this.page?.attendTo(view.block);
+    if (target.name === "exercise") this.labScreen.startFromCourse(target.value);
+    else this.stepAside([target.value]);
   }
 }

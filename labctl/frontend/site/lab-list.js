@@ -24,6 +24,6 @@ export async function listLabs(onChoose) {
       button({}, () => choose(saved), el("b", {}, when), el("code", {}, saved.exercise || saved.history.at(-1))),
       button({ "aria-label": t("labs.delete", { when }) }, remove, "✕"));
   };
-  const rows = (await savedLabs()).map(row);
+  const rows = [...await savedLabs(), ...await savedLabs("course")].map(row); // 0.5.0 stored the course's lab
   openDialog(t("labs"), ...rows, rows.length > 0 && storageNotice(), button({ id: "new-lab" }, () => choose(null), t("labs.new")));
 }

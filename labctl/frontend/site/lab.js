@@ -20,7 +20,6 @@ import { Terminal } from "./terminal.js";
  * @property {boolean} [quiet] Its result is shown elsewhere, so the terminal stays folded.
  * @property {Element} [beside] The button that runs it. `onText` gets text of this width, without advice for a terminal.
  * @property {(spans: Span[]) => void} [onText] Shows the output, if the picture does not say it all.
- * @property {boolean} [withNarration] `onText` gets the output even if the picture shows the same.
  */
 
 const FILE_BYTES_MAX = 20e6;
@@ -61,11 +60,13 @@ export class Lab extends EventTarget {
   /**
    * @param {App} app
    * @param {string} owner The name of its screen.
+   * @param {{isExperiment?: boolean}} options An experiment begins with a chapter's commands, and is not stored.
    */
-  constructor(app, owner) {
+  constructor(app, owner, { isExperiment = false } = {}) {
     super();
     this.app = app;
     this.owner = owner;
+    this.isExperiment = isExperiment;
     this.playback = new Playback(app.stage);
     this.terminal = new Terminal(app.stage.player, {
       submit: (line) => this.#submit(line),
@@ -122,6 +123,18 @@ export class Lab extends EventTarget {
     this.terminal.setHistory(saved.history);
     for (const spans of saved.screen) this.terminal.print(spans);
     requestPersistence();
+  }
+
+  /**
+   * Become a link's lab, once the jobs so far have ended.
+   * @param {string} link
+   */
+  restartFrom(link) {
+    this.saved = null; // its preview would be shown meanwhile
+    this.idle = this.app.session.queue(() => {
+      this.key = 0;
+      this.select(null, link);
+    }, { owner: this.owner });
   }
 
   /**
@@ -218,8 +231,10 @@ export class Lab extends EventTarget {
       ...this.notes,
     };
     if (job.isCurrent()) this.app.remember(this.owner);
-    requestPersistence();
-    await saveLab(this.saved, previous).catch(() => this.app.stage.notify(t("unsaved")));
+    if (!this.isExperiment) {
+      requestPersistence();
+      await saveLab(this.saved, previous).catch(() => this.app.stage.notify(t("unsaved")));
+    }
     takeUnsavedCommand();
   }
 
@@ -245,7 +260,7 @@ export class Lab extends EventTarget {
     const isText = !result.waits && !result.edit && !(drawn && result.narration);
     if (isText && !drawn) terminal.showFromStart(output);
     if (result.waits || (isText && !drawn && !options.quiet && !options.onText)) terminal.unfold();
-    if (options.onText && (isText || (options.withNarration && drawn))) options.onText(result.spans);
+    if (options.onText && isText) options.onText(result.spans);
     else if (result.error && !drawn && !terminal.element.open) stage.notify(result.error);
     if (result.differs) stage.notify(t("differs"));
     if (result.waits) terminal.input.focus();
@@ -277,7 +292,8 @@ export class Lab extends EventTarget {
     const { link } = this;
     this.link = ""; // if it is stopped, it is not tried again
     const limit = setTimeout(() => python.stop(t("link.slow")), this.linkLimitMs);
-    const { code, spans, notice = "" } = await job.request("follow", { link }).finally(() => clearTimeout(limit));
+    const following = job.request("follow", { link, asTyped: this.isExperiment });
+    const { code, spans, notice = "" } = await following.finally(() => clearTimeout(limit));
     this.link ||= link;
     this.terminal.clear();
     this.terminal.print([[t("welcome"), "dim"]]);

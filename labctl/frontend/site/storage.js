@@ -22,7 +22,7 @@ import { t } from "../core/i18n.js";
  * @property {Record<string, string>} [results] The points of each finished exercise, such as "5/6".
  * @property {string} [owner] The screen that it belongs to; by default the Lab.
  * @property {Recording} [preview] Shown until Python has started.
- * @property {Record<string, Span[]>} [printouts] The text below the buttons of the course and of an exercise's step.
+ * @property {Record<string, Span[]>} [printouts] The text below the buttons of an exercise's step.
  */
 
 const siteName = () => `quorumlab ${location.pathname.replace(/index\.html$/, "")}`;

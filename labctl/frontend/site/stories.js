@@ -102,7 +102,7 @@ export class StoriesScreen {
     const { player } = this.app.stage;
     if (this.choice && !this.finished && player.atEnd && !player.playing) {
       this.finished = true;
-      this.results[this.story.name] = this.choice.right;
+      this.results = { ...this.results, ...readSetting("stories"), [this.story.name]: this.choice.right }; // of other tabs too
       writeSetting("stories", this.results);
     }
     document.title = `${local(this.story.title)} · quorumlab`;

@@ -21,7 +21,7 @@ const WIDE_CHARACTER = /([\u2e80-\u9fff\uff01-\uff60])/;
  * A Chinese character takes two cells, so that tables stay in line.
  * @param {Span} span
  */
-function spanElement([text, styles]) {
+export function spanElement([text, styles]) {
   const cells = text.split(WIDE_CHARACTER).map((part, index) => (index % 2 ? el("i", {}, part) : part));
   return el("span", { class: styles }, ...cells);
 }

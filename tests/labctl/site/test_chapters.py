@@ -1,18 +1,21 @@
-"""The course's cards, as a student with only a browser reads them."""
+"""The course's chapters, as a student with only a browser reads them."""
 
 import json
 import re
+from ast import literal_eval
 from contextlib import closing
 from functools import cache
 from html import unescape
-from urllib.parse import parse_qs
+from itertools import pairwise
 
 import pytest
 
 from labctl.assignments.check import TRACKS
 from labctl.classroom.exercises import folders
 from labctl.classroom.exercises.names import public_name
-from labctl.site import chapters as course
+from labctl.pictures.page import read
+from labctl.site import chapter_markdown
+from labctl.site.chapter_blocks import Command
 from labctl.site.chapters import chapter, chapters
 from labctl.site.tab import Tab
 
@@ -23,7 +26,6 @@ why-zookeeper three-config-files election a-write recovery partitions sessions
 watches-and-locks guarantees client-faults observers membership simulation
 write-the-rules write-recipes write-the-election
 """.split()
-PREDICTION = '<div class="prediction">'
 TERMINAL_TALK = re.compile(
     r"\$|\bmake (play|up)|\bpip\b|install|安装|\.venv|Docker|\.py\b|\.svg|--lab|--watch"
     r"|--json|--student|Ctrl-C|exit code|\(exit|退出码|labctl (down|export|code)"
@@ -32,157 +34,176 @@ TERMINAL_TALK = re.compile(
 )
 
 
-@cache
-def cards_by_chapter(lang):
-    return [[card["html"] for card in item["cards"]] for item in chapters(lang)]
+course = cache(chapters)
 
 
-def all_cards(lang):
-    return [card for cards in cards_by_chapter(lang) for card in cards]
+def blocks(lang, *kinds):
+    every_block = [block for item in course(lang) for block in item.blocks]
+    return [block for block in every_block if block.kind in kinds]
 
 
-def commands_on(card):
-    """Return each command's button, as its attributes and its line."""
-    buttons = re.findall(r'<button type="button" (class="run[^>]*)>(.*?)<', card)
-    return [
-        (attributes, unescape(line))
-        for attributes, line in buttons
-        if "data-exercise" not in attributes
+def prose(lang):
+    return "".join(block.html for block in blocks(lang, "prose"))
+
+
+@every_language
+def test_no_page_speaks_of_what_only_a_terminal_has(lang):
+    """This also finds a transcript that lacks its `action` comment."""
+    steps = blocks(lang, "step")
+    lines = [
+        f"labctl {item.line}" for step in steps for item in step.setup + step.commands
     ]
+    captions = [figure.caption for figure in blocks(lang, "figure")]
+    text = " ".join([prose(lang), *lines, *captions])
+    assert [match[0] for match in TERMINAL_TALK.finditer(text)] == []
 
 
 @every_language
-def test_no_card_speaks_of_what_only_a_terminal_has(lang):
-    assert [word for card in all_cards(lang) for word in talk_of_terminal(card)] == []
-
-
-def talk_of_terminal(card):
-    without_pictures = re.sub(r"<img [^>]*>", "", card)
-    return [match[0] for match in TERMINAL_TALK.finditer(without_pictures)]
-
-
-@every_language
-def test_cards_refer_only_to_what_the_page_can_open(lang, monkeypatch):
+def test_pages_refer_only_to_what_the_site_can_open(lang, monkeypatch):
+    html = prose(lang)
     links = []
-    monkeypatch.setattr(course, "_rewrite_link", lambda link: links.append(link[1]))
+    monkeypatch.setattr(
+        chapter_markdown, "_rewrite_link", lambda link, _: links.append(link[1])
+    )
     chapters(lang)
     assert [link for link in links if not re.match(r"\d\d-|https://", link)] == []
-    monkeypatch.undo()
-    html = "".join(all_cards(lang))
+    assert "#course=recovery&amp;section=the-three-phases" in html
     exercises = set(map(public_name, folders.ids()))
-    assert set(re.findall(r'data-exercise="(.*?)"', html)) <= exercises
+    assert (
+        {"herd-effect"}
+        < set(re.findall(r'"exercise" value="(.*?)"', html))
+        <= exercises
+    )
     assert set(re.findall(r"<code>(.*?)</code>", html)).isdisjoint(exercises)
     linked_tracks = set(re.findall(r'#code=(.*?)"', html))
     assert {"rules", "lock", "server-election"} <= linked_tracks <= set(TRACKS)
+    levels = set(re.findall(r'href="#level=(.*?)"', html))
+    assert {"crown-the-smallest", "longer-log-loses", "scissors"} <= levels
 
 
 @every_language
 def test_chapters_keep_the_ids_under_which_browsers_have_stored_them(lang):
-    assert [item["id"] for item in chapters(lang)] == CHAPTER_IDS
-    numbers = [int(item["title"].partition(".")[0]) for item in chapters(lang)]
+    assert [item.id for item in course(lang)] == CHAPTER_IDS
+    numbers = [int(item.title.partition(".")[0]) for item in course(lang)]
     assert numbers == list(range(1, len(numbers) + 1))
 
 
-@every_language
-def test_levels_are_links_to_their_screen(lang):
-    levels = re.findall(r'href="#level=(.*?)"', "".join(all_cards(lang)))
-    assert {"crown-the-smallest", "longer-log-loses", "scissors"} <= set(levels)
+def test_every_section_and_step_that_a_release_stored_still_exists():
+    source = re.search(r"(?s)SECTIONS = (.*?);", read("site/course-released.js"))[1]
+    for name, sections in literal_eval(source).items():
+        today = course("en")[CHAPTER_IDS.index(name)].blocks
+        for section, _, _, *steps in sections:
+            kinds = [block.kind for block in today if block.section == section]
+            assert (kinds[:1], kinds.count("step")) == (["heading"], len(steps)), (
+                section
+            )
 
 
 @every_language
-def test_every_picture_on_a_card_has_a_caption_and_a_text_alternative(lang):
-    html = "".join(all_cards(lang))
-    figures = re.findall(r'alt="([^"]+)"></button><figcaption>(.+?)</figcaption>', html)
-    assert len(figures) == html.count("<img") > 0
-    assert [alt for alt, caption in figures if alt == caption] == []
+def test_every_figure_has_a_caption_and_a_text_alternative(lang):
+    assert "<img" not in prose(lang)
+    for item in course(lang):
+        for figure in (block for block in item.blocks if block.kind == "figure"):
+            assert figure.caption.startswith("<p><em>")
+            assert item.pictures[figure.picture].alt not in figure.caption
 
 
 @every_language
-def test_every_chapter_and_later_question_sets_up_its_lab(lang):
-    for first, *others in cards_by_chapter(lang):
-        assert "data-start" in first
-        for card in others:
-            ups = [
-                line for attributes, line in commands_on(card) if "afresh" in attributes
-            ]
-            if PREDICTION not in card or not ups:
-                continue
-            (start,) = re.findall(r'data-start="(.*?)"', card)
-            up_is_the_answer = len(commands_on(card)) == 1
-            assert f"labctl {start}" == ("labctl down" if up_is_the_answer else ups[0])
+def test_every_question_in_bold_has_buttons_and_is_marked_once(lang):
+    for block, following in pairwise(blocks(lang, "prose", "prediction")):
+        asks = block.kind == "prose" and re.search(r"[?\uff1f]</strong>", block.html)
+        assert bool(asks) == (following.kind == "prediction"), block
+    marked = [outcome.prediction for outcome in blocks(lang, "outcome")]
+    assert marked == [prediction.key for prediction in blocks(lang, "prediction")]
 
 
-@every_language
-def test_every_question_in_bold_has_buttons_and_is_marked_in_its_chapter(lang):
-    for cards in cards_by_chapter(lang):
-        for card in cards:
-            asks = re.search(r"[?\uff1f]</strong>", card)
-            assert bool(asks) == (PREDICTION in card), card
-        for part in "".join(cards).split(PREDICTION)[1:]:
-            assert (part.count("data-right"), part.count('class="outcome"')) == (1, 1)
-
-
-def test_both_languages_have_the_same_right_answers_labs_and_commands():
+def test_both_languages_have_the_same_sections_answers_and_steps():
     def outline(lang):
-        html = "".join(all_cards(lang))
-        parts = html.split(PREDICTION)[1:]
-        right = [part.partition("data-right")[0].count("<button") for part in parts]
-        commands = [line for kind, line in commands_on(html) if "inline" not in kind]
-        return right, re.findall(r'data-start="(.*?)"', html), commands
+        sections = [heading.section for heading in blocks(lang, "heading")]
+        answers = [(item.key, item.right) for item in blocks(lang, "prediction")]
+        steps = [
+            (
+                step.key,
+                step.link,
+                step.prediction,
+                [item.line for item in step.commands],
+            )
+            for step in blocks(lang, "step")
+        ]
+        return sections, answers, steps
 
     assert outline("en") == outline("zh")
 
 
-# Long simulations need no lab, and their transcript checks their exit codes.
+# Long simulations need no lab, and the test of their transcript runs them.
 @pytest.mark.slow
 @pytest.mark.parametrize("name", CHAPTER_IDS[: CHAPTER_IDS.index("simulation")])
-def test_every_button_of_a_chapter_ends_as_its_card_expects(name, tmp_path):
+def test_pictures_show_the_run_that_prints_the_books_lines(name, tmp_path):
+    item = course("en")[CHAPTER_IDS.index(name)]
     with closing(Tab(tmp_path)) as tab:
 
-        def run(line):
-            return json.loads(tab.ask("do", json.dumps({"line": line})))
+        def ask(target, **body):
+            return json.loads(tab.ask(target, json.dumps(body)))
 
-        def commands_in_link():
-            return parse_qs(json.loads(tab.ask("events?after=-0", "{}"))["link"])["do"]
+        def run(commands):
+            for command in commands:
+                result = ask("do", line=command.line, columns=200, forCard=True)
+                printed = "".join(text for text, _ in result["spans"]).split()
+                for line in command.shown:
+                    words = " ".join(line.split()).removeprefix("# ")
+                    assert words in " ".join(printed), command.line
 
-        for item in chapters("en")[CHAPTER_IDS.index(name)]["cards"]:
-            card = item["html"]
-            if item["needs"]:
-                assert commands_in_link() == item["needs"]
-            for start in re.findall(r'data-start="(.*?)"', card):
-                run("down --yes")
-                assert start == "down" or run(start)["code"] == 0
-            steps = iter(item["steps"])
-            for attributes, line in commands_on(card):
-                if "afresh" in attributes:
-                    run("down --yes")
-                code = re.search(r'data-code="(\d+)"', attributes)
-                result = run(line)
-                assert result["code"] == (int(code[1]) if code else 0), (line, result)
-                if "inline" not in attributes and (step := next(steps)):
-                    assert commands_in_link() == item["leaves"][:step]
-            if item["needs"]:
-                assert commands_in_link() == item["leaves"]
+        for block in item.blocks:
+            if block.kind == "step" and block.link:
+                assert ask("follow", link=block.link, asTyped=True)["code"] == 0
+                run(block.setup + block.commands)
+                typed = tab.box.commands  # each with a digest of its events
+                ask("follow", link=item.pictures[block.result].link, asTyped=True)
+                assert tab.box.commands == typed
+            elif block.kind == "prose":
+                for line in re.findall(r'"command" value="(.*?)"', block.html):
+                    assert ask("do", line=unescape(line))["code"] == 0
 
 
-@pytest.mark.parametrize("lang", ["en", "zh"])
-def test_card_that_continues_a_lab_does_not_also_start_another(lang):
-    """The page would warn its reader that the lab has run other commands."""
-    for item in chapters(lang):
-        for card in item["cards"]:
-            needs = card["needs"]
-            assert card["leaves"][: len(needs)] == needs, (item["id"], card["heading"])
+SAMPLE = """# 9. New
+
+<!-- start: up --nodes 5 -->
+
+**Who leads?**
+
+<!-- choices: n1 | *n3 -->
+
+## Try it
+
+<!-- action: kill | Crash it -->
+
+```console
+$ labctl up
+$ labctl kill 2
+…
+ new leader
+$ labctl status
+(exit 1)
+$ labctl down --yes
+```
+
+<!-- outcome -->
+
+`labctl why`, `labctl ex predict N`, [a](03-election.md), [b](../why.md)
+"""
 
 
-def test_chapter_commands_are_rendered_as_buttons(tmp_path):
+def test_transcript_becomes_a_step_between_two_pictures(tmp_path):
     path = tmp_path / "09-new.md"
-    path.write_text(
-        '# 9. New\n\n```console\n$ labctl cut "1->2"\n sample\n```\n\n'
-        "`labctl why`, `labctl ex predict N`, [a](03-election.md), [b](../why.md)"
+    path.write_text(SAMPLE, encoding="utf-8")
+    item = chapter(path)
+    _, prediction, _, step, _, paragraph = item.blocks
+    assert (step.label, step.question) == ("Crash it", "Who leads?")
+    assert step.setup == [Command("up", [])]
+    assert step.commands == [Command("kill 2", [" new leader"]), Command("status", [])]
+    links = [item.pictures[part.picture].link for part in (prediction, step, paragraph)]
+    assert links == ["seed=1&do=up+--nodes+5", "seed=1&do=up", "seed=1&do=up&do=kill+2"]
+    assert paragraph.html.endswith(
+        'value="labctl why">labctl why</button>, <code>labctl ex predict N</code>, '
+        '<a href="#course=election">a</a>, b</p>'
     )
-    assert chapter(path)["cards"][0]["html"].splitlines() == [
-        '<button type="button" class="run">labctl cut &quot;1-&gt;2&quot;</button>',
-        '<p><button type="button" class="run inline">labctl why</button>, '
-        "<code>labctl ex predict N</code>, "
-        '<a href="#" data-chapter="election">a</a>, b</p>',
-    ]

@@ -1,0 +1,84 @@
+// A step of a chapter: its set-up, one button, and the lines of output that the book shows.
+/** @import {ChapterPage} from "./chapter-page.js" */
+/** @import {Command, Step} from "./chapter-types.js" */
+import { button, el, singleClick } from "../core/dom.js";
+import { t } from "../core/i18n.js";
+import { printout, spanElement } from "./terminal.js";
+
+/**
+ * The book's lines are wider than the page, so each wraps within its last column.
+ * @param {string} line A table's rows are the ones that are not indented.
+ */
+function outputLine(line) {
+  const [, columns = "", lastColumn] = /^ ?(.*\S {2,})?(.*)$/.exec(line) ?? [];
+  const isTableRow = columns && !line.startsWith(" ");
+  return el("div", { class: isTableRow ? "line row" : "line" }, spanElement([columns, "columns"]), el("span", {}, lastColumn));
+}
+
+/** @param {Command} command */
+const commandWithOutput = ({ line, shown }) => [el("div", { class: "command" }, `labctl ${line}`), ...shown.map(outputLine)];
+
+/** @param {HTMLElement[]} lines */
+const transcript = (lines) => lines.length > 0 && el("div", { class: "transcript", tabindex: 0 }, ...lines);
+
+export class StepView {
+  isPlaying = false;
+  #prediction = el("span");
+  #tick = el("span", { class: "tick", "aria-hidden": true });
+  /** On a phone, the stage stands here. */
+  slot = el("div", { class: "slot" });
+
+  /**
+   * @param {Step} block
+   * @param {ChapterPage} page
+   */
+  constructor(block, page) {
+    const [decisive, ...others] = block.commands;
+    this.block = block;
+    this.page = page;
+    this.button = button({ class: "action" }, singleClick(() => page.play(this)),
+      this.#tick, el("b", {}, block.label), " ", el("code", {}, `labctl ${decisive.line}`));
+    this.skip = button({ class: "plain skip" }, () => page.skipPlayback(this), t("skip-playback"));
+    this.evidence = el("div", { class: "evidence", tabindex: -1 },
+      transcript([...decisive.shown.map(outputLine), ...others.flatMap(commandWithOutput)]), this.#wholeOutput());
+    this.element = el("div", { class: "step" },
+      block.question && el("p", { class: "asked" }, el("b", {}, block.question), " ", this.#prediction),
+      block.setup.length > 0 && el("div", { class: "setup" },
+        el("small", {}, t("course.setup")), transcript(block.setup.flatMap(commandWithOutput))),
+      this.button, this.slot, this.skip, this.evidence);
+  }
+
+  /** Commands such as `status` only look at the lab. */
+  get hasEvents() {
+    return this.block.result !== null && this.block.result !== this.block.picture;
+  }
+
+  draw() {
+    const { block, page } = this;
+    const isIdle = !this.hasEvents && page.stop !== block; // it has nothing to play or to uncover
+    const wasPlayed = isIdle || page.progress.played.has(block.key);
+    const answer = page.answerTo(block.prediction);
+    this.#prediction.textContent = answer ? t("course.predicted", { answer }) : "";
+    this.#tick.textContent = wasPlayed ? "✓" : "▶";
+    this.button.classList.toggle("played", wasPlayed);
+    this.button.disabled = isIdle;
+    this.evidence.hidden = page.stop === block;
+    this.skip.hidden = !(this.isPlaying && this.evidence.hidden);
+  }
+
+  /** A command without a lab may run for minutes, and the terminal can stop it. */
+  #wholeOutput() {
+    const { block, page: { screen } } = this;
+    if (!block.link) {
+      const lines = block.commands.map(({ line }) => `labctl ${line}`);
+      return button({ class: "plain skip" }, () => screen.stepAside(lines), t("course.run-aside"));
+    }
+    const waiting = el("p", { class: "note" }, t("course.loading"));
+    const fold = el("details", {}, el("summary", {}, t("course.whole-output")), waiting);
+    fold.addEventListener("toggle", async () => {
+      const spans = await screen.picture.runs.output(block, screen.lab.terminal.columnsIn(fold));
+      waiting.replaceWith(printout(spans));
+    }, { once: true });
+    return fold;
+  }
+}

@@ -1,0 +1,81 @@
+// Draws each kind of block in a chapter.
+/** @import {ChapterPage} from "./chapter-page.js" */
+/** @import {Block, Figure, FigurePicture, Outcome, Place, Prediction} from "./chapter-types.js" */
+import { button, el, singleClick } from "../core/dom.js";
+import { t } from "../core/i18n.js";
+import { figureImage } from "./chapter-picture.js";
+import { StepView } from "./chapter-step.js";
+
+/** @typedef {{block: Block, element: HTMLElement, draw?: () => void}} BlockView `draw` shows the reader's progress. */
+
+/** @param {Place} place */
+export const addressOf = ({ chapter, section }) => `course=${chapter}${section && `&section=${section}`}`;
+
+/**
+ * @param {Block} block
+ * @param {ChapterPage} page
+ * @returns {BlockView}
+ */
+export function viewOf(block, page) {
+  switch (block.kind) {
+    case "heading": {
+      const href = `#${addressOf({ chapter: page.chapter.id, section: block.section })}`;
+      return { block, element: el("h3", {}, el("a", { href }, block.text)) };
+    }
+    case "figure": return figureView(block, page);
+    case "prediction": return predictionView(block, page);
+    case "outcome": return outcomeView(block, page);
+    case "step": return new StepView(block, page);
+    default: return { block, element: withHtml(el("div"), block.html) };
+  }
+}
+
+/**
+ * @param {HTMLElement} element
+ * @param {string} html Our own, rendered when the site was built.
+ */
+const withHtml = (element, html) => Object.assign(element, { innerHTML: html });
+
+/**
+ * @param {Figure} block
+ * @param {ChapterPage} page
+ */
+function figureView(block, page) {
+  const picture = /** @type {FigurePicture} */ (page.chapter.pictures[block.picture]);
+  const thumbnail = button({}, () => page.attendTo(block), figureImage(picture));
+  return { block, element: el("figure", {}, thumbnail, withHtml(el("figcaption"), block.caption)) };
+}
+
+/**
+ * @param {Prediction} block
+ * @param {ChapterPage} page
+ */
+function predictionView(block, page) {
+  const buttons = block.choices.map((label, choice) => button({}, singleClick(() => page.predict(block, choice)), label));
+  const draw = () => {
+    const chosen = page.progress.predictions[block.key];
+    buttons.forEach((choice, index) => {
+      choice.disabled = chosen !== undefined;
+      choice.setAttribute("aria-pressed", String(index === chosen));
+    });
+  };
+  return { block, draw, element: el("div", { class: "prediction", role: "group", "aria-label": block.question }, ...buttons) };
+}
+
+/**
+ * @param {Outcome} block
+ * @param {ChapterPage} page
+ */
+function outcomeView(block, page) {
+  const { question, choices, right } = page.predictions[block.prediction];
+  const verdict = el("b");
+  const element = el("p", {}, el("small", {}, question), " ", verdict);
+  const draw = () => {
+    const labels = { answer: page.answerTo(block.prediction), right: choices[right] };
+    let result = "answer";
+    if (labels.answer) result = labels.answer === labels.right ? "right" : "wrong";
+    element.className = `outcome ${result}`;
+    verdict.textContent = t(`course.${result}`, labels);
+  };
+  return { block, draw, element };
+}

@@ -1,0 +1,118 @@
+"""A chapter in the browser; frontend/site/chapter-types.js mirrors these types."""
+
+from dataclasses import dataclass, field
+
+
+@dataclass(frozen=True)
+class LabPicture:
+    """The lab that a link makes."""
+
+    link: str
+    subject: str = "servers"
+    started: bool = True  # or else its servers before they start
+    kind: str = "lab"
+
+
+@dataclass(frozen=True)
+class FigurePicture:
+    """A drawing of the book."""
+
+    url: str
+    alt: str
+    width: int
+    height: int
+    kind: str = "figure"
+
+
+Picture = LabPicture | FigurePicture
+
+
+@dataclass(frozen=True)
+class Command:
+    """A command, without `labctl`, and the lines that the book shows."""
+
+    line: str
+    shown: list[str]
+
+
+@dataclass(kw_only=True)
+class Block:
+    """A part of a chapter. Pictures are indexes into `Chapter.pictures`."""
+
+    section: str = ""  # the same in both languages; the introduction has none
+    picture: int | None = None  # shown while the block is being read
+
+
+@dataclass
+class Heading(Block):
+    """The start of a section."""
+
+    text: str
+    kind: str = "heading"
+
+
+@dataclass
+class Prose(Block):
+    """A paragraph, a list, a table or a piece of code."""
+
+    html: str
+    kind: str = "prose"
+
+
+@dataclass
+class Figure(Block):
+    """The place of a drawing, which is the block's picture."""
+
+    caption: str  # HTML
+    kind: str = "figure"
+
+
+@dataclass
+class Prediction(Block):
+    """The choices for a question. Browsers store the reader's under `key`."""
+
+    key: str
+    question: str
+    choices: list[str]
+    right: int
+    kind: str = "prediction"
+
+
+@dataclass
+class Outcome(Block):
+    """The place at which the text has answered a prediction."""
+
+    prediction: str
+    kind: str = "outcome"
+
+
+@dataclass
+class Step(Block):
+    """A transcript. Its picture is the lab after the set-up, if it uses one."""
+
+    key: str
+    label: str
+    setup: list[Command]
+    commands: list[Command]  # the decisive one, and those that follow it
+    prediction: str  # the key of the one that is open here, if any
+    link: str = ""  # makes the lab before the set-up
+    result: int | None = None  # the picture after the commands
+    question: str = ""  # repeated, if the step answers one from further up
+    kind: str = "step"
+
+
+@dataclass
+class Chapter:
+    """A chapter in one language."""
+
+    id: str
+    title: str
+    subject: str = "servers"  # of its steps' pictures
+    blocks: list[Block] = field(default_factory=list)
+    pictures: list[Picture] = field(default_factory=list)
+
+    def add_picture(self, picture: Picture) -> int:
+        """Return a picture's index; equal pictures share one."""
+        if picture not in self.pictures:
+            self.pictures.append(picture)
+        return self.pictures.index(picture)

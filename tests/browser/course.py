@@ -1,0 +1,33 @@
+"""Reads the course in a browser."""
+
+STEP_BUTTON = ".step .action"
+_NEXT_FRAMES_JS = (
+    "new Promise((ok) => requestAnimationFrame(() => requestAnimationFrame(ok)))"
+)
+
+
+def settle(reader):
+    """Wait until the page has noticed a scroll, and has drawn its picture."""
+    reader.page.evaluate(_NEXT_FRAMES_JS)
+    reader.page.evaluate("quorumlab.session.idle.then(() => null)")
+
+
+def open_chapter(reader, name, section=""):
+    reader.page.evaluate(f"quorumlab.app.navigate('course={name}&section={section}')")
+    settle(reader)
+
+
+def scroll_to(reader, selector, index=0):
+    """Bring an element to the line that is being read."""
+    reader.page.evaluate(f"""chapter.scrollTop +=
+        document.querySelectorAll('{selector}')[{index}].getBoundingClientRect().top
+        - chapter.getBoundingClientRect().top - chapter.clientHeight * 0.38""")
+    settle(reader)
+
+
+def shown_text(reader, selector="#chapter"):
+    return reader.page.evaluate(f"document.querySelector('{selector}').innerText")
+
+
+def address(reader):
+    return reader.page.evaluate("location.hash")

@@ -1,0 +1,233 @@
+"""A chapter is one page, beside a picture that follows the reading."""
+
+import json
+import shutil
+
+import pytest
+
+from labctl.site.chapter_blocks import Prediction, Step
+from labctl.site.chapters import chapters
+from tests.browser.axe import axe_violations, load_axe
+from tests.browser.course import (
+    STEP_BUTTON,
+    address,
+    open_chapter,
+    scroll_to,
+    settle,
+    shown_text,
+)
+from tests.browser.test_exported_page import VIEWPORT_SIZES
+from tests.browser.test_small_screens import LAPTOP_SIZES, box_of
+from tools.harness.browser.site import open_reader, serve_site
+
+pytestmark = [pytest.mark.browser, pytest.mark.site, pytest.mark.slow]
+
+VERDICT = "You predicted “None”. The answer is “One”."
+EXPLANATION = "So one leader remains."
+STORE_LAB_JS = """import('quorumlab/site/storage.js').then((storage) =>
+  storage.saveLab({...quorumlab.lab.saved, %s}, null))"""
+STEP_FITS_JS = """(() => {
+  const step = document.querySelectorAll('.step')[%d].getBoundingClientRect();
+  const page = chapter.getBoundingClientRect();
+  return page.top <= step.top && step.bottom <= page.bottom;
+})()"""
+
+
+@pytest.fixture
+def reader(url, tmp_path):
+    with open_reader("chromium", tmp_path) as reader:
+        reader.visit(f"{url}#course=partitions", LAPTOP_SIZES[0])
+        yield reader
+
+
+def has_focus(reader, selector):
+    return reader.page.evaluate(f"document.activeElement.matches('{selector}')")
+
+
+def is_shown(reader, selector):
+    return box_of(reader.page, selector)["height"] > 0
+
+
+def test_page_stops_until_the_prediction_is_made_and_its_step_has_played(reader):
+    assert "Cut the leader off" not in shown_text(reader)
+    reader.click(".prediction button")
+    assert has_focus(reader, "h3")
+    assert "Your prediction: None" in shown_text(reader, ".step")
+    reader.page.evaluate("quorumlab.player.play = () => {}, null")  # it stays paused
+    reader.click(STEP_BUTTON)
+    for spoiler in (VERDICT, EXPLANATION, "t+10."):
+        assert spoiler not in shown_text(reader)
+    assert reader.page.evaluate("quorumlab.player.scene.leader") == 2
+    reader.page.press("Enter")  # the focus is on "Skip to the result"
+    assert reader.page.evaluate("quorumlab.player.scene.leader") == 3
+    assert has_focus(reader, ".evidence")
+    assert reader.page.evaluate(STEP_FITS_JS % 0)
+
+    reader.reload()
+    assert address(reader) == "#course=partitions&section=cut-the-leader-off"
+    for part in (VERDICT, EXPLANATION, "t+10.88"):
+        assert part in shown_text(reader)
+    assert "votes for n3" not in shown_text(reader, ".step")
+    reader.click(".step summary")
+    reader.page.until("Boolean(document.querySelector('.printout'))")
+    assert "votes for n3" in shown_text(reader, ".step")
+    load_axe(reader.page)
+    assert axe_violations(reader.page) == []
+
+    assert not is_shown(reader, "#chapter-finished")
+    reader.click("#skip-question")
+    scroll_to(reader, "#chapter-finished")
+    assert "predictions right: 0 of 1" in shown_text(reader, "#chapter-finished")
+    reader.click("#next-chapter")
+    assert address(reader) == "#course=sessions"
+    ticked = [title for title in reader.texts("#chapters option") if "✓" in title]
+    assert ticked == ["6. Partitions ✓"]
+
+
+def test_picture_follows_the_reading_and_an_experiment_leaves_it_alone(reader):
+    reader.click("#show-chapter")
+    scroll_to(reader, ".step", 3)
+    assert len(reader.texts(".server")) == 5
+    scroll_to(reader, "figure")
+    assert (is_shown(reader, "#figure"), is_shown(reader, "#stage")) == (True, False)
+    scroll_to(reader, ".step", 1)
+    assert (len(reader.texts(".server")), reader.leader) == (3, 3)
+    place, events = address(reader), reader.events
+    assert place.endswith("=what-the-clients-see")
+    assert not any(is_shown(reader, part) for part in ("#moves", "#terminal", "#undo"))
+
+    for _ in range(2):  # each begins at the chapter's run
+        reader.click("#aside")
+        assert reader.events == events
+        reader.click("[data-move=kill-leader]")
+        assert reader.leader is None
+        reader.click("#aside")
+        assert (address(reader), reader.events) == (place, events)
+    scroll_to(reader, "#chapter h2")
+    assert reader.leader == 2
+
+    open_chapter(reader, "election", "bring-n2-back")
+    reader.click("[name=command]")
+    assert "n3 leads because" in reader.output
+
+
+def test_chapter_is_read_and_printed_without_python(site, tmp_path):
+    shutil.copytree(site, tmp_path / "lab", ignore=shutil.ignore_patterns("*.bin"))
+    with (
+        serve_site(tmp_path / "lab") as url,
+        open_reader("chromium", tmp_path) as reader,
+    ):
+        reader.page.set_size(*LAPTOP_SIZES[0])
+        reader.page.open(f"{url}#course=sessions&section=what-you-have-learned")
+        reader.page.until("document.body?.dataset.status === 'failed'")
+        assert reader.page.evaluate("window.find('Compare the two tables', 0, 0, 1)")
+        assert shown_text(reader, ".step").count("0x1000000047f0000") == 2
+        settle(reader)
+        reader.page.ask("Emulation.setEmulatedMedia", media="print")
+        end = box_of(reader.page, "#chapter-finished")["bottom"]
+        assert 2000 < end <= box_of(reader.page, "#panel")["bottom"]
+        assert box_of(reader.page, "figure img")["width"] > 250
+        settle(reader)
+        errors = reader.page.console_errors
+        assert all("404" in error for error in errors), errors
+        errors.clear()
+
+
+def test_what_releases_stored_opens_at_its_section(reader):
+    def return_with(settings):
+        reader.page.evaluate(f"""localStorage.clear(),
+            Object.entries({json.dumps(settings)}).forEach(([name, value]) =>
+              localStorage[`quorumlab /lab/ ${{name}}`] = JSON.stringify(value))""")
+        reader.reload()
+        reader.click("#to-course")
+        reader.page.until("location.hash.startsWith('#course=')")
+
+    reader.click("#to-lab")
+    reader.type("status")
+    reader.page.evaluate(STORE_LAB_JS % "chapter: 10, card: 3")
+    reader.page.evaluate(STORE_LAB_JS % "id: 1, owner: 'course', history: ['mine']")
+    return_with({"predictions": {"10 1": 1}})
+    assert address(reader) == "#course=client-faults"
+    assert reader.texts(".prediction [aria-pressed=true]") == ["Always two"]
+
+    reader.click("#to-lab")
+    return_with(
+        {
+            "course place": {"chapter": "election", "card": 6},
+            "chapters finished": ["why-zookeeper"],
+            "explained": ["course election 1", "course election 2"],
+            "predictions": {"election 1": 1},
+        }
+    )
+    assert address(reader) == "#course=election&section=how-they-vote"
+    assert reader.texts(".played b") == ["Make A the master", "Crash the leader"]
+    assert reader.texts("#chapters option")[0].endswith("✓")
+    reader.click("#to-lab")
+    reader.click("#labs")
+    reader.page.until("dialog.open")
+    assert reader.texts(".saved-lab code") == ["status", "mine"]
+
+
+def test_phone_has_the_picture_in_the_step_that_plays(url, tmp_path):
+    width, height = VIEWPORT_SIZES["phone"]
+    with open_reader("chromium", tmp_path) as reader:
+        reader.visit(f"{url}#course=partitions", (width, height))
+        reader.click("#language")
+        reader.click("#show-chapter")
+        reader.click(STEP_BUTTON)
+        reader.page.evaluate("quorumlab.player.pause()")
+        assert reader.texts(".step #subject-servers") == ["服务器"]
+        assert box_of(reader.page, "#picture")["top"] > 0
+        assert box_of(reader.page, "#caption")["bottom"] <= height
+        assert box_of(reader.page, "figure img")["width"] > 300
+        assert reader.page.evaluate("document.documentElement.scrollWidth") <= width
+        load_axe(reader.page)
+        assert axe_violations(reader.page) == []
+        reader.click("#aside")
+        reader.type("why")
+        assert 0 <= box_of(reader.page, "#aside")["top"] < height
+        reader.page.evaluate("quorumlab.app.navigate('do=up&do=kill+1')")
+        stage = box_of(reader.page, "#stage")
+        assert 0 < stage["bottom"] <= box_of(reader.page, "#panel")["top"]
+
+
+@pytest.mark.full
+@pytest.mark.long(in_full=["chromium-en"])
+@pytest.mark.parametrize(
+    ("browser", "lang"), [("chromium", "en"), ("firefox", "zh"), ("webkit", "en")]
+)
+def test_every_step_of_the_course_fits_a_small_laptop(browser, lang, url, tmp_path):
+    with open_reader(browser, tmp_path) as reader:
+        reader.visit(f"{url}#course=why-zookeeper", LAPTOP_SIZES[0])
+        if lang == "zh":
+            reader.click("#language")
+        for chapter in chapters(lang):
+            steps = choices = 0
+            for block in chapter.blocks:
+                if isinstance(block, Prediction):
+                    reader.click(".prediction button", choices + block.right)
+                    choices += len(block.choices)
+                elif isinstance(block, Step):
+                    reader.run(STEP_BUTTON, steps)
+                    assert reader.page.evaluate(STEP_FITS_JS % steps), block.key
+                    steps += 1
+            assert reader.texts(".outcome:not(.right)") == []
+            reader.click("#next-chapter")
+        assert address(reader) == "#levels"
+
+
+@pytest.mark.full
+def test_no_screen_scrolls_sideways_or_hides_a_story_at_1024(reader):
+    reader.page.set_size(1024, 700)
+    screens = ("course=a-write", "levels", "level=amnesia", "code=lock", "lab")
+    for _ in ("en", "zh"):
+        for screen in (*screens, "story=crash"):
+            reader.page.evaluate(f"quorumlab.app.navigate('{screen}')")
+            settle(reader)
+            too_wide = reader.page.evaluate("""
+                [...document.querySelectorAll('html, #panel, #panel > *, #chapter')]
+                  .filter((part) => part.scrollWidth > part.clientWidth).length""")
+            assert too_wide == 0, screen
+        last_story = box_of(reader.page, "#progress button:last-child")
+        assert last_story["right"] <= box_of(reader.page, "#panel")["right"]
+        reader.click("#language")
