@@ -110,6 +110,7 @@ class Chapter:
     subject: str = "servers"  # of its steps' pictures
     blocks: list[Block] = field(default_factory=list)
     pictures: list[Picture] = field(default_factory=list)
+    terms: dict[str, str] = field(default_factory=dict)  # the section that defines each
 
     def add_picture(self, picture: Picture) -> int:
         """Return a picture's index; equal pictures share one."""

@@ -14,7 +14,7 @@ Some comments in a chapter are meant for the browser:
 
 The name of an exercise starts it, and the name of a level links to it. The paragraph in
 italics after an image is its caption. A figure whose point the live picture already
-makes is marked as terminal-only.
+makes is marked as terminal-only. Other words in italics are terms for the index.
 """
 
 import base64
@@ -27,7 +27,6 @@ from labctl.shipped import SHIPPED
 from labctl.site.chapter_blocks import (
     Block,
     Chapter,
-    Command,
     Figure,
     FigurePicture,
     Heading,
@@ -39,12 +38,12 @@ from labctl.site.chapter_blocks import (
 )
 from labctl.site.chapter_markdown import chapter_id, html_blocks, plain, section_id
 from labctl.site.chapter_pictures import add_step_pictures, lab_after, spread_pictures
+from labctl.site.chapter_transcripts import commands_in
 
 COURSE_DIR = SHIPPED / "docs" / "course"
 _COMMENT = re.compile(r"<!-- (?P<name>\w+):? ?(?P<value>.*) -->")
 _IMAGE = re.compile(r'<p><img src="(?P<file>[^"]+)" alt="(?P<alt>[^"]*)" /></p>')
 _EXERCISE = re.compile(r"\$ labctl ex start ([\w-]+)\s*")
-_NOT_PRINTED = re.compile(r"…|\(exit \d+\)")
 # `up` replaces the lab by itself, and the page has its own button for exports.
 _TERMINAL_COMMANDS = ("down ", "export ")
 
@@ -95,7 +94,11 @@ class _ChapterReader:
             "<details>"
         ):  # the page stops before it, so it needs no fold
             return self._outcome()
-        return None if html == "</details>" else Prose(html)
+        if html == "</details>":
+            return None
+        for term in re.findall(r"<em>(.*?)</em>", html):
+            self.chapter.terms.setdefault(plain(term), self.section)
+        return Prose(html)
 
     def _comment(self, name: str, value: str) -> Block | None:
         match name:
@@ -136,12 +139,13 @@ class _ChapterReader:
         prediction, self.prediction = self.prediction, None
         assert prediction, f"{self.path.name}: no open prediction in {self.section}"
         steps = self._steps_of_section()
-        if steps and prediction.section != self.section:
+        is_beside_question = prediction in self.chapter.blocks[-2:]
+        if steps and not is_beside_question:
             steps[-1].question = prediction.question
         return Outcome(prediction.key)
 
     def _step(self, decisive: str, label: str, transcript: str) -> Step:
-        commands = _commands(transcript)
+        commands = commands_in(transcript)
         kept = [
             item for item in commands if not item.line.startswith(_TERMINAL_COMMANDS)
         ]
@@ -174,15 +178,6 @@ class _ChapterReader:
 
 def _language(path: Path) -> str:
     return CHINESE if ".zh" in path.suffixes else ENGLISH
-
-
-def _commands(transcript: str) -> list[Command]:
-    commands = []
-    for part in re.split(r"(?m)^\$ labctl ", transcript)[1:]:
-        line, *output = part.splitlines()
-        shown = [printed for printed in output if not _NOT_PRINTED.fullmatch(printed)]
-        commands.append(Command(line, shown))
-    return commands
 
 
 def _drawing(path: Path, alt: str) -> FigurePicture:

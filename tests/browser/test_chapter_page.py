@@ -61,6 +61,7 @@ def test_page_stops_until_the_prediction_is_made_and_its_step_has_played(reader)
     reader.page.press("Enter")  # the focus is on "Skip to the result"
     assert reader.page.evaluate("quorumlab.player.scene.leader") == 3
     assert has_focus(reader, ".evidence")
+    assert VERDICT in shown_text(reader, ".step")
     assert reader.page.evaluate(STEP_FITS_JS % 0)
 
     reader.reload()
@@ -82,6 +83,11 @@ def test_page_stops_until_the_prediction_is_made_and_its_step_has_played(reader)
     assert address(reader) == "#course=sessions"
     ticked = [title for title in reader.texts("#chapters option") if "✓" in title]
     assert ticked == ["6. Partitions ✓"]
+    term = reader.texts("#terms option").index("herd effect (8)")
+    reader.page.evaluate(
+        f"terms.selectedIndex = {term}, terms.dispatchEvent(new Event('change'))"
+    )
+    assert address(reader).endswith("locks&section=a-queue-instead-of-a-crowd")
 
 
 def test_picture_follows_the_reading_and_an_experiment_leaves_it_alone(reader):

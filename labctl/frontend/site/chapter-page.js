@@ -69,6 +69,15 @@ export class ChapterPage {
     return this.predictions[key]?.choices[this.progress.predictions[key]];
   }
 
+  /** @param {string} key Of a prediction. If it was skipped, the verdict only gives the answer. */
+  verdictOn(key) {
+    const { choices, right } = this.predictions[key];
+    const labels = { answer: this.answerTo(key), right: choices[right] };
+    let result = "answer";
+    if (labels.answer) result = labels.answer === labels.right ? "right" : "wrong";
+    return { result, text: t(`course.${result}`, labels) };
+  }
+
   draw() {
     this.stop = this.progress.stopIn(this.chapter);
     const shown = this.#shownViews;

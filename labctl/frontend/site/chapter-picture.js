@@ -60,14 +60,15 @@ export class ChapterPicture {
    * Play what happens between two pictures. Resolves at the end, or when the reader has moved on.
    * @param {LabPicture} before
    * @param {LabPicture} after
+   * @param {() => boolean} isSkipped Asked when both are ready.
    */
-  async play(before, after) {
+  async play(before, after, isSkipped) {
     const { player } = this.stage;
     this.#want(after);
     const isWanted = () => this.#wanted === after;
     const [start, timeline] = await Promise.all([before, after].map((picture) => this.#timeline(picture, isWanted)));
     if (!start || !timeline || !isWanted()) return;
-    this.#load(after, timeline, start.last);
+    this.#load(after, timeline, isSkipped() ? timeline.last : start.last);
     if (!player.atEnd) player.play();
     await player.reachedEnd();
   }

@@ -19,7 +19,7 @@ function outputLine(line) {
 const commandWithOutput = ({ line, shown }) => [el("div", { class: "command" }, `labctl ${line}`), ...shown.map(outputLine)];
 
 /** @param {HTMLElement[]} lines */
-const transcript = (lines) => lines.length > 0 && el("div", { class: "transcript", tabindex: 0 }, ...lines);
+const transcript = (lines) => el("div", { class: "transcript", tabindex: 0 }, ...lines);
 
 export class StepView {
   isPlaying = false;
@@ -34,13 +34,15 @@ export class StepView {
    */
   constructor(block, page) {
     const [decisive, ...others] = block.commands;
+    const hasOutput = block.commands.some(({ shown }) => shown.length); // or else the picture is the evidence
+    const onButton = hasOutput ? [decisive] : block.commands;
     this.block = block;
     this.page = page;
     this.button = button({ class: "action" }, singleClick(() => page.play(this)),
-      this.#tick, el("b", {}, block.label), " ", el("code", {}, `labctl ${decisive.line}`));
+      this.#tick, el("b", {}, block.label), " ", ...onButton.map(({ line }) => el("code", {}, `labctl ${line}`)));
     this.skip = button({ class: "plain skip" }, () => page.skipPlayback(this), t("skip-playback"));
     this.evidence = el("div", { class: "evidence", tabindex: -1 },
-      transcript([...decisive.shown.map(outputLine), ...others.flatMap(commandWithOutput)]), this.#wholeOutput());
+      hasOutput && transcript([...decisive.shown.map(outputLine), ...others.flatMap(commandWithOutput)]), this.#wholeOutput());
     this.element = el("div", { class: "step" },
       block.question && el("p", { class: "asked" }, el("b", {}, block.question), " ", this.#prediction),
       block.setup.length > 0 && el("div", { class: "setup" },
@@ -58,7 +60,13 @@ export class StepView {
     const isIdle = !this.hasEvents && page.stop !== block; // it has nothing to play or to uncover
     const wasPlayed = isIdle || page.progress.played.has(block.key);
     const answer = page.answerTo(block.prediction);
-    this.#prediction.textContent = answer ? t("course.predicted", { answer }) : "";
+    if (answer && page.stop === block) {
+      this.#prediction.textContent = t("course.predicted", { answer });
+    } else if (answer) {
+      const { result, text } = page.verdictOn(block.prediction);
+      this.#prediction.className = result;
+      this.#prediction.textContent = text;
+    }
     this.#tick.textContent = wasPlayed ? "✓" : "▶";
     this.button.classList.toggle("played", wasPlayed);
     this.button.disabled = isIdle;

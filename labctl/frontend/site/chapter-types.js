@@ -15,7 +15,7 @@
  * @typedef {Placed & {kind: "step", key: string, label: string, setup: Command[], commands: Command[],
  *   prediction: string, link: string, result: number | null, question: string}} Step
  * @typedef {Heading | Prose | Figure | Prediction | Outcome | Step} Block
- * @typedef {{id: string, title: string, blocks: Block[], pictures: Picture[]}} Chapter
+ * @typedef {{id: string, title: string, blocks: Block[], pictures: Picture[], terms: Record<string, string>}} Chapter
  * @typedef {{chapter: string, section: string}} Place
  */
 

@@ -2,7 +2,6 @@
 /** @import {ChapterPage} from "./chapter-page.js" */
 /** @import {Block, Figure, FigurePicture, Outcome, Place, Prediction} from "./chapter-types.js" */
 import { button, el, singleClick } from "../core/dom.js";
-import { t } from "../core/i18n.js";
 import { figureImage } from "./chapter-picture.js";
 import { StepView } from "./chapter-step.js";
 
@@ -67,15 +66,13 @@ function predictionView(block, page) {
  * @param {ChapterPage} page
  */
 function outcomeView(block, page) {
-  const { question, choices, right } = page.predictions[block.prediction];
+  const { question } = page.predictions[block.prediction];
   const verdict = el("b");
   const element = el("p", {}, el("small", {}, question), " ", verdict);
   const draw = () => {
-    const labels = { answer: page.answerTo(block.prediction), right: choices[right] };
-    let result = "answer";
-    if (labels.answer) result = labels.answer === labels.right ? "right" : "wrong";
+    const { result, text } = page.verdictOn(block.prediction);
     element.className = `outcome ${result}`;
-    verdict.textContent = t(`course.${result}`, labels);
+    verdict.textContent = text;
   };
   return { block, draw, element };
 }

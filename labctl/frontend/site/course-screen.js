@@ -120,14 +120,15 @@ export class CourseScreen {
   }
 
   /** @param {StepView} step One that has events. */
-  playStep({ block, page, slot }) {
+  playStep(step) {
+    const { block, page, slot } = step;
     const labs = /** @type {LabPicture[]} */ (page.chapter.pictures);
     if (this.isAside) this.#takeStage();
     if (phone.matches) {
       this.#placeStage(slot);
       this.app.setLayout("split");
     }
-    return this.picture.play(labs[Number(block.picture)], labs[Number(block.result)]);
+    return this.picture.play(labs[Number(block.picture)], labs[Number(block.result)], () => !step.isPlaying);
   }
 
   /**

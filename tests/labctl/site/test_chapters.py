@@ -16,6 +16,7 @@ from labctl.classroom.exercises.names import public_name
 from labctl.pictures.page import read
 from labctl.site import chapter_markdown
 from labctl.site.chapter_blocks import Command
+from labctl.site.chapter_transcripts import commands_in
 from labctl.site.chapters import chapter, chapters
 from labctl.site.tab import Tab
 
@@ -207,3 +208,10 @@ def test_transcript_becomes_a_step_between_two_pictures(tmp_path):
         'value="labctl why">labctl why</button>, <code>labctl ex predict N</code>, '
         '<a href="#course=election">a</a>, b</p>'
     )
+
+
+def test_table_loses_the_padding_of_its_omitted_rows():
+    (log,) = commands_in(
+        "$ labctl log\n路径        n1\n…\n/x          -\n a     remark"
+    )
+    assert log.shown == ["路径  n1", "/x    -", " a     remark"]
