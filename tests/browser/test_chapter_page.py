@@ -66,6 +66,7 @@ def test_page_stops_until_the_prediction_is_made_and_its_step_has_played(reader)
 
     reader.reload()
     assert address(reader) == "#course=partitions&section=cut-the-leader-off"
+    assert reader.leader == 3
     for part in (VERDICT, EXPLANATION, "t+10.88"):
         assert part in shown_text(reader)
     assert "votes for n3" not in shown_text(reader, ".step")
@@ -83,10 +84,10 @@ def test_page_stops_until_the_prediction_is_made_and_its_step_has_played(reader)
     assert address(reader) == "#course=sessions"
     ticked = [title for title in reader.texts("#chapters option") if "✓" in title]
     assert ticked == ["6. Partitions ✓"]
-    term = reader.texts("#terms option").index("herd effect (8)")
-    reader.page.evaluate(
-        f"terms.selectedIndex = {term}, terms.dispatchEvent(new Event('change'))"
-    )
+    reader.click("#index")
+    reader.click("#terms a", reader.texts("#terms a").index("herd effect (8)"))
+    reader.page.until("Boolean(document.querySelector('.looked-up'))")
+    assert 0 < box_of(reader.page, ".looked-up")["top"] < 300
     assert address(reader).endswith("locks&section=a-queue-instead-of-a-crowd")
 
 

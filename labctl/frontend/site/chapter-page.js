@@ -95,12 +95,15 @@ export class ChapterPage {
   }
 
   /**
-   * Go to a section, past any prediction before it. An unknown one stands for the beginning.
+   * Go to a term or else a section, past any prediction before it. An unknown section stands for the beginning.
    * @param {string} section
+   * @param {string | null} term
    */
-  openSection(section) {
+  openAt(section, term) {
     const { blocks } = this.chapter;
-    const index = Math.max(0, blocks.findIndex((block) => block.section === section));
+    const word = [...this.element.querySelectorAll("em")].find(({ textContent }) => textContent === term);
+    const index = Math.max(0, this.views.findIndex(({ block, element }) => (word ? element.contains(word) : block.section === section)));
+    word?.classList.add("looked-up");
     this.progress.skip(blocks.slice(0, index));
     this.draw();
     if (index) this.views[index].element.scrollIntoView();
@@ -123,10 +126,11 @@ export class ChapterPage {
     this.screen.followReading();
   }
 
-  focusCurrent() {
+  /** @param {object} options For `focus`. */
+  focusCurrent(options = {}) {
     const view = this.#viewOf(this.current);
     view.element.tabIndex = -1;
-    (view instanceof StepView && !view.button.disabled ? view.button : view.element).focus({ preventScroll: true });
+    (view instanceof StepView && !view.button.disabled ? view.button : view.element).focus({ preventScroll: true, ...options });
   }
 
   onScroll() {
@@ -216,12 +220,15 @@ export class ChapterPage {
     this.progress.save();
   }
 
-  /** @param {Block} block */
+  /**
+   * Once a step has been played, it shows its result. So does the text that leads up to a section's first step.
+   * @param {Block} block
+   */
   #pictureOf(block) {
-    const view = this.#viewOf(block);
-    if (!(view instanceof StepView)) return block.picture;
-    const hasBegun = view.isPlaying || this.progress.played.has(view.block.key);
-    return hasBegun ? view.block.result ?? block.picture : block.picture;
+    const steps = this.views.filter((view) => view instanceof StepView).filter((view) => view.block.section === block.section);
+    const step = steps.find((view) => view.block === block) ?? steps[0];
+    if (!step?.hasEvents || step.block.picture !== block.picture) return block.picture;
+    return step.isPlaying || this.progress.played.has(step.block.key) ? step.block.result : block.picture;
   }
 
   /** @param {Block} block */

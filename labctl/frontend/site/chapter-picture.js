@@ -30,7 +30,7 @@ export class ChapterPicture {
       transport: true,
       details: true,
       live: true,
-      fetchView: (name) => this.runs.view(this.#link, name),
+      fetchView: (name) => this.#fetchView(name),
       idleCaption: () => t("course.follows"),
     });
     this.stage.setSubject("servers");
@@ -71,6 +71,15 @@ export class ChapterPicture {
     this.#load(after, timeline, isSkipped() ? timeline.last : start.last);
     if (!player.atEnd) player.play();
     await player.reachedEnd();
+  }
+
+  /** @param {string} name */
+  async #fetchView(name) {
+    const { element } = this.stage;
+    element.setAttribute("aria-busy", "true");
+    const view = await this.runs.view(this.#link, name);
+    element.removeAttribute("aria-busy");
+    return view;
   }
 
   /** @param {Picture | null} picture */

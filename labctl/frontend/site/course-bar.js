@@ -2,28 +2,29 @@
 /** @import {ChapterPage} from "./chapter-page.js" */
 /** @import {Chapter} from "./chapter-types.js" */
 /** @import {CourseScreen} from "./course-screen.js" */
-import { button, el, fill } from "../core/dom.js";
+import { button, closeDialog, el, fill, openDialog } from "../core/dom.js";
 import { language, t } from "../core/i18n.js";
 import { addressOf } from "./chapter-views.js";
 
 /**
- * The course's terms in alphabetical order. Each leads to the section that introduces it.
+ * List the course's terms. Each links to the paragraph that introduces it.
  * @param {Chapter[]} chapters
  */
-function termOptions(chapters) {
-  const entries = chapters.flatMap(({ id, terms }, index) =>
-    Object.entries(terms).map(([term, section]) => ({ label: `${term} (${index + 1})`, value: addressOf({ chapter: id, section }) })));
-  entries.sort((a, b) => a.label.localeCompare(b.label, language()));
-  return entries.map(({ label, value }) => el("option", { value }, label));
+function openIndex(chapters) {
+  const links = chapters.flatMap(({ id, terms }, index) => Object.entries(terms).map(([term, section]) => {
+    const href = `#${addressOf({ chapter: id, section })}&term=${encodeURIComponent(term)}`;
+    return el("a", { href, onclick: closeDialog }, `${term} (${index + 1})`);
+  }));
+  links.sort((a, b) => a.text.localeCompare(b.text, language()));
+  openDialog(t("course.index"), el("div", { id: "terms" }, ...links));
 }
 
 export class CourseBar {
   #chapters = el("select", { id: "chapters", "data-label": "chapter", onchange: () => this.#go("") });
   #sections = el("select", { id: "sections", "data-label": "course.section", onchange: (event) => this.#go(event.target.value) });
-  #terms = el("select", { id: "terms", "data-label": "course.index", onchange: (event) => this.screen.app.navigate(event.target.value) });
-  #termsLanguage = "";
+  #index = button({ id: "index", class: "plain", "data-text": "course.index" }, () => openIndex(this.screen.chapters));
   #aside = button({ id: "aside" }, () => (this.screen.isAside ? this.screen.returnToChapter() : this.screen.stepAside()));
-  element = el("div", { id: "course-bar" }, this.#chapters, this.#sections, this.#terms, this.#aside);
+  element = el("div", { id: "course-bar" }, this.#chapters, this.#sections, this.#index, this.#aside);
 
   /** @param {CourseScreen} screen */
   constructor(screen) {
@@ -38,9 +39,6 @@ export class CourseBar {
     fill(this.#sections,
       el("option", { value: "" }, t("course.introduction")),
       ...headings.map(({ section, text }) => el("option", { value: section }, text)));
-    if (this.#termsLanguage !== language()) fill(this.#terms, el("option", { disabled: true }, t("course.index")), ...termOptions(chapters));
-    this.#termsLanguage = language();
-    this.#terms.selectedIndex = 0;
     this.#chapters.value = chapter.id;
     this.#sections.value = current.section;
     fill(this.#aside, t(isAside ? "course.return" : "course.experiment"));

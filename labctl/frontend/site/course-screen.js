@@ -85,7 +85,7 @@ export class CourseScreen {
     this.bench.tabs.show("course");
     this.app.remember("course");
     if (chapter) {
-      this.#show({ chapter, section: route.get("section") ?? "" });
+      this.#show({ chapter, section: route.get("section") ?? "" }, route.get("term"));
     } else if (this.page && this.chapters.includes(this.page.chapter)) {
       this.returnToChapter();
     } else {
@@ -162,8 +162,11 @@ export class CourseScreen {
     this.page?.focusCurrent();
   }
 
-  /** @param {Place} place */
-  #show(place) {
+  /**
+   * @param {Place} place
+   * @param {string | null} term
+   */
+  #show(place, term = null) {
     const { chapters } = this;
     const index = Math.max(0, chapters.findIndex(({ id }) => id === place.chapter));
     this.page?.element.remove();
@@ -171,8 +174,8 @@ export class CourseScreen {
     this.#pane.append(this.page.element);
     this.#address = "";
     if (!this.isAside) this.#takeStage();
-    this.page.openSection(place.section);
-    if (document.activeElement === document.body) this.page.focusCurrent();
+    this.page.openAt(place.section, term);
+    if (document.activeElement === document.body) this.page.focusCurrent({ focusVisible: false }); // keys scroll the text
     performance.mark("chapter"); // for bench/site.py
   }
 
