@@ -45,8 +45,8 @@ def test_index_that_never_answers_gets_progress_and_advice(tmp_path):
         with psutil.Popen(
             COMMAND, cwd=tmp_path, env=variables, stderr=subprocess.PIPE, text=True
         ) as process:
-            lines = [process.stderr.readline() for _ in range(5)]
+            lines = [process.stderr.readline() for _ in range(7)]
             for running in [process, *process.children(recursive=True)]:
                 running.kill()
-    assert all(line.startswith("installing for") for line in lines[:4])
-    assert "docs/start/install.md" in lines[4]
+    assert all(line.startswith("installing for") for line in lines[:-1])
+    assert "docs/start/install.md" in lines[-1]

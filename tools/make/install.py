@@ -23,7 +23,7 @@ IS_WINDOWS = os.name == "nt"
 PYTHON = Path(".venv", "Scripts/python.exe" if IS_WINDOWS else "bin/python").absolute()
 OFFLINE_WHEELS = Path("wheels", "lab")
 GUIDE = "docs/start/install.md"
-PROGRESS_INTERVAL_S = 8
+PROGRESS_INTERVAL_S = 5
 SLOW_S = 30
 BEGAN_S = time.monotonic()
 
