@@ -1,6 +1,7 @@
 """What `make up` says when it cannot install."""
 
 import os
+import select
 import socket
 import subprocess
 import sys
@@ -50,3 +51,25 @@ def test_index_that_never_answers_gets_progress_and_advice(tmp_path):
                 running.kill()
     assert all(line.startswith("installing for") for line in lines[:-1])
     assert "docs/start/install.md" in lines[-1]
+
+
+@pytest.mark.full
+def test_incomplete_offline_folder_fails_without_asking_an_index(tmp_path):
+    copy(ROOT / "pyproject.toml", tmp_path)
+    (tmp_path / "wheels/lab").mkdir(parents=True)
+    with socket.create_server(("127.0.0.1", 0)) as index:
+        url = f"http://127.0.0.1:{index.getsockname()[1]}/simple"
+        variables = os.environ | {"PIP_INDEX_URL": url, "UV_DEFAULT_INDEX": url}
+        result = subprocess.run(
+            COMMAND,
+            cwd=tmp_path,
+            env=variables | {"PIP_RETRIES": "0"},
+            capture_output=True,
+            text=True,
+            check=False,
+        )
+        connections, _, _ = select.select([index], [], [], 0)
+    assert not connections
+    assert result.returncode == 1
+    assert "hatchling" in result.stderr
+    assert "rename it to use the network" in result.stderr.splitlines()[-1]

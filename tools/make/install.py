@@ -121,13 +121,15 @@ def main(extras: str = "") -> int:
     packages = ["--editable", f".{extras}"]
     if not PYTHON.with_stem("pip3").exists():
         packages.append(str(bundled_pip()))
-    if OFFLINE_WHEELS.is_dir():
-        offline = ["--no-index", "--find-links", str(OFFLINE_WHEELS.absolute())]
-        if install([*offline, *packages]) == 0:
-            return 0
-        report(f"{OFFLINE_WHEELS} lacks a package for this Python; trying the network")
+    error = f"the installation failed; for a slow network, or none, see {GUIDE}"
+    if OFFLINE_WHEELS.is_dir() and not extras:  # it has no development tools
+        packages += ["--no-index", "--find-links", str(OFFLINE_WHEELS.absolute())]
+        error = (
+            f"the installation from {OFFLINE_WHEELS} failed. Download its packages for"
+            f" this system and Python (see {GUIDE}), or rename it to use the network"
+        )
     if code := install(packages):
-        report(f"the installation failed; for a slow network, or none, see {GUIDE}")
+        report(error)
     return code
 
 
