@@ -34,9 +34,10 @@ if python3 -c 'import pip' 2>/dev/null; then
 else
   unpack wheels/*.whl
 fi
+h11_pin=$(grep -o '^h11==[^ ]*' wheels/pinned.txt)
 rm -rf wheels "$(dirname "$(python3 -c 'import os; print(os.__file__)')")/ensurepip"
 [ -d lib/h11 ] || python3 -c 'import h11' 2>/dev/null ||
-  fail "h11 is missing: put it into wheels/ (pip download -d wheels h11)"
+  fail "h11 is missing: put it into wheels/ (python3 -m pip download -d wheels $h11_pin)"
 
 mkdir -p /data /datalog /conf /logs /bitnami/zookeeper /opt/bitnami/zookeeper /opt/zookeeper/bin
 chown 1000:1000 /data /datalog /conf /logs /bitnami/zookeeper /opt/zookeeper

@@ -131,6 +131,9 @@ def test_an_image_without_h11_is_refused_with_the_cause():
     assert build_result.returncode != 0
     output = build_result.stdout + build_result.stderr
     assert b"quorumlab: h11 is missing: put it into wheels/" in output
+    pinned = files["node/image/pinned.txt"].split()
+    (h11,) = (word for word in pinned if word.startswith(b"h11=="))
+    assert b"pip download -d wheels " + h11 + b")" in output
 
 
 def test_compose_file_uses_only_keys_that_compose_1_29_supports():
