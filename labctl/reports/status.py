@@ -138,15 +138,18 @@ def status_report(lab: OpenLab, targets: Sequence[str] = ()) -> StatusReport:
 
 
 def _remarks(lab: OpenLab, views: Sequence[NodeView]) -> list[Text]:
-    """Explain the nodes that do not answer, unless labctl stopped them.
+    """Explain failed containers, and silent nodes that labctl has not stopped.
 
     A remark with the parameter `fault` takes the place of that fault's line.
     """
     views = [v for v in views if not (v.is_starting or v.run.is_host_silent)]
     sids = [v.node.sid for v in views if v.run.condition != UP or v.is_silent]
     has_left_network = any(view.run.is_disconnected for view in views)
+    duplicates = []
+    if isinstance(lab.runtime, Adopted):
+        duplicates = lab.runtime.duplicate_notes()
     if not (sids or has_left_network) or not lab.detector.is_active:
-        return []
+        return duplicates
     from labctl.events.recorder import read_events  # these load all events
     from labctl.narration.outside import outside_outages
 
@@ -173,9 +176,6 @@ def _remarks(lab: OpenLab, views: Sequence[NodeView]) -> list[Text]:
         if view.run.is_disconnected:
             remarks.append(_disconnection(view))
             silent.discard(view.node.sid)
-    duplicates = []
-    if isinstance(lab.runtime, Adopted) and any(v.run.is_removed for v in views):
-        duplicates = lab.runtime.duplicate_notes()
     remarks += duplicates
     if removed and not duplicates:
         remarks.append(Text("status.removed", {"nodes": tuple(sorted(removed))}))

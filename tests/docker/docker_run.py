@@ -70,7 +70,8 @@ class Ensemble:
         wait_for(lambda: not docker(*query), "the containers are gone")
 
     def remove_containers(self):
-        command = ["docker", "rm", "-fv", *self.names]
+        containers = docker("ps", "-aq", "-f", f"name={self.name}-").split()
+        command = ["docker", "rm", "-fv", *containers]
         subprocess.run(command, capture_output=True, check=False)
         self.wait_removed()
 

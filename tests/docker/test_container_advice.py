@@ -205,6 +205,7 @@ def test_container_that_shares_a_myid_is_named_with_its_error(
     assert "no container" not in status
     assert name in hint_of(cli, "down")
     assert hint_of(cli, "start", "3").startswith(f"replace {name}")
-    docker("rm", "-fv", name)
+    docker("rename", name, f"{name}-surplus")
     ensemble.run(3, *options)
     ensemble.wait_serving()
+    assert f"{name}-surplus has another server's id" in cli.ok("status")
