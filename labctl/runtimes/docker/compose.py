@@ -29,6 +29,7 @@ from labctl.runtimes.docker.compose_services import (
     ONE_OFF,
     PROJECT,
     SERVICE,
+    Store,
     config_path,
     key_for,
     lab_of,
@@ -208,10 +209,13 @@ class ComposeRuntime(RemoteRuntime, Adopted, ContainerControl):
     def ending_note(self) -> Text:
         """Say where the data stays, and whether the next containers will get it."""
         services = [service for service in self.services.values() if service.name]
-        stores = dict.fromkeys(store for s in services for store in s.stores)
+        stores: dict[Store, str] = {}
+        for service in services:
+            for folder, store in service.stores.items():
+                stores.setdefault(store, f"{service.name}:{folder}")
         left = [s for s in stores if s.host_folder or self._has_volume(s.volume)]
         reused = tuple(s.volume or s.host_folder for s in left if s.is_reused)
-        unnamed = tuple(s.volume for s in left if not s.is_reused)
+        unnamed = tuple(f"{s.volume} ({stores[s]})" for s in left if not s.is_reused)
         params = {**self._project_params, "places": reused, "unnamed": unnamed}
         if not left:
             key = "compose.no-data"

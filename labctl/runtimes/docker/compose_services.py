@@ -84,12 +84,13 @@ class Service(NamedTuple):
     endpoints: Mapping[str, Endpoint] = {}
 
     @property
-    def stores(self) -> tuple[Store, Store]:
-        """Where the snapshots and the transaction log are."""
-        return (
-            Store(self.volume, self.host_folder),
-            Store(self.log_volume, self.log_host_folder),
-        )
+    def stores(self) -> dict[str, Store]:
+        """What is mounted on its dataDir and its dataLogDir, by folder."""
+        data, logs = posixpath.dirname(self.events), posixpath.dirname(self.log_folder)
+        return {
+            data: Store(self.volume, self.host_folder),
+            logs: Store(self.log_volume, self.log_host_folder),
+        }
 
 
 class Server(NamedTuple):

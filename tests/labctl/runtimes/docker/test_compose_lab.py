@@ -186,6 +186,15 @@ def test_the_ending_note_names_the_volumes_of_the_logs_too(docker, log):
     assert "has left no data" in english(runtime.ending_note())
 
 
+def test_the_ending_note_gives_each_anonymous_volume_its_server_and_folder(docker):
+    docker.up(data="anonymous", log="anonymous")
+    note = english(docker.runtime().ending_note())
+    for container in docker.all:
+        service = container.labels[SERVICE]
+        for volume in container.attrs["Mounts"]:
+            assert f"{volume['Name']} ({service}:{volume['Destination']})" in note
+
+
 @pytest.mark.parametrize(
     ("log_folder", "is_lost"), [("/datalog", False), ("/elsewhere", True)]
 )
