@@ -392,8 +392,7 @@ def test_advised_compose_commands_do_their_job_and_keep_the_data(
         for service in services.values():
             service["environment"] |= variables
         (project.folder / "docker-compose.yml").write_text(yaml.safe_dump(document))
-        environment = {**cli.environment, "COMPOSE_PROJECT_NAME": project.name}
-        run(re.search(pattern, hint)[0].split(), project.folder, environment)
+        run(re.search(pattern, hint)[0].split(), project.folder, cli.environment)
 
     project.join(document)
     cli.ok("do", "create /kept 1")

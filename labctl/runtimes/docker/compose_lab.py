@@ -112,7 +112,7 @@ def not_joined_hint(client: DockerClient, name: str) -> Text | None:
     unjoined = [container for container in ours if not lab_of(container)]
     error = _not_joined_error(unjoined, name)
     if other_lab := max(map(lab_of, ours)):
-        params = {"name": other_lab, "compose": program_of(newest)}
+        params = {"name": other_lab, "project": project, "compose": program_of(newest)}
         key = key_for(project, "compose.lacks.other-lab")
         hint = Text(key, {"what": error.message, **params})
         return advice.with_replacement_warning(hint, unjoined)

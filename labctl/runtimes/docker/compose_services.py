@@ -17,6 +17,7 @@ from docker.models.containers import Container
 from labctl.config.lab_configs import config_text
 from labctl.config.topology import DOCKER_RUN, OBSERVER, VOTER
 from labctl.errors import USAGE, LabError
+from labctl.i18n.quoting import join_command
 from labctl.i18n.text import CATALOG
 from labctl.runtimes.docker.control import (
     absolute_path,
@@ -39,6 +40,8 @@ from node.properties import parse_properties
 PROJECT = "com.docker.compose.project"
 SERVICE = "com.docker.compose.service"
 _VERSION = "com.docker.compose.version"
+_FILES = "com.docker.compose.project.config_files"
+_DEFAULT_FILE = re.compile(r"(docker-)?compose(\.override)?\.ya?ml")
 LAB_VARIABLE = "QUORUMLAB_LAB"
 TOKEN_VARIABLE = "QUORUMLAB_TOKEN"  # noqa: S105  (a variable's name)
 _LAB_LABEL = "quorumlab.compose"  # an earlier release's file has it, not the variable
@@ -248,9 +251,15 @@ def lab_of(container: Container) -> str:
 
 
 def program_of(container: Container) -> str:
-    """Return the command of the Compose that has made a container."""
+    """Return the Compose command that has made a container, with its `-f` options."""
     is_version_1 = container.labels.get(_VERSION, "").startswith("1.")
-    return "docker-compose" if is_version_1 else "docker compose"
+    command = ["docker-compose"] if is_version_1 else ["docker", "compose"]
+    files = [Path(name) for name in container.labels.get(_FILES, "").split(",") if name]
+    if not all(_DEFAULT_FILE.fullmatch(file.name) for file in files):
+        project_folder = files[0].parent
+        for file in files:
+            command += ["-f", file.name if file.parent == project_folder else str(file)]
+    return join_command(command)
 
 
 def service_error(key: str, container: Container, /, **params: object) -> LabError:

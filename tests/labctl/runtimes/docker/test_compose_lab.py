@@ -311,12 +311,28 @@ def test_why_says_what_containers_lack_as_status_does(docker):
 def test_hints_name_the_compose_that_made_the_containers(docker, version, program):
     docker.version = version
     docker.up(labs=("",) * 3)
-    assert f"{program} up" in english(compose_lab.not_joined_hint(docker, "lab"))
+    assert f"{program} -p p up" in english(compose_lab.not_joined_hint(docker, "lab"))
     docker.all.clear()
     docker.up()
     runtime = docker.runtime()
     for command in ("down", "reconfig", "partition"):
-        assert f"{program} " in english(runtime.refusal(command).hint)
+        assert f"{program} -p p " in english(runtime.refusal(command).hint)
     docker.all.clear()
     assert f"{program} -p p up" in english(runtime.refusal("start", SIDS).hint)
     assert f"{program} -p p up" in english(runtime.ending_note())
+
+
+@pytest.mark.parametrize(
+    ("files", "options"),
+    [
+        ("/p/compose.yaml,/p/compose.override.yaml", ""),
+        ("/p/my stack.yml", ' -f "my stack.yml"'),
+        ("docker-compose.yml,lab.yml", " -f docker-compose.yml -f lab.yml"),
+    ],
+)
+def test_hints_name_the_files_that_compose_would_not_find(docker, files, options):
+    docker.up()
+    for container in docker.all:
+        container.labels["com.docker.compose.project.config_files"] = files
+    hint = english(docker.runtime().refusal("down").hint)
+    assert f"docker compose{options} -p p down" in hint
