@@ -6,6 +6,7 @@ import pytest
 
 from tests.docker import engine
 from tests.docker.checkout import base_with_pip
+from tests.docker.compose_project import Project
 from tests.docker.docker_run import Ensemble
 
 
@@ -27,3 +28,10 @@ def ensemble(cli, image):
     ensemble = Ensemble(cli, image)
     yield ensemble
     ensemble.remove()
+
+
+@pytest.fixture
+def project(cli, tmp_path):
+    project = Project(tmp_path, cli)
+    yield project
+    project.run("down", "-v", "--remove-orphans")
