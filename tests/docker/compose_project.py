@@ -20,9 +20,10 @@ class Project:
         self.folder = folder
         self.cli = cli
         self.name = cli.environment["LABCTL_LAB"]
+        self.file_name = "docker-compose.yml"
 
     def run(self, *args):
-        command = [*engine.compose(), "-p", self.name, *args]
+        command = [*engine.compose(), "-f", self.file_name, "-p", self.name, *args]
         process = subprocess.run(
             command,
             cwd=self.folder,
@@ -34,8 +35,11 @@ class Project:
         assert process.returncode == 0, process.stderr
         return process.stdout
 
+    def write(self, document):
+        (self.folder / self.file_name).write_text(yaml.safe_dump(document))
+
     def up(self, document):
-        (self.folder / "docker-compose.yml").write_text(yaml.safe_dump(document))
+        self.write(document)
         self.run("up", "-d", "--no-build")
 
     def join(self, document, **variables):

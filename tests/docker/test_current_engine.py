@@ -51,8 +51,9 @@ def test_engine_is_current_and_uses_the_containerd_image_store():
         ["tests/docker/test_own_compose_file.py"],
         ["tests/docker/test_lab_image.py", "tests/docker/test_pull.py"],
         ["tests/docker/test_docker_run.py", "tests/docker/test_container_advice.py"],
+        ["tests/docker/test_settings_advice.py"],
     ],
-    ids=["lab", "prune", "compose", "own-compose", "image", "docker-run"],
+    ids=["lab", "prune", "compose", "own-compose", "image", "docker-run", "settings"],
 )
 def test_container_tests_pass_on_a_current_engine(paths):
     for plugin in ("docker-buildx", "docker-compose"):

@@ -131,7 +131,7 @@ def test_with_a_token_faults_work_without_a_published_admin_server(project, cli,
         assert cli.status()["leader"] != leader
         cli.ok("heal", "--all")
         project.wait_serving()
-    assert "limits of its own" in project.refusal("limit", "4", "--cpus", "0.5")
+    assert "you have set limits" in project.refusal("limit", "4", "--cpus", "0.5")
     memory = docker(
         "inspect", "-f", "{{.HostConfig.Memory}}", project.container("alpha")
     )
@@ -297,7 +297,7 @@ def test_advised_compose_commands_do_their_job_and_keep_the_data(
         pattern = r"docker.compose( -p \S+)? (down|stop|up -d( beta| --\S+)?)"
         for service in services.values():
             service["environment"] |= variables
-        (project.folder / "docker-compose.yml").write_text(yaml.safe_dump(document))
+        project.write(document)
         run(re.search(pattern, hint)[0].split(), project.folder, cli.environment)
 
     project.join(document)

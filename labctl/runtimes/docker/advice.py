@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 
 from docker.models.containers import Container
 
-from labctl.errors import LabError
+from labctl.errors import CONFLICT, LabError
 from labctl.i18n.text import Text
 from labctl.runtimes.docker.compose_services import key_for
 from labctl.runtimes.docker.description import Description
@@ -46,13 +46,24 @@ def with_replacement_warning(hint: Text, containers: Iterable[Container]) -> Tex
     return Text("compose.replacing", {"hint": hint, **loss}) if loss else hint
 
 
-def stopping(error: LabError, containers: Iterable[Container]) -> LabError:
-    """Add to an error, whose hint stops these containers, what that would lose."""
-    loss = _loss(map(Description, containers), Description.lost_on_stop)
-    if not loss:
-        return error
-    hint = Text("compose.stopping", {"hint": error.hint, **loss})
-    return LabError(error.message, hint, error.code)
+def stopping_or_replacing(error: LabError, containers: Sequence[Container]) -> LabError:
+    """Add to an error, whose hint offers both steps, what each would lose."""
+    if loss := _loss(map(Description, containers), Description.lost_on_stop):
+        hint = Text("compose.stopping", {"hint": error.hint, **loss})
+        error = LabError(error.message, hint, error.code)
+    return replacing(error, containers)
+
+
+def own_limits_error(containers: Sequence[Container]) -> LabError:
+    """Say how to change a user's own limits, without replacing a container."""
+    config = containers[0].attrs["HostConfig"]
+    cpu_option = "--cpus 0.5"
+    if config.get("CpuPeriod") or (config.get("CpuQuota") or 0) > 0:
+        cpu_option = "--cpu-quota 50000"  # the engine refuses to mix the two
+    names = tuple(container.name for container in containers)
+    return LabError.of(
+        "compose.limits", CONFLICT, names=names, name=names[0], cpu=cpu_option
+    )
 
 
 def _loss(

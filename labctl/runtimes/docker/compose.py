@@ -94,8 +94,8 @@ class ComposeRuntime(RemoteRuntime, Adopted, ContainerControl):
             return self._error("compose.looping", nodes=tuple(sids), names=looping)
         if command == "connect":
             return self._unpublished_error(sids)
-        if command == "limit" and any(map(self._has_own_limits, sids)):
-            return self._error("compose.limits")
+        if command == "limit" and (limited := list(filter(self._has_own_limits, sids))):
+            return advice.own_limits_error(self._containers(limited))
         lacking = {
             sid: s.name for sid, s in self.services.items() if not s.takes_faults
         }

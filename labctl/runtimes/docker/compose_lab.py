@@ -23,6 +23,7 @@ from labctl.runtimes.docker.compose_services import (
     TOKEN_VARIABLE,
     Server,
     Service,
+    data_folders,
     key_for,
     lab_of,
     load_services,
@@ -76,17 +77,18 @@ def find_servers(
     for container in sorted(joined, key=_precedence):
         if project_of(container) != project_of(first):
             continue
-        server = read_server(container, folder)
+        try:
+            server = read_server(container, folder)
+        except LabError as error:
+            if error.code != USAGE:  # the engine has failed, not the settings
+                raise
+            raise advice.replacing(error, [container]) from error
         _check_reachable(server, joined, name)
         other = servers.setdefault(server.sid, server)
         # One that has exited is a renamed service's, or the runtime gives its error.
         is_running = is_alive(container) and not Description(container).has_failed
         if other is not server and is_running:
-            names = sorted(str(s.container.name) for s in (other, server))
-            error = service_error(
-                "compose.same-id", container, sid=server.sid, names=tuple(names)
-            )
-            raise advice.replacing(error, [other.container, container])
+            raise _same_id_error(other, server)
     found = [servers[sid] for sid in sorted(servers)]
     _check_some_server_starts(found)
     _check_no_member_is_outside(client, found, name)
@@ -147,12 +149,29 @@ def _check_one_project_runs(containers: Sequence[Container], name: str) -> None:
     """Raise LabError if a command could act on another project than the user means."""
     running = list(filter(is_alive, containers))
     projects = tuple(sorted({project_of(container) for container in running}))
-    if len(projects) > 1:
-        newest = max(running, key=lambda c: (c.attrs["Created"], project_of(c)))
-        error = service_error(
-            "compose.two-projects", newest, projects=projects, name=name
-        )
-        raise advice.stopping(error, running)
+    if len(projects) < 2:
+        return
+    volatile = {project_of(c) for c in running if Description(c).lost_on_stop()}
+    safe = [c for c in running if project_of(c) not in volatile]
+    newest = max(safe or running, key=lambda c: (c.attrs["Created"], project_of(c)))
+    to_stop = [c for c in running if project_of(c) == project_of(newest)]
+    names = " ".join(sorted(str(container.name) for container in to_stop))
+    error = service_error(
+        "compose.two-projects", newest, projects=projects, name=name, names=names
+    )
+    raise advice.stopping_or_replacing(error, to_stop)
+
+
+def _same_id_error(first: Server, second: Server) -> LabError:
+    containers = [first.container, second.container]
+    error = service_error(
+        "compose.same-id",
+        second.container,
+        sid=second.sid,
+        names=tuple(sorted(str(container.name) for container in containers)),
+        myid=f"{data_folders(second.container)[0]}/myid",
+    )
+    return advice.stopping_or_replacing(error, containers)
 
 
 def _check_reachable(server: Server, joined: Sequence[Container], name: str) -> None:
@@ -171,7 +190,8 @@ def _check_some_server_starts(servers: Sequence[Server]) -> None:
     """Raise LabError with the image's own advice if it has refused every server."""
     containers = [server.container for server in servers]
     if (why := refusal_of(containers[0])) and all(map(refusal_of, containers[1:])):
-        raise service_error("compose.invalid", containers[0], why=why)
+        error = service_error("compose.invalid", containers[0], why=why)
+        raise advice.replacing(error, containers)
 
 
 def _check_no_member_is_outside(

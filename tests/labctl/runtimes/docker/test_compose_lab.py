@@ -230,7 +230,7 @@ def test_two_running_projects_with_one_lab_name_are_refused(docker):
     docker.up("second")
     message = refusal(docker.topology)
     assert "first, second" in message
-    assert "-p second stop" in message
+    assert "docker stop second_zoo1_1 second_zoo2_1 second_zoo3_1 " in message
 
 
 def test_a_change_of_project_is_reported_once_and_ends_the_faults(docker, capsys):
@@ -336,3 +336,11 @@ def test_hints_name_the_files_that_compose_would_not_find(docker, files, options
         container.labels["com.docker.compose.project.config_files"] = files
     hint = english(docker.runtime().refusal("down").hint)
     assert f"docker compose{options} -p p down" in hint
+
+
+def test_advice_on_invalid_settings_warns_of_data_that_is_on_no_volume(
+    docker, monkeypatch
+):
+    docker.up(ZOO_DATA_LOG_DIR="/elsewhere")
+    monkeypatch.setattr(compose_lab, "refusal_of", lambda _: "tickTime is invalid")
+    assert "without the data of zoo1, zoo2, zoo3 in /else" in refusal(docker.topology)
