@@ -2,11 +2,14 @@
 
 from collections.abc import Iterator
 from contextlib import AbstractContextManager, contextmanager, nullcontext
+from threading import Event, Thread
 
 from labctl.config.topology import traits
 from labctl.console.console import Console
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
+
+_UPDATE_INTERVAL_S = 5
 
 
 @contextmanager
@@ -23,4 +26,32 @@ def waiting_for_engine(lab: OpenLab, message: Text) -> AbstractContextManager[No
     """Show a line during a step that is slow only with containers."""
     if traits(lab.topology.runtime).local:
         return nullcontext()
-    return waiting(lab.console, message)
+    return waiting_with_updates(lab.console, message)
+
+
+@contextmanager
+def waiting_with_updates(
+    console: Console, message: Text, interval_s: float = _UPDATE_INTERVAL_S
+) -> Iterator[None]:
+    """Show a line, and repeat it with the time so far; a pipe gets only the repeats."""
+    finished = Event()
+
+    def report() -> None:
+        seconds = 0.0
+        while not finished.wait(interval_s):
+            seconds += interval_s
+            update = Text("engine.waiting", {"step": message, "seconds": int(seconds)})
+            if console.shows_progress:
+                console.progress(update)
+            elif not console.prints_json:
+                console.print(update)
+                console.pipe.flush()
+
+    reporter = Thread(target=report, daemon=True)
+    with waiting(console, message):
+        reporter.start()
+        try:
+            yield
+        finally:
+            finished.set()
+            reporter.join()
