@@ -157,8 +157,8 @@ def test_container_that_shares_a_myid_is_named_with_its_error(
     ensemble.run(1, *options, shared)
     ensemble.run(2, *options)
     ensemble.wait_serving((1, 2))
-    ensemble.run(3, *options, shared)
-    name = ensemble.names[2]
+    ensemble.run(4, *options, shared, "-eZOO_MY_ID=3")  # leaves n3's address free
+    name = f"{ensemble.name}-4"
     query = ("inspect", "-f", "{{.State.ExitCode}} {{.RestartCount}}", name)
     wait_for(lambda: docker(*query).strip() != "0 0", "its server has exited")
 
@@ -167,7 +167,6 @@ def test_container_that_shares_a_myid_is_named_with_its_error(
     assert "no container" not in status
     assert name in hint_of(cli, "down")
     assert hint_of(cli, "start", "3").startswith(f"replace {name}")
-    docker("rename", name, f"{name}-surplus")
     ensemble.run(3, *options)
     ensemble.wait_serving()
-    assert f"{name}-surplus has another server's id" in cli.ok("status")
+    assert f"{name} has another server's id" in cli.ok("status")
