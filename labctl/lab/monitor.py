@@ -9,6 +9,8 @@ Invariants:
 - `cluster` is the start state advanced by exactly the released events, plus what the
   command declares (`mark_down`, `set_paused`, `apply`) and what nodes without events
   answer. An event is narrated against the state before it.
+- An earlier command's pause can end without an event. The node counts as running
+  again from its next change of state.
 - A command's monitor skips the lab's own events, because the command narrates its
   actions itself. Its `cluster` therefore lacks the faults; the ledger has them.
 - A note comes after all earlier events, and `until` succeeds only if its condition
@@ -51,10 +53,10 @@ from labctl.lab.wire_tap import Wiretap
 from labctl.narration.narrator.java import JavaLog
 from labctl.narration.narrator.narrate import narrate
 from labctl.narration.student_election import stop_text
-from labctl.runtimes.base import DOWN, PAUSED, LineTail, Runtime
+from labctl.runtimes.base import DOWN, PAUSED, UP, LineTail, Runtime
 from labctl.runtimes.exits import exit_cause
 from labctl.runtimes.java.streams import EventTail
-from labctl.system import clock
+from labctl.system import clock, revision
 from node.events import (
     ElectionStarted,
     LeaderLost,
@@ -64,6 +66,7 @@ from node.events import (
     NodeStopped,
     PeerLost,
     Record,
+    StateChanged,
     TxnsCommitted,
 )
 from node.members import PARTICIPANT
@@ -337,6 +340,7 @@ class EventMonitor:
 
     def _release_records(self, now_ms: float) -> None:
         for record in self.buffer.release(now_ms):
+            self._notice_end_of_pause(record)
             line = self._line_for(record)
             if isinstance(record.event, NodeEnded):
                 sid = record.event.sid
@@ -361,6 +365,16 @@ class EventMonitor:
             if line is not None:
                 self.hooks.show(line, record)
             self.hooks.on_record(record)
+
+    def _notice_end_of_pause(self, record: Record) -> None:
+        if not self.before or not isinstance(record.event, StateChanged):
+            return
+        sid = record.node
+        at_start = self.start.cluster.peers.get(sid)
+        if not (at_start and at_start.paused and self.cluster.peers[sid].paused):
+            return
+        if self.runtime.process_state(sid).condition == UP and revision.applies(3):
+            self.set_paused(sid, paused=False)
 
     def _check_liveness(self) -> None:
         now = clock.monotonic()

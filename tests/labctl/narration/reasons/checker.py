@@ -47,6 +47,7 @@ class Checker:
         self.facts = Facts(run.voters, run.observers, run.records)
         self.timeline = Timeline(run)
         self.findings = []
+        self.sentences = []  # all that were checked
         self.checked_counts = Counter()  # reasons, by source
         self.scene = {}
         self.number = 0
@@ -75,6 +76,7 @@ class Checker:
 
     def _report(self, source, sentence, faults):
         self.checked_counts[source] += 1
+        self.sentences.append(sentence)
         self.findings += [f"e{self.number} {source}: {sentence!r}: {f}" for f in faults]
 
     def _expect(self, source, sentence, *, is_true):

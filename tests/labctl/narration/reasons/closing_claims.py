@@ -55,6 +55,11 @@ def must_start(c, count, stopped):
     return stopped == c.facts.voters - up and count == c.facts.need - len(up)
 
 
+@claim("· <N> must start")
+def one_must_start(c, sid):
+    return must_start(c, 1, {sid})
+
+
 @claim("the service can survive the failure of <#> voters?")
 def has_spare_voters(c, spare):
     return not c.facts.faults and spare == _largest_service(c) - c.facts.majority > 0

@@ -1,6 +1,7 @@
 """Derives facts from a recording, independently of the narrator's code."""
 
 from dataclasses import dataclass, field
+from itertools import product
 from typing import NamedTuple
 
 _HOLDS_OF_VOTES = ("", "from NOTIFICATION")
@@ -86,6 +87,7 @@ class Facts:
         self.need = self.majority  # the quorum size in use
         self.nodes = {sid: Node(sid) for sid in (*voters, *observers)}
         self.faults = {}
+        self.held_commits = set()  # (fault, link): all later messages wait behind one
         self.record = None
         self.was_leading = False  # the node that the last record ended
         self.logged_ranges = []  # (server, first zxid, last zxid)
@@ -141,6 +143,7 @@ class Facts:
                 message = "PROPOSAL" if link.startswith(f"{leader}>") else "ACK"
                 details = ("", "from PING", f"from {message}")
                 is_held = fault.kind == "hold" and fault.detail in details
+                is_held = is_held or (fault.fault, link) in self.held_commits
                 if is_held or fault.kind in ("cut", "partition", "unplug"):
                     blocked.add(link)
         return {
@@ -179,6 +182,16 @@ class Facts:
         elif name == "TxnsCommitted":
             self.committed_ranges.append((event.first, event.last))
 
+    def _track_held_commits(self, node, name, event):
+        if name == "TxnsCommitted" and node.state == "LEADING":
+            links = {f"{node.sid}>{sid}" for sid in node.connected}
+            for fault in self.faults.values():
+                if (fault.kind, fault.detail) == ("hold", "from COMMIT"):
+                    self.held_commits |= {(fault.fault, link) for link in links}
+        elif name == "LearnerJoined":  # on a new connection
+            links = (f"{node.sid}>{event.sid}", f"{event.sid}>{node.sid}")
+            self.held_commits -= set(product(self.faults, links))
+
     def _track_command(self, sid, name, event):
         if name == "VerbGiven":
             leaders = self.leaders()
@@ -205,6 +218,7 @@ class Facts:
             _track_role(node, name, event)
             _track_learners(node, name, event)
             self._track_writes(node.sid, name, event)
+            self._track_held_commits(node, name, event)
             if name == "ConfigActivated":
                 self.set_voters(set(event.voters))
             if name == "LinkFaultCleared" and event.why != "asked":

@@ -158,9 +158,41 @@ def test_why_explains_a_handover(command):
 
 
 @pytest.mark.system
-def test_closing_lines_count_a_server_whose_pause_ended_meanwhile():
-    commands = ["up --nodes 5", "pause 1 --for 15s", "partition 1,2 / rest"]
-    assert check(commands).findings == []
+@pytest.mark.parametrize(
+    ("up", "partition", "side"),
+    [
+        ("up --nodes 5", "1,2 / rest", "n1, n2: 2 of 5 voters, need 3: looks for"),
+        ("up", "2 / rest", "n1, n3: 2 of 3 voters, need 2: serves"),
+    ],
+    ids=["minority", "majority"],
+)
+def test_closing_lines_count_a_voter_whose_pause_ended_meanwhile(up, partition, side):
+    checker = check([up, "pause 1 --for 15s", f"partition {partition}"])
+    assert checker.findings == []
+    assert any(side in sentence for sentence in checker.sentences)
+
+
+@pytest.mark.system
+def test_command_waits_for_an_observer_whose_pause_ended_meanwhile():
+    checker = check(["up --observers 1", "pause 4 --for 12s", "partition 2 / rest"])
+    assert checker.findings == []
+    side = "side     n1, n3, n4: 2 of 3 voters, need 2: serves, n3 leads epoch 2"
+    assert side in checker.sentences
+
+
+@pytest.mark.system
+def test_held_commit_stalls_a_leader_without_a_spare_follower():
+    hold = "hold '2->3' --from COMMIT"
+    checker = check(["up", "kill 1", hold, "do --node 2 --async 'create /a 1'"])
+    assert checker.findings == []
+    assert "quorum: stalled · no write can commit" in checker.sentences
+
+
+def test_closing_line_names_the_only_server_that_must_start():
+    checker = check(["up --nodes 2", "kill 1"])
+    assert checker.findings == []
+    verdict = "quorum: no (0/2 voters serving, need 2) · n1 must start"
+    assert verdict in checker.sentences
 
 
 def test_caption_of_a_read_shows_the_returned_value():
@@ -199,7 +231,8 @@ def test_random_command_sequences_cover_all_ensemble_sizes_and_bugs():
 @pytest.mark.parametrize("first", [0, *fresh_seeds(19, step=BATCH_SIZE)])
 def test_random_command_sequences_produce_no_false_explanation(first):
     for seed in range(first, first + BATCH_SIZE):
-        assert check(random_commands(seed), seed).findings == [], random_commands(seed)
+        commands = random_commands(seed)
+        assert check(commands, seed).findings == [], f"check({commands}, {seed})"
 
 
 @pytest.mark.slow
