@@ -31,8 +31,7 @@ SIMULATOR_TESTS = (
     "tests/simulator/test_accepted_epoch.py",
     "tests/simulator/test_schedules.py",
 )
-SKIPPED_TESTS = (  # slow tests that kill few mutants; regression seeds stay in
-    "test_guarantees_hold_under_random_schedules",
+SKIPPED_TESTS = (  # slow tests that kill few mutants
     "test_seed_is_deterministic",
     "test_targeted_fault_sequence_finds_its_planted_bug",
 )

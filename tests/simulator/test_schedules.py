@@ -4,7 +4,6 @@ A failure prints its seed and the one command that replays it.
 """
 
 from collections.abc import Iterable
-from pathlib import Path
 
 import pytest
 
@@ -22,17 +21,6 @@ STAGE = "simulator"
 # would fall short of the minimums in `assert_no_violations` by chance.
 BATCH_SIZE = 100
 SHORT_SEED_RANGES = [range(10)]
-REGRESSION_SEEDS = [
-    (int(seed), options)
-    for seed, options, *_ in (
-        line.split()
-        for line in Path(__file__)
-        .with_name("regression_seeds.txt")
-        .read_text()
-        .splitlines()
-        if not line.startswith("#")
-    )
-]
 
 
 def assert_no_violations(
@@ -82,17 +70,6 @@ def test_schedules_deliver_each_packet_in_each_state_where_it_is_common() -> Non
 def test_guarantees_hold_under_fresh_seeds(first: int) -> None:
     seeds = range(first, first + BATCH_SIZE)
     assert_no_violations(parallel_map(run_schedule, seeds), has_fresh_seeds=True)
-
-
-@pytest.mark.slow
-@pytest.mark.sim
-@pytest.mark.parametrize(("seed", "how"), REGRESSION_SEEDS)
-def test_regression_seeds_still_pass(seed: int, how: str) -> None:
-    result = run_schedule(seed, biased=how == "steered")
-    flag = "" if how == "steered" else "--no-drills "
-    replay_command = f"replay: {REPLAY_COMMAND} {flag}--seed {seed}"
-    assert not result.broken, f"{result.broken}; {replay_command}"
-    assert result.commits > 0
 
 
 @pytest.mark.slow

@@ -58,6 +58,50 @@ def test_a_commit_that_skips_a_transaction_is_illegal() -> None:
         check_events((1, EMPTY_RECOVERY), (1, first), (1, third))
 
 
+def test_interrupted_diff_may_claim_its_epoch_once_the_log_has_reached_it() -> None:
+    def restart_at(zxid: int) -> None:
+        check_events(
+            (1, events.PhaseChanged("FOLLOWING", "discovery", 2)),
+            (1, events.SyncReceived("DIFF", 0x200000005, 0)),
+            (1, events.Recovered(0, zxid, 1, 2, 2, torn=False)),
+        )
+
+    restart_at(0x200000001)
+    with pytest.raises(Violation, match="is due"):
+        restart_at(0x100000001)
+
+
+def test_vote_may_claim_the_whole_log_only_if_its_truncation_failed() -> None:
+    def vote_after(why: str) -> None:
+        check_events(
+            (1, events.TxnsLogged(0x100000001, 0x100000004, 4)),
+            (1, events.SyncReceived("TRUNC", 0x100000002, 0x100000004)),
+            (1, events.LeaderLost(2, why, 0)),
+            (1, events.ElectionStarted(2, 1, 0x100000004, 1)),
+        )
+
+    vote_after("cannot-truncate")
+    with pytest.raises(Violation, match="its disk ends at 0x100000002"):
+        vote_after("closed")
+
+
+def test_later_leader_may_lack_what_was_applied_only_during_a_sync() -> None:
+    def lose_commit_after(*phases: str) -> None:
+        check_events(
+            *((1, events.PhaseChanged("FOLLOWING", phase, 2)) for phase in phases),
+            (1, events.TxnsCommitted(0x100000001, 0x100000001, 1)),
+            (2, events.EpochAccepted(3, 3, already=False)),
+            (3, events.EpochAccepted(3, 3, already=False)),
+            (2, events.EpochSaved(3, "FOLLOWING")),
+            (3, events.EpochSaved(3, "LEADING")),
+            (3, events.LeaderEstablished(3, (2, 3), 2, 3)),
+        )
+
+    lose_commit_after("discovery", "synchronization")
+    with pytest.raises(Violation, match="led epoch 3 without 0x100000001"):
+        lose_commit_after("discovery", "synchronization", "broadcast")
+
+
 @pytest.mark.e2e
 def test_events_of_a_real_failover_satisfy_the_spec(tmp_path: Path) -> None:
     with Ensemble(tmp_path, [ours] * 3) as ensemble:

@@ -184,3 +184,11 @@ def test_verdict_matches_a_write_after_the_last_ack_is_lost(box, count):
     assert ("drops a PROPOSAL or an ACK" in run(box, "why")) is is_stuck
     assert bool(box.run("do 'create /b 1'").code) is is_stuck
     run(box, "heal --all;do 'create /c 1'")
+
+
+def test_heal_frees_a_follower_that_lost_the_ack_of_its_synchronization(box):
+    run(box, "up --patient;cut 1->2 --lose ACK --count 200 --out-of-model;restart 1")
+    assert status(box)["nodes"][0]["phase"] == "synchronization"
+    run(box, "heal --all")
+    assert status(box)["nodes"][0]["serving"]
+    run(box, "do --node 1 'create /a 1'")

@@ -14,7 +14,7 @@ from labctl.narration.timeline import start_state
 from labctl.pictures.client_view.frame import Claim, Notice, Watch
 from labctl.pictures.entries import Entries
 from node.clients.connection import OPEN
-from node.events import Record, SessionExpired, SessionRefused
+from node.events import Record, SessionClosed, SessionExpired, SessionRefused
 from tests.labctl.pictures.client_runs import CROWD, QUEUE, STALE_READ, TWO_MASTERS
 
 MOVES = 30
@@ -73,6 +73,16 @@ def test_countdown_ends_within_a_ping_and_a_tick_of_the_expiry(lab):
     (expiry,) = (r for r in lab.box.records() if isinstance(r.event, SessionExpired))
     assert (lease.state, lease.left_s) == ("silent", 10)
     assert -2500 < expiry.at_ms - lease.ends_ms < 3000
+
+
+@pytest.mark.system
+def test_session_outlives_an_expiry_that_a_deposed_leader_never_committed(lab):
+    lab.play("up", "do --client A --node 1 --session-timeout 6s 'create -e /a A'")
+    frame = lab.play("cut client:A", "partition 2 / 1,3")
+    closes = [r for r in lab.box.records() if isinstance(r.event, SessionClosed)]
+    assert [record.node for record in closes] == [2]
+    assert not lab.view.sessions.by_id[closes[0].event.session].end
+    assert frame.clients[0].claim == Claim("owns", "/a")
 
 
 def test_expiry_in_a_queue_wakes_only_the_next_client(lab):
@@ -280,7 +290,7 @@ def check_server(lab, frame, sid, names):
 
 @pytest.mark.slow
 @pytest.mark.full(in_system=["0"])
-@pytest.mark.long(in_full=["0", "2", "35", "37"])
+@pytest.mark.long(in_full=["[1-3]"])
 @pytest.mark.parametrize("seed", range(40))
 def test_settled_frames_agree_with_tree_sessions_and_watches(seed):
     rng = Random(seed)
