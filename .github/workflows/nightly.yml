@@ -1,4 +1,5 @@
 # Runs `make test-full` with the long searches, on fresh seeds.
+# A failure opens an issue, or adds a comment to the one that is open.
 # Add a shard when one takes more than 30 minutes.
 name: nightly
 on:
@@ -16,3 +17,26 @@ jobs:
     uses: ./.github/workflows/tests.yml
     with:
       args: test-full SHARD=${{ matrix.shard }}/${{ strategy.job-total }} ARGS=--long
+
+  report:
+    needs: shard
+    if: always() && needs.shard.result != 'success' # a shard that times out is "cancelled"
+    runs-on: ubuntu-latest
+    permissions:
+      issues: write
+    env:
+      GH_TOKEN: ${{ github.token }}
+      GH_REPO: ${{ github.repository }}
+      TITLE: The nightly tests fail
+      BODY: >-
+        ${{ github.server_url }}/${{ github.repository }}/actions/runs/${{ github.run_id }}
+        did not pass at ${{ github.sha }}. In its log, the section `replay` of each failure
+        has the command that repeats it at that commit.
+    steps:
+      - run: |
+          issue=$(gh issue list --search "\"$TITLE\" in:title" --json number --jq '.[0].number // empty')
+          if [ -n "$issue" ]; then
+            gh issue comment "$issue" --body "$BODY"
+          else
+            gh issue create --title "$TITLE" --body "$BODY"
+          fi

@@ -33,6 +33,7 @@ def test_decoder_accepts_or_cleanly_rejects_a_few_mutated_inputs(
 
 @pytest.mark.torture
 @pytest.mark.long
+@pytest.mark.fresh
 @EACH_DECODER
 def test_decoder_accepts_or_cleanly_rejects_many_mutated_inputs(
     decoder: Decoder,

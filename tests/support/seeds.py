@@ -20,8 +20,9 @@ def run_seed() -> int:
 
 def fresh_seeds(count: int, step: int = 1) -> list[object]:
     """Return seeds for `parametrize` that run only with `--long`, `step` apart."""
+    marks = [pytest.mark.long, pytest.mark.fresh]
     return [
-        pytest.param(run_seed() + n * step, id=f"fresh{n}", marks=pytest.mark.long)
+        pytest.param(run_seed() + n * step, id=f"fresh{n}", marks=marks)
         for n in range(count)
     ]
 
