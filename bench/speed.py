@@ -102,14 +102,16 @@ def _ratio(row: dict[str, Any]) -> float:
 
 
 def _hardware(results: dict[str, Any]) -> list[str]:
-    """Return one line for each machine and date, with the targets measured there."""
-    targets: dict[str, set[str]] = {}
+    """Return each machine once, and below it the targets that were measured there."""
+    runs: dict[str, list[str]] = {}
     for name, part in results.items():
+        machine, *details = part["machine"]
         target = _SUITES.get(name, "`make bench`")
-        targets.setdefault("; ".join(part["machine"]), set()).add(target)
-    return [
-        f"- {', '.join(sorted(names))}: {machine}" for machine, names in targets.items()
-    ]
+        runs.setdefault(machine, []).append(f"    - {target}: {'; '.join(details)}")
+    lines = []
+    for machine, targets in runs.items():
+        lines += [f"- {machine}", *dict.fromkeys(targets)]
+    return lines
 
 
 def _table(rows: list[dict[str, Any]], sides: list[str], language: int) -> list[str]:
@@ -127,6 +129,8 @@ def line(row: dict[str, Any], sides: list[str], language: int = 0) -> str:
     samples = row["samples"]
     cells = [_label(row, language), *map(_spread, samples)]
     if _is_java(sides[-1]):
+        better = "↑" if row["unit"].endswith("/s") else "↓"
+        cells[0] += f" {better}"
         cells.append(_number(_ratio(row)))
     return f"| {' | '.join(cells)} |"
 
