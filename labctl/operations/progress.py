@@ -33,7 +33,7 @@ def waiting_for_engine(lab: OpenLab, message: Text) -> AbstractContextManager[No
 def waiting_with_updates(
     console: Console, message: Text, interval_s: float = _UPDATE_INTERVAL_S
 ) -> Iterator[None]:
-    """Show a line, and repeat it with the time so far; a pipe gets only the repeats."""
+    """Show a line, and repeat it with the time so far; in a pipe, on stderr."""
     finished = Event()
 
     def report() -> None:
@@ -44,8 +44,7 @@ def waiting_with_updates(
             if console.shows_progress:
                 console.progress(update)
             elif not console.prints_json:
-                console.print(update)
-                console.pipe.flush()
+                console.remark(update)
 
     reporter = Thread(target=report, daemon=True)
     with waiting(console, message):

@@ -42,7 +42,8 @@ main()
 
 def without_wait_notices(stderr: str) -> str:
     """Drop the notices of long waits, which depend on the machine's speed."""
-    return re.sub(r"(?m)^(waiting for|正在等待).*Ctrl-C.*\n", "", stderr)
+    notice = r"(waiting for|正在等待).*Ctrl-C.*|.*… \d+ (s|秒)"
+    return re.sub(rf"(?m)^({notice})\n", "", stderr)
 
 
 class Cli:
