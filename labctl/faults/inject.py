@@ -8,6 +8,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from contextlib import suppress
 from typing import Any, NamedTuple
 
+from labctl.config.capabilities import Adopted, ContainerControl
 from labctl.config.fault_ledger import Entry, Ledger
 from labctl.console.console import Console
 from labctl.errors import PARTLY, USAGE, AdminUnheard, LabError
@@ -24,7 +25,6 @@ from labctl.lab.fault_sync import (
 )
 from labctl.lab.open_lab import OpenLab, open_lab
 from labctl.runtimes.base import PAUSED, UP, ImpairmentRefused
-from labctl.runtimes.capabilities import Adopted, ContainerControl
 from labctl.runtimes.together import batches, for_each_node
 from labctl.shipped import python
 from labctl.system import clock

@@ -12,6 +12,7 @@ from contextlib import suppress
 from math import inf
 from typing import TYPE_CHECKING
 
+from labctl.config.capabilities import ContainerControl, Sighting
 from labctl.config.fault_ledger import Ledger
 from labctl.config.topology import traits
 from labctl.errors import LabError
@@ -29,8 +30,7 @@ from labctl.lab.fault_sync import (
     reconcile_faults,
 )
 from labctl.runtimes import servers
-from labctl.runtimes.base import DOWN, PAUSED, UP, NodeRun, Runtime, Sighting
-from labctl.runtimes.capabilities import ContainerControl
+from labctl.runtimes.base import DOWN, PAUSED, UP, NodeRun, Runtime
 from labctl.system import clock
 from labctl.system.atomic import write_atomically
 from labctl.system.lock import locked_if_free

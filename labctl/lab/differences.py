@@ -24,6 +24,7 @@ from itertools import pairwise
 from math import inf
 from typing import Any, NamedTuple
 
+from labctl.config.capabilities import Sighting
 from labctl.events.lab_events import (
     FaultHealed,
     FaultSet,
@@ -38,7 +39,7 @@ from labctl.events.lab_events import (
     network_fault,
     subject_of,
 )
-from labctl.runtimes.base import DOWN, PAUSED, NodeRun, Sighting
+from labctl.runtimes.base import DOWN, PAUSED, NodeRun
 from node import events
 from node.events import Record
 

@@ -4,13 +4,13 @@ from collections.abc import Collection, Iterable, Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
+from labctl.config.capabilities import Adopted
 from labctl.config.fault_ledger import Entry, Ledger, switches
 from labctl.errors import LabError
 from labctl.events.fault_kinds import CONTAINER_FAULTS
 from labctl.lab.admin import AdminClient
 from labctl.runtimes import servers
 from labctl.runtimes.base import DOWN, Runtime
-from labctl.runtimes.capabilities import Adopted
 from labctl.system import clock
 
 

@@ -2,6 +2,7 @@
 
 from collections.abc import Mapping
 
+from labctl.config.capabilities import Provisioning
 from labctl.config.lab_configs import config_text
 from labctl.config.server_config import odd_nodes
 from labctl.config.server_files import ServerFiles
@@ -12,7 +13,6 @@ from labctl.events.recorder import Recorder
 from labctl.lab.monitor import EventMonitor
 from labctl.lab.start_record import ConfigEvent, note_starts
 from labctl.runtimes.base import Runtime
-from labctl.runtimes.capabilities import Provisioning
 from labctl.system import clock
 
 

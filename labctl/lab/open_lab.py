@@ -7,6 +7,7 @@ from pathlib import Path
 from shutil import disk_usage
 from typing import TYPE_CHECKING, Any
 
+from labctl.config.capabilities import Adopted, Provisioning
 from labctl.config.fault_ledger import Ledger
 from labctl.config.selectors import select
 from labctl.config.starts import started_configs
@@ -34,7 +35,6 @@ from labctl.lab.status import (
 from labctl.narration.verdict import headline, repair_commands, wait_text
 from labctl.runtimes import servers
 from labctl.runtimes.base import DOWN, PAUSED, UP, Runtime
-from labctl.runtimes.capabilities import Adopted, Provisioning
 from labctl.runtimes.files import FileTail
 from labctl.runtimes.registry import make_runtime
 from labctl.system import clock

@@ -8,12 +8,12 @@ from contextlib import closing, suppress
 from functools import partial
 from pathlib import Path
 
+from labctl.config.capabilities import EngineProvisioning
 from labctl.config.fault_ledger import TOKEN_FILE
 from labctl.config.topology import Topology, from_json, save
 from labctl.errors import LabError
 from labctl.i18n.text import Text
 from labctl.runtimes import servers
-from labctl.runtimes.capabilities import EngineProvisioning
 from labctl.runtimes.owner import LabelTest, names_folder
 from labctl.runtimes.registry import make_runtime
 from labctl.system.atomic import write_secret

@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 
+from labctl.config.capabilities import PreparedStarts
 from labctl.config.fault_ledger import Ledger
 from labctl.config.selectors import SelectableNode, select
 from labctl.config.server_config import ServerConfig, odd_nodes
@@ -19,7 +20,6 @@ from labctl.lab import probe
 from labctl.lab.admin import TIMEOUT_S, transport_of
 from labctl.lab.spent_faults import used_up_client_faults
 from labctl.runtimes.base import DOWN, PAUSED, UP, NodeRun, Runtime
-from labctl.runtimes.capabilities import PreparedStarts
 from labctl.system.ports import LOOPBACK, is_port_in_use
 from node.groups import parse_groups
 from node.members import OBSERVER, PARTICIPANT

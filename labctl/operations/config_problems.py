@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 
+from labctl.config.capabilities import Provisioning
 from labctl.config.lab_configs import config_bytes, config_text, is_utf16
 from labctl.config.server_files import ServerFiles, settings_in
 from labctl.config.starts import last_start, read_starts
@@ -11,7 +12,6 @@ from labctl.errors import LabError
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.status import NodeView
-from labctl.runtimes.capabilities import Provisioning
 from labctl.runtimes.exits import last_error
 
 _CONTAINER_KEYS = {  # by the reason for which a container keeps them

@@ -4,6 +4,12 @@ from contextlib import suppress
 from pathlib import Path
 
 from labctl.clients.background import stop_all as end_helpers
+from labctl.config.capabilities import (
+    Adopted,
+    EngineProvisioning,
+    Provisioning,
+    SeveralHosts,
+)
 from labctl.config.topology import Topology, load, traits
 from labctl.console.console import Console
 from labctl.errors import CONFLICT, ENVIRONMENT, NO_SPACE_ERRNOS, LabError
@@ -23,12 +29,6 @@ from labctl.operations.prune import (
 from labctl.operations.rollback import await_exit, running_boots
 from labctl.runtimes import servers
 from labctl.runtimes.base import PAUSED, UP, Runtime
-from labctl.runtimes.capabilities import (
-    Adopted,
-    EngineProvisioning,
-    Provisioning,
-    SeveralHosts,
-)
 from labctl.runtimes.owner import OWNER_FILE
 from labctl.runtimes.sim_script import CachedClock
 from labctl.system import clock

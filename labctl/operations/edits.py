@@ -2,6 +2,7 @@
 
 from collections.abc import Iterable, Iterator, Sequence
 
+from labctl.config.capabilities import Provisioning
 from labctl.config.lab_configs import config_bytes, config_text, is_utf16
 from labctl.config.server_files import ServerFiles, settings_in
 from labctl.config.starts import last_start, started_configs
@@ -19,7 +20,6 @@ from labctl.operations.config_problems import (
     unhonoured,
 )
 from labctl.runtimes.base import DOWN
-from labctl.runtimes.capabilities import Provisioning
 from labctl.system.atomic import write_atomically
 
 _LAB_KEYS = ("quorumlab.lab", "quorumlab.events")  # the lab hears a server by them

@@ -1,10 +1,10 @@
 """Archive a lab whose servers were removed by the Compose that made them."""
 
 from labctl.config import topology as plans
+from labctl.config.capabilities import Adopted
 from labctl.console.console import Console
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import open_lab
-from labctl.runtimes.capabilities import Adopted
 from labctl.system.home import lab_folder
 from labctl.system.lock import locked
 

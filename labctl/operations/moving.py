@@ -3,13 +3,13 @@
 from collections.abc import Sequence
 from typing import Any
 
+from labctl.config.capabilities import MovableServers
 from labctl.errors import CONFLICT, LabError
 from labctl.events.lab_events import NodeEnded
 from labctl.i18n.text import Text
 from labctl.lab.monitor import EventMonitor
 from labctl.lab.open_lab import OpenLab
 from labctl.operations.progress import waiting_for_engine
-from labctl.runtimes.capabilities import MovableServers
 
 
 def leave_silent_hosts(

@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from labctl.config import topology as plans
+from labctl.config.capabilities import Provisioning
 from labctl.config.custom_settings import custom_settings
 from labctl.config.rewrites import reporting_rewrites
 from labctl.config.topology import traits
@@ -11,7 +12,6 @@ from labctl.console.progress import print_progress
 from labctl.events.lab_events import LabOpened
 from labctl.lab.open_lab import OpenLab
 from labctl.runtimes import servers
-from labctl.runtimes.capabilities import Provisioning
 
 
 def prepare(lab: OpenLab, sids: Sequence[int], *, fresh: bool, together: bool) -> None:

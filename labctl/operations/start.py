@@ -7,6 +7,7 @@ highest id in the first majority leads: n2 of three.
 
 from collections.abc import Sequence
 
+from labctl.config.capabilities import PreparedStarts
 from labctl.config.fault_ledger import Ledger
 from labctl.config.starts import read_starts
 from labctl.errors import ASKED_FALSE, TIMED_OUT, LabError, NotSettled, StartFailed
@@ -23,7 +24,6 @@ from labctl.lab.open_lab import OpenLab
 from labctl.lab.spent_faults import full_disk
 from labctl.operations.edits import announce_starts
 from labctl.operations.progress import waiting_for_engine
-from labctl.runtimes.capabilities import PreparedStarts
 from labctl.runtimes.exits import exception_hint, exit_cause
 from labctl.runtimes.together import for_each_node
 from labctl.system import clock, revision

@@ -2,6 +2,7 @@
 
 from collections.abc import Sequence
 
+from labctl.config.capabilities import PreparedStarts
 from labctl.config.server_config import parse_config
 from labctl.config.topology import LabSpec, Topology, traits
 from labctl.console.console import Console
@@ -20,7 +21,6 @@ from labctl.operations.rollback import rolled_back_on_failure
 from labctl.operations.runtime_choice import may_use_processes
 from labctl.operations.start import start_nodes
 from labctl.runtimes.base import DOWN, UP
-from labctl.runtimes.capabilities import PreparedStarts
 from labctl.system import revision
 from labctl.system.home import lab_folder
 from labctl.system.lock import locked

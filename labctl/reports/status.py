@@ -9,6 +9,7 @@ from rich.table import Table
 from rich.text import Text as RichText
 
 from labctl.clients.background import running
+from labctl.config.capabilities import Adopted
 from labctl.config.topology import DOCKER_RUN, traits
 from labctl.console.console import Console, colour_line
 from labctl.console.glyphs import state_label
@@ -31,7 +32,6 @@ from labctl.narration.guarantees import guarantee_text, timed_verdicts
 from labctl.narration.verdict import verdict_lines
 from labctl.operations.config_problems import config_remarks
 from labctl.runtimes.base import UP
-from labctl.runtimes.capabilities import Adopted
 from labctl.runtimes.exits import EXIT_REFUSED, exception_hint, last_error
 from labctl.system.lock import is_being_started
 from node.zxid import show

@@ -2,13 +2,13 @@
 
 A runtime manages processes or containers, not ZooKeeper. It starts and signals each
 node, and provides its two streams (log text, event lines). What only some runtimes can
-do is in `capabilities.py`, and the duties that all of them share are in `servers.py`.
+do is in `config/capabilities.py`, and the duties that all share are in `servers.py`.
 """
 
 from abc import ABC, abstractmethod
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Literal, NamedTuple, Protocol
+from typing import TYPE_CHECKING, Literal, NamedTuple, Protocol
 
 from labctl.config.topology import Topology
 from labctl.errors import LabError
@@ -19,7 +19,6 @@ if TYPE_CHECKING:
 
 UP, DOWN, PAUSED = "up", "down", "paused"
 Signal = Literal["TERM", "KILL", "STOP", "CONT"]
-Impairments = Sequence[Mapping[str, Any]]  # as the ledger of faults has them
 
 
 class NodeRun(NamedTuple):
@@ -36,15 +35,6 @@ class NodeRun(NamedTuple):
     host: str = ""  # the name of its machine, in a cluster
     # Then its condition is DOWN, because no command can reach it. It may still run.
     is_host_silent: bool = False
-
-
-class Sighting(NamedTuple):
-    """Something that a container engine saw happen to a node."""
-
-    at_ms: float
-    # start | kill | oom | die | pause | unpause | disconnect | connect | no-volume
-    action: str
-    exit_code: int | None = None
 
 
 class Resource(NamedTuple):

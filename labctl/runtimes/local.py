@@ -6,9 +6,9 @@ from collections.abc import Iterable, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from labctl.config.capabilities import Provisioning
 from labctl.errors import CONFLICT, LabError
 from labctl.runtimes.base import LineTail, Runtime
-from labctl.runtimes.capabilities import Provisioning
 from labctl.runtimes.files import FileTail, last_lines, log_files
 from labctl.system.layout import SERVER_DATA
 from labctl.system.lock import lock_holder

@@ -7,10 +7,10 @@ from abc import abstractmethod
 from collections.abc import Sequence
 from pathlib import Path
 
+from labctl.config.capabilities import RemoteEvents
 from labctl.config.config_files import CONTAINER_CONFIG, CONTAINER_MYID
 from labctl.config.server_files import ServerFiles, read_server_files
 from labctl.runtimes.base import LineTail, Runtime
-from labctl.runtimes.capabilities import RemoteEvents
 from labctl.runtimes.engine_clock import EngineClock
 from labctl.runtimes.exits import EXIT_REFUSED
 from labctl.runtimes.files import written_part

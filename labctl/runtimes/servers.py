@@ -6,20 +6,21 @@ one is called through this module, which saves them first.
 
 from collections.abc import Iterator, Sequence
 
-from labctl.config.starts import started_configs
-from labctl.config.topology import Topology, traits
-from labctl.errors import CONFLICT, USAGE, LabError
-from labctl.i18n.text import Text
-from labctl.runtimes.base import DOWN, HostSilent, Impairments, Runtime
-from labctl.runtimes.capabilities import (
+from labctl.config.capabilities import (
     Adopted,
     ContainerControl,
     EngineProvisioning,
+    Impairments,
     PreparedStarts,
     Provisioning,
     RemoteEvents,
     SeveralHosts,
 )
+from labctl.config.starts import started_configs
+from labctl.config.topology import Topology, traits
+from labctl.errors import CONFLICT, USAGE, LabError
+from labctl.i18n.text import Text
+from labctl.runtimes.base import DOWN, HostSilent, Runtime
 
 # These go on with the nodes that they can reach, if there are any. A wipe does not.
 _NEEDING_A_HOST = ("kill", "stop", "restart", "crash", "pause", "resume", "wipe")

@@ -6,9 +6,9 @@ Only the object that a user's test gets has them, so that labctl cannot rely on 
 from collections.abc import Callable
 from functools import partial
 
+from labctl.config.capabilities import Provisioning
 from labctl.runtimes import servers
 from labctl.runtimes.base import Runtime, Signal
-from labctl.runtimes.capabilities import Provisioning
 from labctl.runtimes.java.streams import has_run_java
 
 _SIGNALS: dict[str, Signal] = {

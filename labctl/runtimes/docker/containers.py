@@ -16,18 +16,13 @@ from typing import Any
 from docker.models.containers import Container
 
 from labctl.config import config_files
+from labctl.config.capabilities import Impairments, PreparedStarts
 from labctl.config.fault_ledger import environment as lab_environment
 from labctl.config.lab_configs import config_bytes, config_text
 from labctl.config.server_files import ServerFiles
 from labctl.config.topology import Topology, to_json
 from labctl.i18n.text import Text
-from labctl.runtimes.base import (
-    DOWN,
-    Impairments,
-    NodeRun,
-    Signal,
-)
-from labctl.runtimes.capabilities import PreparedStarts
+from labctl.runtimes.base import DOWN, NodeRun, Signal
 from labctl.runtimes.docker import control, holding, impairment
 from labctl.runtimes.docker.build_context import pack
 from labctl.runtimes.docker.copied_events import CopiedEvents

@@ -8,8 +8,8 @@ from typing import Any
 from docker import DockerClient
 from docker.models.containers import Container
 
+from labctl.config.capabilities import Sighting
 from labctl.errors import LabError
-from labctl.runtimes.base import Sighting
 from labctl.runtimes.docker.engine import call
 
 _ACTIONS = ["kill", "die", "oom", "pause", "unpause", "connect", "disconnect"]

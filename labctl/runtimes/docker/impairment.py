@@ -19,9 +19,10 @@ import docker.errors
 from docker import DockerClient
 from docker.models.containers import Container
 
+from labctl.config.capabilities import Impairments
 from labctl.config.fault_ledger import Ledger
 from labctl.errors import ENVIRONMENT, LabError
-from labctl.runtimes.base import ImpairmentRefused, Impairments
+from labctl.runtimes.base import ImpairmentRefused
 from labctl.runtimes.docker.engine import call
 
 CUT, DELAY, UNPLUG, LIMIT = "cut", "delay", "unplug", "limit"

@@ -16,12 +16,16 @@ from docker.models.networks import Network
 from docker.models.volumes import Volume
 
 from labctl.config import config_files
+from labctl.config.capabilities import (
+    ContainerControl,
+    EngineProvisioning,
+    Impairments,
+    Sighting,
+)
 from labctl.config.lab_configs import config_text
 from labctl.config.topology import Topology, to_json
 from labctl.errors import CONFLICT, LabError
 from labctl.i18n.text import Text
-from labctl.runtimes.base import Impairments, Sighting
-from labctl.runtimes.capabilities import ContainerControl, EngineProvisioning
 from labctl.runtimes.docker import control, engine_events, impairment
 from labctl.runtimes.docker.engine import call, clock_ms, connect, find, run_once
 from labctl.runtimes.docker.image import chosen_image, ready

@@ -30,6 +30,7 @@ from docker.types import (
 )
 
 from labctl.config import config_files
+from labctl.config.capabilities import Impairments, SeveralHosts
 from labctl.config.fault_ledger import environment as lab_environment
 from labctl.config.lab_configs import config_bytes, config_text
 from labctl.config.server_files import ServerFiles
@@ -42,11 +43,9 @@ from labctl.runtimes.base import (
     UP,
     HostSilent,
     ImpairmentRefused,
-    Impairments,
     NodeRun,
     Signal,
 )
-from labctl.runtimes.capabilities import SeveralHosts
 from labctl.runtimes.docker import control
 from labctl.runtimes.docker.engine import address, call, connect, find
 from labctl.runtimes.docker.labels import labels_of, resources

@@ -15,6 +15,7 @@ from functools import partial
 from pathlib import Path
 
 from labctl.config import config_files
+from labctl.config.capabilities import MovableServers, Provisioning
 from labctl.config.fault_ledger import environment as lab_environment
 from labctl.config.server_files import ServerFiles
 from labctl.config.topology import Topology, to_json
@@ -30,7 +31,6 @@ from labctl.runtimes.base import (
     Signal,
     wait_until,
 )
-from labctl.runtimes.capabilities import MovableServers, Provisioning
 from labctl.runtimes.engine_clock import EngineClock
 from labctl.runtimes.kubernetes import cluster, forwarding, manifests, objects
 from labctl.runtimes.kubernetes.manifests import Object

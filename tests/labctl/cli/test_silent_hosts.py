@@ -4,12 +4,12 @@ from types import SimpleNamespace
 
 import pytest
 
+from labctl.config.capabilities import MovableServers
 from labctl.console.console import Console
 from labctl.errors import CONFLICT, PARTLY
 from labctl.execution.sandbox import Sandbox
 from labctl.runtimes import sim
 from labctl.runtimes.base import DOWN, NodeRun
-from labctl.runtimes.capabilities import MovableServers
 
 SILENT = "host far is silent: n2 cannot be reached"
 

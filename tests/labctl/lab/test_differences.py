@@ -4,6 +4,7 @@ from functools import reduce
 
 import pytest
 
+from labctl.config.capabilities import Sighting
 from labctl.events.causes import inferred_cause
 from labctl.events.cluster_state import advance, initial_state
 from labctl.events.lab_events import (
@@ -18,7 +19,7 @@ from labctl.events.lab_events import (
 from labctl.i18n.text import ENGLISH, text
 from labctl.lab.differences import Evidence, missing_events
 from labctl.narration.narrator.narrate import narrate
-from labctl.runtimes.base import DOWN, PAUSED, UP, NodeRun, Sighting
+from labctl.runtimes.base import DOWN, PAUSED, UP, NodeRun
 from node.events import (
     LeaderLost,
     NodeStarted,

@@ -5,7 +5,7 @@ import re
 
 import pytest
 
-from labctl.runtimes import capabilities
+from labctl.config import capabilities
 from labctl.runtimes.docker.compose import ComposeRuntime
 from labctl.runtimes.docker.containers import DockerRuntime
 from labctl.runtimes.docker.swarm import SwarmRuntime

@@ -17,10 +17,21 @@ files and time that planning needs before there is a runtime.
 
 from abc import ABC, abstractmethod
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import Any, NamedTuple
 
 from labctl.errors import LabError
 from labctl.i18n.text import Text
-from labctl.runtimes.base import Impairments, Sighting
+
+Impairments = Sequence[Mapping[str, Any]]  # as the ledger of faults has them
+
+
+class Sighting(NamedTuple):
+    """Something that a container engine saw happen to a node."""
+
+    at_ms: float
+    # start | kill | oom | die | pause | unpause | disconnect | connect | no-volume
+    action: str
+    exit_code: int | None = None
 
 
 class Provisioning(ABC):
