@@ -14,6 +14,7 @@ from typing import Any, cast
 
 from docker.models.containers import Container
 
+from labctl.config.capabilities import Adopted, ContainerControl, Impairments, Sighting
 from labctl.config.server_files import ServerFiles, read_server_files
 from labctl.config.topology import DOCKER_RUN, Node, Topology
 from labctl.errors import CONFLICT, LabError
@@ -22,8 +23,7 @@ from labctl.events.recording import decode_line
 from labctl.i18n.quoting import lab_option
 from labctl.i18n.text import Text
 from labctl.runtimes.admin_http import over_tcp
-from labctl.runtimes.base import DOWN, UP, Impairments, NodeRun, Sighting, Signal
-from labctl.runtimes.capabilities import Adopted, ContainerControl
+from labctl.runtimes.base import DOWN, UP, NodeRun, Signal
 from labctl.runtimes.docker import advice, control, endpoints, engine_events, impairment
 from labctl.runtimes.docker.compose_services import (
     ONE_OFF,
