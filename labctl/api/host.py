@@ -15,6 +15,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from labctl.api.connection import IDLE_FOLDER, KEY_BYTES
+from labctl.config.capabilities import HostProcesses, VirtualTime, has
 from labctl.console.streams import redirected
 from labctl.errors import LabError
 from labctl.i18n.text import CATALOG
@@ -79,8 +80,9 @@ def main() -> None:
         home = cleanup.enter_context(TemporaryDirectory(prefix="quorumlab-"))
         os.environ["LABCTL_HOME"] = home
         os.environ.pop("FORCE_COLOR", None)  # Jupyter sets it; outputs are plain text
-        os.environ["LABCTL_RUNTIME"] = "sim" if sys.argv[1] == "sim" else ""
-        if sys.argv[1] == "process" and sys.platform == "linux":
+        runtime = sys.argv[1]
+        os.environ["LABCTL_RUNTIME"] = runtime if has(runtime, VirtualTime) else ""
+        if has(runtime, HostProcesses) and sys.platform == "linux":
             from labctl.runtimes.fork_server import fork_nodes
 
             cleanup.enter_context(fork_nodes())

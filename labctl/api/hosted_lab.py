@@ -12,8 +12,9 @@ from typing import Any, cast
 from labctl.api.connection import SwitchedOff
 from labctl.api.outputs import NarratedLine, change_of, explanation_of
 from labctl.clients.background import stop_all
+from labctl.config.capabilities import OwnBridge, VirtualTime, has
 from labctl.config.fault_ledger import Ledger
-from labctl.config.topology import LabSpec, plan, traits
+from labctl.config.topology import LabSpec, plan
 from labctl.console.console import Console
 from labctl.console.results import Json, Status
 from labctl.console.values import Output
@@ -76,7 +77,7 @@ class HostedLab:
         self.caller = self.caller._replace(settings=settings)
         up = _with_opposite_flags(up)
         values = parse(up).values
-        if traits(values["runtime"]).virtual_time:
+        if has(values["runtime"], VirtualTime):
             sandbox = self.resources.enter_context(Sandbox())
             self.caller = self.caller._replace(sandbox=sandbox)
         elif not (values["base_port"] or values["config"]):
@@ -206,7 +207,7 @@ class HostedLab:
         Binding the first port of a block reserves all of it; no node uses that port.
         """
         published: set[int] = set()
-        if spec.runtime == "docker":  # the engine's host may not be this one
+        if has(spec.runtime, OwnBridge):  # the engine's host may not be this one
             from labctl.runtimes.docker.engine import published_ports
 
             published = published_ports()

@@ -15,6 +15,7 @@ from collections.abc import Sequence
 from tempfile import TemporaryDirectory
 
 from labctl.commands import load
+from labctl.config.capabilities import HostProcesses, has
 from labctl.console.console import Console
 from labctl.console.streams import configure_stream
 from labctl.errors import CONFLICT, USAGE, LabError
@@ -85,7 +86,7 @@ def _create_lab(base_port: int | None, console: Console) -> None:
 
     folder = lab_folder(LAB)
     if existing := topology.load(folder):
-        if existing.runtime != "process":
+        if not has(existing.runtime, HostProcesses):
             raise LabError.of("ide.runtime", CONFLICT)
         return
     check_free(folder)

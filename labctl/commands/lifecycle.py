@@ -59,7 +59,8 @@ def up(
     election: Annotated[str | None, typer.Option(metavar="[NODES=]FILE")] = None,
 ) -> int:
     """Create a lab, or start those of its nodes that are down."""
-    from labctl.config.topology import PATIENT_SETTINGS, LabSpec, traits
+    from labctl.config.capabilities import VirtualTime, has
+    from labctl.config.topology import PATIENT_SETTINGS, LabSpec
     from labctl.execution.simulated import run_in_virtual_time
     from labctl.lab.status import status_of
     from labctl.operations.ended_lab import retire_ended_lab
@@ -87,7 +88,7 @@ def up(
         lab, views = up(ctx.lab, spec, console, together=bool(together), sure=confirmed)
         return ctx.render(status_of(lab.topology, views))
 
-    is_new_simulation = is_new and traits(spec.runtime).virtual_time
+    is_new_simulation = is_new and has(spec.runtime, VirtualTime)
     if rules is not None and (bug or not is_new_simulation):
         raise LabError.of("rules.new-lab", USAGE)
     if election is not None and (bug or rules):

@@ -12,6 +12,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from itertools import chain
 from pathlib import Path
 
+from labctl.config.capabilities import VirtualTime, has
 from labctl.config.own_files import (
     ConfigFile,
     config_error,
@@ -19,7 +20,7 @@ from labctl.config.own_files import (
     standalone_error,
 )
 from labctl.config.server_ids import WILDCARD_HOSTS, read_my_id, server_ids
-from labctl.config.topology import OBSERVER, LabSpec, Node, Topology, traits
+from labctl.config.topology import OBSERVER, LabSpec, Node, Topology
 from labctl.errors import ENVIRONMENT, NO_MATCH, USAGE, LabError
 from labctl.i18n.text import Text
 from labctl.shipped import SHIPPED
@@ -149,9 +150,9 @@ def _files_by_id(files: Sequence[ConfigFile]) -> dict[int, ConfigFile]:
 def _node(sid: int, file: ConfigFile, folder: Path, runtime: str) -> Node:
     server = file.members()[sid]
     admin = admin_port(file)
-    if traits(runtime).virtual_time:  # the lab has no other way to reach such a server
+    if has(runtime, VirtualTime):  # the lab has no other way to reach such a server
         admin = admin or DEFAULT_ADMIN_PORT
-    owns_data = traits(runtime).virtual_time or not _can_keep_data_dir(sid, file)
+    owns_data = has(runtime, VirtualTime) or not _can_keep_data_dir(sid, file)
     data_dir = file.settings["dataDir"]
     if owns_data:
         data_dir = str(folder / f"n{sid}" / "data")
@@ -200,7 +201,7 @@ def _with_own_ports(
     taken: set[int] = set()
 
     def is_busy(port: int) -> bool:
-        return traits(runtime).has_ports and is_port_in_use(port)
+        return not has(runtime, VirtualTime) and is_port_in_use(port)
 
     def claim(port: int, *, must_move: bool = False) -> int:
         if port and (must_move or port in taken):

@@ -16,6 +16,7 @@ from labctl.config.adopt import (
     moved_optional_ports,
     optional_ports,
 )
+from labctl.config.capabilities import VirtualTime, has
 from labctl.config.config_files import (
     OPTIONAL_ADDRESS_KEYS,
     escape,
@@ -31,7 +32,7 @@ from labctl.config.own_files import (
     working_folder,
 )
 from labctl.config.server_ids import WILDCARD_HOSTS, read_my_id
-from labctl.config.topology import Node, Topology, traits
+from labctl.config.topology import Node, Topology
 from labctl.i18n.text import Text
 from labctl.system.ports import LOOPBACK
 from node.java_rules import is_integer
@@ -158,7 +159,7 @@ def _data_folders(topology: Topology, sid: int, file: ConfigFile) -> list[Path]:
     """Return the user's dataDir and dataLogDir, if the node starts from their data."""
     data_dir = file.settings["dataDir"]
     folder = working_folder(file.path, data_dir)
-    if folder is None or traits(topology.runtime).virtual_time:
+    if folder is None or has(topology.runtime, VirtualTime):
         return []
     if not topology.node(sid).owns_data:  # it runs on the originals
         return []

@@ -1,18 +1,12 @@
-"""What only some runtimes can do. A runtime has a capability by inheriting it.
+"""What only some runtimes can do, and which runtime can do what.
 
-                          process  sim  docker  compose  swarm  kubernetes
-    Provisioning             x      x     x                x        x
-    EngineProvisioning                    x                x
-    Adopted                                        x
-    RemoteEvents                          x        x       x        x
-    ContainerControl                      x        x       x
-    PreparedStarts                        x
-    SeveralHosts                                           x        x
-    MovableServers                                                  x
+A capability is a class, and a runtime's declaration at the end of this file lists its
+capabilities as base classes. `has(name, Capability)` asks the declaration, so it needs
+neither a lab nor the runtime's libraries.
 
-Every method is abstract, so a runtime that forgets one cannot be created. `servers.py`
-says what happens without a capability. `topology.Traits` has the facts about ports,
-files and time that planning needs before there is a runtime.
+Each implementation in `runtimes/` inherits its declaration. So `isinstance` gives the
+same answer about a runtime object, and lets the type checker see the capability's
+methods. Those are abstract, so a runtime that forgets one cannot be created.
 """
 
 from abc import ABC, abstractmethod
@@ -34,7 +28,53 @@ class Sighting(NamedTuple):
     exit_code: int | None = None
 
 
-class Provisioning(ABC):
+class Capability(ABC):  # noqa: B024  (some capabilities need no methods)
+    """A property of some runtimes."""
+
+
+# --- capabilities without methods ---------------------------------------------------
+
+
+class LocalServers(Capability):
+    """The servers use this machine's files, and a lab is known by its folder alone."""
+
+
+class HostProcesses(LocalServers):
+    """Each server is a process of this machine."""
+
+
+class VirtualTime(LocalServers):
+    """A lab is a seed and a script, run inside labctl, without ports or processes."""
+
+
+class Containers(Capability):
+    """Each server has its own host name, ports and file system."""
+
+
+class DockerEngine(Containers):
+    """A Docker engine runs the containers."""
+
+
+class OwnBridge(DockerEngine):
+    """labctl puts plain containers on a bridge network, and publishes their ports."""
+
+
+class ForwardedPorts(Capability):
+    """A port forwarder binds the servers' ports, even those of stopped servers."""
+
+
+class JavaServers(Capability):
+    """A server can be Apache ZooKeeper: `up --impl`."""
+
+
+class StudentElections(Capability):
+    """A server can run a student's file: `up --election`."""
+
+
+# --- capabilities with methods; `runtimes/servers.py` says what happens without -----
+
+
+class Provisioning(Capability):
     """labctl creates and removes the servers, their settings and their data."""
 
     @abstractmethod
@@ -70,7 +110,7 @@ class EngineProvisioning(Provisioning):
         """Return the user's containers that `remove` will disconnect from the lab."""
 
 
-class Adopted(ABC):
+class Adopted(Capability):
     """Another program creates and removes the servers: the opposite of provisioning."""
 
     @abstractmethod
@@ -105,7 +145,7 @@ class Adopted(ABC):
         """Say what outlasts the lab, once that program has removed its servers."""
 
 
-class RemoteEvents(ABC):
+class RemoteEvents(Capability):
     """The nodes write their events elsewhere, and date them by another clock."""
 
     @abstractmethod
@@ -117,7 +157,7 @@ class RemoteEvents(ABC):
         """Convert the timestamps in these event lines to the local clock."""
 
 
-class ContainerControl(ABC):
+class ContainerControl(Capability):
     """An engine changes the nodes' networks and limits, and remembers their fate."""
 
     @abstractmethod
@@ -136,7 +176,7 @@ class ContainerControl(ABC):
         """Return what the engine remembers of each node, with local times."""
 
 
-class PreparedStarts(ABC):
+class PreparedStarts(Capability):
     """A node's container can start before its server does."""
 
     @abstractmethod
@@ -156,7 +196,7 @@ class PreparedStarts(ABC):
         """Free the ports of nodes that a killed command prepared and did not start."""
 
 
-class SeveralHosts(ABC):
+class SeveralHosts(Capability):
     """The nodes run on hosts that may fall silent; see `NodeRun.is_host_silent`."""
 
     @abstractmethod
@@ -174,3 +214,58 @@ class MovableServers(SeveralHosts):
     @abstractmethod
     def abandon(self, sid: int) -> None:
         """Give up the node's run on its silent host; it starts elsewhere next."""
+
+
+# --- the runtimes -------------------------------------------------------------------
+
+
+class ProcessCapabilities(HostProcesses, Provisioning, JavaServers, StudentElections):
+    """Processes on this machine."""
+
+
+class SimCapabilities(VirtualTime, Provisioning, StudentElections):
+    """The simulator."""
+
+
+class DockerCapabilities(
+    OwnBridge,
+    EngineProvisioning,
+    RemoteEvents,
+    ContainerControl,
+    PreparedStarts,
+    JavaServers,
+    StudentElections,
+):
+    """Containers that labctl makes."""
+
+
+class ComposeCapabilities(DockerEngine, Adopted, RemoteEvents, ContainerControl):
+    """Containers that `docker compose up` or `docker run` has made."""
+
+
+class SwarmCapabilities(
+    DockerEngine, EngineProvisioning, RemoteEvents, ContainerControl, SeveralHosts
+):
+    """Services of a Docker swarm."""
+
+
+class KubernetesCapabilities(
+    Containers, ForwardedPorts, Provisioning, RemoteEvents, MovableServers
+):
+    """Pods of a Kubernetes cluster."""
+
+
+RUNTIMES: Mapping[str, type[Capability]] = {
+    "process": ProcessCapabilities,
+    "sim": SimCapabilities,
+    "docker": DockerCapabilities,
+    "compose": ComposeCapabilities,
+    "swarm": SwarmCapabilities,
+    "kubernetes": KubernetesCapabilities,
+}
+
+
+def has(runtime: str | None, capability: type) -> bool:
+    """Return whether the named runtime has a capability; an unchosen one has none."""
+    declaration = RUNTIMES.get(runtime or "")
+    return declaration is not None and issubclass(declaration, capability)

@@ -5,10 +5,10 @@ import hashlib
 from collections.abc import Container, Mapping
 from pathlib import Path
 
+from labctl.config.capabilities import Containers, EngineProvisioning, OwnBridge, has
 from labctl.config.fault_ledger import token
 from labctl.config.lab_configs import config_bytes
 from labctl.config.topology import (
-    CONTAINERS,
     INIT_LIMIT,
     SYNC_LIMIT,
     TICK_MS,
@@ -52,13 +52,14 @@ def zoo_cfg(topology: Topology, node: Node, folder: Path) -> str:
     """
     settings = topology.settings.items()
     overrides = {key.removeprefix(JVM_PREFIX): value for key, value in settings}
-    if topology.runtime in CONTAINERS:
+    if has(topology.runtime, Containers):
         node = node._replace(
             data_dir="/data", client=CONTAINER_CLIENT, admin=CONTAINER_ADMIN
         )
         addresses = []
-        events = VOLUME_EVENTS if topology.runtime in ("docker", "swarm") else "stderr"
-        if topology.runtime == "docker":
+        has_own_volume = has(topology.runtime, EngineProvisioning)
+        events = VOLUME_EVENTS if has_own_volume else "stderr"
+        if has(topology.runtime, OwnBridge):
             # `docker network connect` may give a running server another address.
             addresses = ["quorumListenOnAllIPs=true"]
     else:
@@ -114,7 +115,7 @@ def server_line(topology: Topology, node: Node) -> str:
     With dynamic membership it also names the client port, which clients read to
     discover servers.
     """
-    if topology.runtime in CONTAINERS:
+    if has(topology.runtime, Containers):
         host = f"n{node.sid}"
         ports = (CONTAINER_QUORUM, CONTAINER_ELECTION)
         client = ("0.0.0.0", CONTAINER_CLIENT)

@@ -4,6 +4,7 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 from labctl.config import topology as plans
+from labctl.config.capabilities import VirtualTime, has
 from labctl.config.config_files import (
     OPTIONAL_ADDRESS_KEYS,
     PER_NODE_KEYS,
@@ -56,7 +57,7 @@ def _settings(topology: Topology, folder: Path) -> Iterator[Mapping[str, str]]:
     yield topology.settings
     for sid, original in topology.files.items():
         path = folder / f"n{sid}" / "zoo.cfg"  # a replay has only this copy
-        if not (plans.traits(topology.runtime).virtual_time and path.exists()):
+        if not (has(topology.runtime, VirtualTime) and path.exists()):
             path = Path(original)
         # Without this line ZooKeeper's ticks are longer than a lab's.
         yield {"tickTime": "3000", **read_config_file(path).settings}

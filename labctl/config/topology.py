@@ -6,6 +6,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import NamedTuple
 
+from labctl.config.capabilities import LocalServers, VirtualTime, has
 from labctl.errors import ENVIRONMENT, USAGE, LabError, newer_format_error
 from labctl.i18n.text import Text
 from labctl.system.atomic import write_atomically
@@ -32,39 +33,6 @@ SYNC_LIMIT = 5
 PATIENT_SETTINGS = {"syncLimit": "1800"}  # an hour of ticks: `up --patient`
 _PORT_BLOCK_SIZE = 100  # from one family of ports to the next with --base-port
 _DEFAULT_PORTS = (2181, 2888, 3888, 8081)  # client, quorum, election, admin
-
-
-class Traits(NamedTuple):
-    """A runtime's ports, files and time; the defaults describe containers."""
-
-    local: bool = False  # it needs no engine, and a lab is known by its folder alone
-    has_ports: bool = True  # other programs can connect, or can take a node's port
-    leaves_resources: bool = True  # processes or containers may outlive the folder
-    forwarded: bool = False  # a port forwarder binds its ports, even for stopped nodes
-    virtual_time: bool = False  # a lab is a seed and a script, run inside labctl
-    runs_election: bool = False  # it can give a server the file of `up --election`
-
-
-_TRAITS = {
-    "docker": Traits(runs_election=True),
-    COMPOSE: Traits(),
-    "swarm": Traits(),
-    "kubernetes": Traits(forwarded=True),
-    "process": Traits(local=True, runs_election=True),
-    SIM: Traits(
-        local=True,
-        has_ports=False,
-        leaves_resources=False,
-        virtual_time=True,
-        runs_election=True,
-    ),
-}
-CONTAINERS = tuple(name for name, runtime in _TRAITS.items() if not runtime.local)
-
-
-def traits(runtime: str | None) -> Traits:
-    """Return a runtime's properties; without a runtime, the container defaults."""
-    return _TRAITS.get(runtime or "", Traits())
 
 
 class Node(NamedTuple):
@@ -94,10 +62,10 @@ class Node(NamedTuple):
 
     def host_ports(self, runtime: str) -> tuple[int, ...]:
         """Return the ports that the node uses on the host, for this runtime."""
-        if self.host != LOOPBACK or not traits(runtime).has_ports:
+        if self.host != LOOPBACK or has(runtime, VirtualTime):
             return ()
         ports: tuple[int, ...] = (self.client, self.admin)
-        if traits(runtime).local:
+        if has(runtime, LocalServers):
             ports = (*ports, self.quorum, self.election)
         return tuple(port for port in ports if port)
 

@@ -4,8 +4,9 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import NamedTuple
 
+from labctl.config.capabilities import Containers, has
 from labctl.config.config_files import OPTIONAL_ADDRESS_KEYS, ensemble_settings, zoo_cfg
-from labctl.config.topology import CONTAINERS, Topology
+from labctl.config.topology import Topology
 from labctl.i18n.text import Text, text
 from labctl.lab.open_lab import OpenLab
 from labctl.system.ports import LOOPBACK
@@ -56,7 +57,7 @@ def blueprint(lab: OpenLab, folder: Path) -> Blueprint:
 def _portable_settings(lab: OpenLab, sid: int) -> dict[str, str]:
     """Return a node's settings without the addresses that keep it on this machine."""
     settings = ensemble_settings(lab.folder, sid)
-    if lab.topology.runtime not in CONTAINERS:
+    if not has(lab.topology.runtime, Containers):
         for key in OPTIONAL_ADDRESS_KEYS.values():
             if settings.get(key) == LOOPBACK and key not in lab.topology.settings:
                 del settings[key]

@@ -5,6 +5,7 @@ from types import FrameType
 from typing import TYPE_CHECKING
 
 from labctl.config import topology
+from labctl.config.capabilities import VirtualTime, has
 from labctl.errors import NO_MATCH, USAGE, LabError
 from labctl.execution.breakpoint_hook import handling_breakpoints
 from labctl.execution.context import Context
@@ -44,7 +45,7 @@ def _is_simulated(ctx: Context) -> bool:
     runtime: str = ctx.invocation.values["runtime"]
     if runtime == "auto":
         runtime = default_runtime()
-    return runtime == "sim"
+    return has(runtime, VirtualTime)
 
 
 def run_with_breakpoints(ctx: Context, action: Callable[[], int]) -> int:

@@ -8,6 +8,7 @@ from functools import partial
 from operator import itemgetter
 from typing import NamedTuple
 
+from labctl.config.capabilities import ContainerControl, has
 from labctl.console.console import Console
 from labctl.console.results import Json, Result
 from labctl.errors import USAGE, LabError
@@ -164,7 +165,7 @@ def print_plan(lab: OpenLab, spec: ChaosSpec, steps: Sequence[ChaosStep]) -> Non
 def run(lab: OpenLab, steps: Sequence[ChaosStep], for_ms: int) -> None:
     """Run and narrate the plan, then heal all faults and report the outcome."""
     if java_sids := lab.topology.java:
-        can_cut = len(java_sids) == 1 or lab.topology.runtime == "docker"
+        can_cut = len(java_sids) == 1 or has(lab.topology.runtime, ContainerControl)
         possible_kinds = ["kill", "pause", *(["partition", "cut"] if can_cut else [])]
         if any(step.kind not in possible_kinds for step in steps):
             raise LabError.of("java.chaos", USAGE, kinds=",".join(possible_kinds))

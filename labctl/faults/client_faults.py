@@ -8,8 +8,8 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
+from labctl.config.capabilities import Containers, has
 from labctl.config.fault_ledger import TRACING_MARKER, WATCHES_MARKER
-from labctl.config.topology import CONTAINERS
 from labctl.errors import NO_MATCH, TIMED_OUT, USAGE, LabError
 from labctl.events.fault_kinds import ALL_CLIENTS, CLIENT_FAULTS, ClientFault
 from labctl.events.lab_events import FaultSet
@@ -178,7 +178,7 @@ def _validate(spec: ClientFault) -> None:
 
 
 def _admin_command(lab: OpenLab, spec: ClientFault, session: int) -> dict[str, Any]:
-    in_containers = lab.topology.runtime in CONTAINERS
+    in_containers = has(lab.topology.runtime, Containers)
     admin_ports = {
         str(node.sid): _CONTAINER_ADMIN_PORT if in_containers else node.admin
         for node in lab.topology.nodes

@@ -8,7 +8,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from contextlib import suppress
 from typing import Any, NamedTuple
 
-from labctl.config.capabilities import Adopted, ContainerControl
+from labctl.config.capabilities import Adopted, ContainerControl, has
 from labctl.config.fault_ledger import Entry, Ledger
 from labctl.console.console import Console
 from labctl.errors import PARTLY, USAGE, AdminUnheard, LabError
@@ -181,7 +181,7 @@ def adapt_to_java(lab: OpenLab, spec: LinkFaultSpec) -> LinkFaultSpec:
         )
     for sender, receiver in spec.links:
         if {sender, receiver} <= {*lab.topology.java}:
-            if lab.topology.runtime == "docker":
+            if has(lab.topology.runtime, ContainerControl):
                 return spec._replace(real=True)
             raise LabError.of("java.cut", USAGE, one=sender, other=receiver)
     return spec

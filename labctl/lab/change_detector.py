@@ -12,9 +12,8 @@ from contextlib import suppress
 from math import inf
 from typing import TYPE_CHECKING
 
-from labctl.config.capabilities import ContainerControl, Sighting
+from labctl.config.capabilities import ContainerControl, Sighting, VirtualTime, has
 from labctl.config.fault_ledger import Ledger
-from labctl.config.topology import traits
 from labctl.errors import LabError
 from labctl.events.fault_kinds import CONTAINER_FAULTS
 from labctl.events.lab_events import (
@@ -48,7 +47,7 @@ class ChangeDetector:
     def __init__(self, runtime: Runtime) -> None:
         self.runtime = runtime
         # Nothing but labctl can touch a simulated server.
-        self.is_active = not traits(runtime.name).virtual_time
+        self.is_active = not has(runtime.name, VirtualTime)
         self.unstored: list[Record] = []  # because the disk is full
 
     def expect(self, sid: int, condition: str, run: NodeRun | None = None) -> None:

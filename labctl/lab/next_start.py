@@ -2,12 +2,11 @@
 
 from collections.abc import Mapping
 
-from labctl.config.capabilities import Provisioning
+from labctl.config.capabilities import LocalServers, Provisioning, has
 from labctl.config.lab_configs import config_text
 from labctl.config.server_config import odd_nodes
 from labctl.config.server_files import ServerFiles
 from labctl.config.starts import started_configs
-from labctl.config.topology import traits
 from labctl.events.lab_events import ConfigEdited, ConfigsCompared
 from labctl.events.recorder import Recorder
 from labctl.lab.monitor import EventMonitor
@@ -18,7 +17,7 @@ from labctl.system import clock
 
 def next_files(runtime: Runtime, sid: int, present: ServerFiles) -> ServerFiles:
     """Return the files of a node's next start, given those that it has now."""
-    if traits(runtime.name).local or not isinstance(runtime, Provisioning):
+    if has(runtime.name, LocalServers) or not has(runtime.name, Provisioning):
         return present
     files = present._replace(myid=present.myid._replace(text=f"{sid}\n"))
     if present.source is None:

@@ -7,11 +7,17 @@ from pathlib import Path
 from shutil import disk_usage
 from typing import TYPE_CHECKING, Any
 
-from labctl.config.capabilities import Adopted, Provisioning
+from labctl.config.capabilities import (
+    Adopted,
+    HostProcesses,
+    Provisioning,
+    VirtualTime,
+    has,
+)
 from labctl.config.fault_ledger import Ledger
 from labctl.config.selectors import select
 from labctl.config.starts import started_configs
-from labctl.config.topology import COMPOSE, Topology, load, save, traits
+from labctl.config.topology import Topology, load, save
 from labctl.console.console import Console
 from labctl.console.line import STORY, WIRE
 from labctl.errors import NO_MATCH, LabError
@@ -309,7 +315,7 @@ class OpenLab:
 
     def changed_rule(self) -> QuorumRuleChanged | None:
         """Return the servers' quorum rule, if a planted bug has changed it."""
-        if not traits(self.topology.runtime).virtual_time:
+        if not has(self.topology.runtime, VirtualTime):
             return None
         from labctl.events.quorum_rule import recorded_rule  # it loads all events
 
@@ -355,7 +361,7 @@ class OpenLab:
 
     def full_disk(self, views: Sequence[NodeView]) -> Text | None:
         """Return a warning if a node is not serving and its disk is full."""
-        if self.topology.runtime != "process":
+        if not has(self.topology.runtime, HostProcesses):
             return None
         not_serving = [view for view in views if not view.serving]
         for view in sorted(not_serving, key=lambda view: view.up):  # exited ones first
@@ -421,7 +427,7 @@ def _holds_later(effect: Effect) -> bool:
 def find_topology(name: str, folder: Path, console: Console) -> Topology | None:
     """Load a lab's topology from its folder, or else from its containers."""
     topology = load(folder)
-    if topology and topology.runtime == COMPOSE:
+    if topology and has(topology.runtime, Adopted):
         from labctl.lab.recovery import compose_lab
 
         current = compose_lab(name, folder, topology)
@@ -433,7 +439,7 @@ def find_topology(name: str, folder: Path, console: Console) -> Topology | None:
             for entry in Ledger(folder):
                 end_orphaned_fault(name, folder, entry.id, clock.now_ms())
         return current
-    if topology or not traits(default_runtime()).leaves_resources:
+    if topology or has(default_runtime(), VirtualTime):
         return topology
     from labctl.lab.recovery import recovered  # the docker SDK: 270 ms
 
@@ -442,7 +448,7 @@ def find_topology(name: str, folder: Path, console: Console) -> Topology | None:
 
 def missing_lab_hint(name: str, usual: Text) -> Text:
     """Extend the hint for a missing lab, if Compose runs servers that could be it."""
-    if not traits(default_runtime()).leaves_resources:
+    if has(default_runtime(), VirtualTime):
         return usual
     from labctl.lab.recovery import not_joined_hint
 

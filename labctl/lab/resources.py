@@ -16,7 +16,8 @@ from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import NamedTuple
 
-from labctl.config.topology import CONTAINERS, load
+from labctl.config.capabilities import Containers, has
+from labctl.config.topology import load
 from labctl.errors import PARTLY, LabError
 from labctl.i18n.text import Text
 from labctl.runtimes.base import Resource
@@ -222,7 +223,7 @@ def _in_use(resource: Resource) -> bool:
         return False
     if resource.kind == "process":
         return resource.boot in _recorded_boot_ids(resource)
-    return resource.kind == "folder" or topology.runtime in CONTAINERS
+    return resource.kind == "folder" or has(topology.runtime, Containers)
 
 
 def _docker_resources(lab: str) -> list[Resource]:

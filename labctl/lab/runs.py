@@ -14,7 +14,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
-from labctl.config.topology import traits
+from labctl.config.capabilities import VirtualTime, has
 from labctl.console.console import Console
 from labctl.errors import NO_MATCH, USAGE, LabError, newer_format_error
 from labctl.events.recorder import FILE, pending_since_ms
@@ -79,7 +79,7 @@ def archive_lab(lab: OpenLab) -> Path | None:
         return None
     earlier_path = _earlier_archive(lab)
     path = archive(recording)
-    if not traits(lab.topology.runtime).virtual_time:  # there, a failure is undone
+    if not has(lab.topology.runtime, VirtualTime):  # there, a failure is undone
         with suppress(OSError):  # on a full disk, `down` must go on
             write_atomically(lab.folder / _ARCHIVED_FILE, path.name.encode())
             if earlier_path:

@@ -3,12 +3,19 @@
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 
-from labctl.config.capabilities import PreparedStarts
+from labctl.config.capabilities import (
+    Adopted,
+    ForwardedPorts,
+    LocalServers,
+    PreparedStarts,
+    VirtualTime,
+    has,
+)
 from labctl.config.fault_ledger import Ledger
 from labctl.config.selectors import SelectableNode, select
 from labctl.config.server_config import ServerConfig, odd_nodes
 from labctl.config.starts import started_configs
-from labctl.config.topology import COMPOSE, DOCKER_RUN, Node, Topology, traits
+from labctl.config.topology import DOCKER_RUN, Node, Topology
 from labctl.console.results import NodeStatus, Status
 from labctl.events.fault_kinds import LINK_FAULTS
 from labctl.events.lab_events import FaultSet, QuorumRuleChanged, network_fault
@@ -96,7 +103,7 @@ def look(topology: Topology, runtime: Runtime) -> list[NodeView]:
     views = [
         _query_node(topology, n, runtime, configs.get(n.sid)) for n in topology.nodes
     ]
-    if traits(topology.runtime).has_ports:
+    if not has(topology.runtime, VirtualTime):
         views = [_with_recorded_state(view, runtime) for view in views]
     ledger = Ledger(runtime.folder)
     running = {view.node.sid for view in views if view.up}
@@ -120,7 +127,7 @@ def _query_node(
 ) -> NodeView:
     """Ask a node for its status, at the ports that it started with."""
     run = runtime.process_state(node.sid)
-    if config and run.condition != DOWN and traits(topology.runtime).local:
+    if config and run.condition != DOWN and has(topology.runtime, LocalServers):
         node = config.with_ports(node)
     own_id = config.server_id if config else node.sid
     is_standalone = bool(config and config.is_standalone)  # it reads no myid
@@ -140,10 +147,11 @@ def _ask(
     if node.sid in topology.java and run.condition == UP:
         return NodeView(node, run, probe.query_srvr(node, TIMEOUT_S))  # a cold JVM
     answer = probe.query_admin(node, transport_of(runtime))
-    if not traits(topology.runtime).has_ports:
+    if has(topology.runtime, VirtualTime):
         return NodeView(node, run, answer)
     if run.condition == DOWN:
-        may_be_held = node.host == LOOPBACK and not traits(topology.runtime).forwarded
+        is_forwarded = has(topology.runtime, ForwardedPorts)
+        may_be_held = node.host == LOOPBACK and not is_forwarded
         port_taken = answer is not None or (may_be_held and is_port_in_use(node.client))
         is_stranger = port_taken and not _has_begun_to_start(node, runtime)
         return NodeView(node, run, None, stranger=is_stranger)
@@ -300,9 +308,9 @@ def _as_server(view: NodeView) -> Server:
 
 def connect_text(topology: Topology) -> Text:
     """Return the text that shows how to connect a client to the lab."""
-    if not traits(topology.runtime).has_ports:
+    if has(topology.runtime, VirtualTime):
         return Text("sim.connect")
-    if not topology.connection and topology.runtime == COMPOSE:
+    if not topology.connection and has(topology.runtime, Adopted):
         is_plain = topology.source == DOCKER_RUN
         return Text("docker-run.connect" if is_plain else "connect.unpublished")
     if not topology.connection:

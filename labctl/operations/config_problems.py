@@ -3,11 +3,10 @@
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 
-from labctl.config.capabilities import Provisioning
+from labctl.config.capabilities import Containers, Provisioning, has
 from labctl.config.lab_configs import config_bytes, config_text, is_utf16
 from labctl.config.server_files import ServerFiles, settings_in
 from labctl.config.starts import last_start, read_starts
-from labctl.config.topology import traits
 from labctl.errors import LabError
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
@@ -74,8 +73,8 @@ def problems_of(lab: OpenLab, sids: Sequence[int]) -> Iterator[Text]:
 
 def has_own_containers(lab: OpenLab) -> bool:
     """Return whether the lab gives its servers their containers and files."""
-    is_local = traits(lab.topology.runtime).local
-    return isinstance(lab.runtime, Provisioning) and not is_local
+    runtime = lab.topology.runtime
+    return has(runtime, Containers) and has(runtime, Provisioning)
 
 
 def unhonoured(lab: OpenLab, sid: int, files: ServerFiles) -> Iterator[Text]:

@@ -9,8 +9,10 @@ from labctl.config.capabilities import (
     EngineProvisioning,
     Provisioning,
     SeveralHosts,
+    VirtualTime,
+    has,
 )
-from labctl.config.topology import Topology, load, traits
+from labctl.config.topology import Topology, load
 from labctl.console.console import Console
 from labctl.errors import CONFLICT, ENVIRONMENT, NO_SPACE_ERRNOS, LabError
 from labctl.events.lab_events import NodeEnded
@@ -46,7 +48,7 @@ def down(name: str, console: Console, *, sure: bool) -> None:
     folder = lab_folder(name)
     with locked(folder, "down"):
         topology = load(folder)
-        if topology is None and traits(default_runtime()).leaves_resources:
+        if topology is None and not has(default_runtime(), VirtualTime):
             from labctl.lab.recovery import compose_lab
 
             with suppress(LabError):  # containers that form no lab are not ours to end
@@ -54,14 +56,14 @@ def down(name: str, console: Console, *, sure: bool) -> None:
         is_gone = topology is None or _take_down(topology, folder, console, sure=sure)
     if topology is None:
         _remove_orphans(name, console, sure=sure)
-    elif is_gone and traits(topology.runtime).leaves_resources:
+    elif is_gone and not has(topology.runtime, VirtualTime):
         _kill_stale_processes(folder, console)
     remove_if_empty(folder.parent)
 
 
 def _remove_orphans(name: str, console: Console, *, sure: bool) -> None:
     """Remove the resources that outlived a lab of this name in this home."""
-    may_have_orphans = traits(default_runtime()).leaves_resources
+    may_have_orphans = not has(default_runtime(), VirtualTime)
     inventory = find(name) if may_have_orphans else Inventory(())
     for warning in inventory.warnings:
         console.print(warning)
@@ -143,7 +145,7 @@ def _take_down(
             removed_names = lab.remove()
     except BaseException as error:
         lab.down_marker.unlink(missing_ok=True)  # the lab is still there
-        is_undone = traits(topology.runtime).virtual_time  # by its simulation
+        is_undone = has(topology.runtime, VirtualTime)  # by its simulation
         if is_undone and record and (folder / "lab.json").exists():
             record.unlink()  # or an exercise would count the lab's events twice
         if isinstance(error, KeyboardInterrupt) and not is_undone:
@@ -172,7 +174,7 @@ def _what_is_left(runtime: Runtime) -> list[Text]:
 
 
 def _running_nodes(lab: OpenLab) -> list[int]:
-    if not traits(lab.topology.runtime).virtual_time:
+    if not has(lab.topology.runtime, VirtualTime):
         return lab.nodes(UP, PAUSED)
     with clock.use_clock(CachedClock(lab.folder)):  # its servers may not be loaded
         return lab.nodes(UP, PAUSED)
@@ -184,7 +186,7 @@ def _stop_and_archive(lab: OpenLab, running: list[int]) -> Path | None:
     If it cannot be saved, the lab's folder stays: it has the only copy of the events,
     which may be a student's work. A node that proves unreachable leaves `running`.
     """
-    is_simulated = traits(lab.topology.runtime).virtual_time
+    is_simulated = has(lab.topology.runtime, VirtualTime)
     unrecorded = list(running)
     boots = running_boots(lab, running)
 

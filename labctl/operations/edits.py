@@ -2,11 +2,10 @@
 
 from collections.abc import Iterable, Iterator, Sequence
 
-from labctl.config.capabilities import Provisioning
+from labctl.config.capabilities import LocalServers, Provisioning, has
 from labctl.config.lab_configs import config_bytes, config_text, is_utf16
 from labctl.config.server_files import ServerFiles, settings_in
 from labctl.config.starts import last_start, started_configs
-from labctl.config.topology import traits
 from labctl.errors import USAGE, LabError
 from labctl.events.lab_events import ConfigEdited
 from labctl.i18n.text import Text
@@ -42,7 +41,7 @@ def review_edits(lab: OpenLab, sids: Sequence[int]) -> dict[int, ServerFiles]:
 def _check_usable(lab: OpenLab, sid: int, files: ServerFiles) -> None:
     """Print all that keeps a node from starting with these files, and refuse."""
     start = last_start(lab.runtime.node_folder(sid))
-    is_local = traits(lab.topology.runtime).local
+    is_local = has(lab.topology.runtime, LocalServers)
     paths = [files.configs[0].path, files.myid.path] if is_local else [files.source]
     for path in (lab.runtime.node_folder(sid) / name for name in paths if name):
         if path.is_file() and is_utf16(config_bytes(path)):

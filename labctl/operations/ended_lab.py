@@ -1,7 +1,7 @@
 """Archive a lab whose servers were removed by the Compose that made them."""
 
 from labctl.config import topology as plans
-from labctl.config.capabilities import Adopted
+from labctl.config.capabilities import Adopted, has
 from labctl.console.console import Console
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import open_lab
@@ -13,7 +13,7 @@ def retire_ended_lab(name: str, console: Console) -> None:
     """Archive such a lab, if there is one, so that its name is free."""
     folder = lab_folder(name)
     topology = plans.load(folder)
-    if topology is None or topology.runtime != plans.COMPOSE:
+    if topology is None or not has(topology.runtime, Adopted):
         return
     from labctl.lab.runs import archive_lab, run_id
 

@@ -4,6 +4,7 @@ import os
 
 from labctl.config import topology as plans
 from labctl.config.adopted_files import adoption_notes
+from labctl.config.capabilities import LocalServers, has
 from labctl.config.config_files import (
     CONTAINER_ADMIN,
     CONTAINER_CLIENT,
@@ -15,7 +16,6 @@ from labctl.config.config_files import (
 from labctl.config.topology import (
     Node,
     Topology,
-    traits,
 )
 from labctl.console.console import Console
 from labctl.console.line import BRIEF
@@ -96,7 +96,7 @@ def _print_nodes(lab: OpenLab) -> None:
     names, *others = ([console.fit(row[name]) for row in rows] for name in rows[0])
     show_table(console, [f" {name}" for name in names], [], others)
     console.print(Text("plan.ports"))
-    if traits(lab.topology.runtime).local:
+    if has(lab.topology.runtime, LocalServers):
         console.print(Text("plan.ports.one-machine"))
     else:
         last = lab.topology.nodes[-1].client
@@ -106,7 +106,7 @@ def _print_nodes(lab: OpenLab) -> None:
 
 def _row(lab: OpenLab, node: Node) -> dict[str, str]:
     names = {"node": f"n{node.sid}", "myid": str(node.sid)}
-    if traits(lab.topology.runtime).local:
+    if has(lab.topology.runtime, LocalServers):
         return names | {
             "client": str(node.client or "-"),
             "quorum-port": str(node.quorum),
@@ -130,7 +130,7 @@ def _print_files(lab: OpenLab) -> None:
             params = {"sid": node.sid, "file": file, "data": node.data_dir}
             key = "plan.mapped" if node.owns_data else "plan.kept"
             console.print(Text(key, params))
-    elif traits(topology.runtime).local:
+    elif has(topology.runtime, LocalServers):
         console.print(Text("plan.files"))
         console.print(Text("plan.files.folder", {"folder": lab.folder}), wrap=False)
     else:

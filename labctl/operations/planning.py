@@ -5,7 +5,14 @@ from collections.abc import Sequence
 
 from labctl.config import topology as plans
 from labctl.config.adopt import adopt, matches
-from labctl.config.topology import MAX_NODES_UNCONFIRMED, LabSpec, Topology, traits
+from labctl.config.capabilities import (
+    Containers,
+    HostProcesses,
+    LocalServers,
+    StudentElections,
+    has,
+)
+from labctl.config.topology import MAX_NODES_UNCONFIRMED, LabSpec, Topology
 from labctl.console.console import Console
 from labctl.errors import CONFLICT, USAGE, LabError
 from labctl.i18n.text import Text
@@ -34,7 +41,7 @@ def check_node_count(spec: LabSpec, console: Console, *, sure: bool) -> None:
 def plan_lab(name: str, spec: LabSpec, console: Console) -> OpenLab:
     """Give each node of a new lab its id and its ports; nothing is written yet."""
     folder = lab_folder(name)
-    if spec.election and spec.runtime and not traits(spec.runtime).runs_election:
+    if spec.election and spec.runtime and not has(spec.runtime, StudentElections):
         raise LabError.of("election.runtime", USAGE, runtime=spec.runtime)
     if spec.config is not None:
         topology = _plan_from_files(name, spec, spec.config, console)
@@ -45,7 +52,7 @@ def plan_lab(name: str, spec: LabSpec, console: Console) -> OpenLab:
     topology = _apply_election(topology, spec)
     if topology.election_path and not topology.election_file:
         raise LabError.of("election.only-java", USAGE)
-    if topology.runtime == "process":
+    if has(topology.runtime, HostProcesses):
         from labctl.system.processes.table import find  # a browser lacks psutil
 
         find(os.getpid())  # if we cannot see processes, we could never stop these
@@ -55,7 +62,7 @@ def plan_lab(name: str, spec: LabSpec, console: Console) -> OpenLab:
 
 def _plan_from_files(name: str, spec: LabSpec, glob: str, console: Console) -> Topology:
     """Return the topology that the user's own zoo.cfg files describe."""
-    if spec.runtime in plans.CONTAINERS:
+    if has(spec.runtime, Containers):
         raise LabError.of("config.docker", USAGE)
     from labctl.diagnosis.doctor.report import require_valid_config  # it loads YAML
 
@@ -72,7 +79,7 @@ def _plan_from_files(name: str, spec: LabSpec, glob: str, console: Console) -> T
 def existing_lab(name: str, spec: LabSpec, console: Console) -> OpenLab | None:
     """Open the lab of this name, if there is one; LabError if the spec differs."""
     folder = lab_folder(name)
-    if traits(spec.runtime).local:
+    if has(spec.runtime, LocalServers):
         topology = plans.load(folder)
     else:
         with waiting(console, Text("docker.looking")):

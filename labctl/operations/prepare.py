@@ -4,10 +4,9 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from labctl.config import topology as plans
-from labctl.config.capabilities import Provisioning
+from labctl.config.capabilities import Provisioning, VirtualTime, has
 from labctl.config.custom_settings import custom_settings
 from labctl.config.rewrites import reporting_rewrites
-from labctl.config.topology import traits
 from labctl.console.progress import print_progress
 from labctl.events.lab_events import LabOpened
 from labctl.lab.open_lab import OpenLab
@@ -38,7 +37,7 @@ def prepare(lab: OpenLab, sids: Sequence[int], *, fresh: bool, together: bool) -
 def _is_config_outdated(lab: OpenLab, sid: int, *, fresh: bool) -> bool:
     """Return whether a zoo.cfg is an earlier lab's, or older than its original."""
     topology = lab.topology
-    if topology.dynamic or traits(topology.runtime).virtual_time:
+    if topology.dynamic or has(topology.runtime, VirtualTime):
         return False  # the file belongs to the server, or to the simulation's script
     if not lab.runtime.has_config(sid):
         return False

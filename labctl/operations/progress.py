@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from contextlib import AbstractContextManager, contextmanager, nullcontext
 from threading import Event, Thread
 
-from labctl.config.topology import traits
+from labctl.config.capabilities import LocalServers, has
 from labctl.console.console import Console
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
@@ -24,7 +24,7 @@ def waiting(console: Console, message: Text) -> Iterator[None]:
 
 def waiting_for_engine(lab: OpenLab, message: Text) -> AbstractContextManager[None]:
     """Show a line during a step that is slow only with containers."""
-    if traits(lab.topology.runtime).local:
+    if has(lab.topology.runtime, LocalServers):
         return nullcontext()
     return waiting_with_updates(lab.console, message)
 

@@ -2,8 +2,8 @@
 
 import contextlib
 
-from labctl.config import topology as plans
-from labctl.config.topology import LabSpec, traits
+from labctl.config.capabilities import Containers, DockerEngine, has
+from labctl.config.topology import LabSpec
 from labctl.console.console import Console
 from labctl.console.progress import print_progress
 from labctl.errors import USAGE, LabError, PullFailed
@@ -15,7 +15,7 @@ from labctl.runtimes.java.choice import runtime_for
 
 def choose_runtime(spec: LabSpec, console: Console) -> str:
     """Return the requested runtime, else Docker if it works, else processes."""
-    if spec.runtime and (traits(spec.runtime).local or spec.runtime == "kubernetes"):
+    if spec.runtime and not has(spec.runtime, DockerEngine):
         return spec.runtime
     from labctl.runtimes.docker import engine, image
 
@@ -27,7 +27,7 @@ def choose_runtime(spec: LabSpec, console: Console) -> str:
             steps = image.ready(client, chosen, is_optional=not spec.runtime)
             print_progress(steps, console)
     except LabError as error:
-        if spec.runtime in plans.CONTAINERS or error.code == USAGE:
+        if has(spec.runtime, Containers) or error.code == USAGE:
             raise
         console.print(Text("up.processes", {"why": error.message}))
         if isinstance(error, PullFailed):

@@ -2,9 +2,9 @@
 
 from collections.abc import Sequence
 
-from labctl.config.capabilities import PreparedStarts
+from labctl.config.capabilities import ForwardedPorts, LocalServers, PreparedStarts, has
 from labctl.config.server_config import parse_config
-from labctl.config.topology import LabSpec, Topology, traits
+from labctl.config.topology import LabSpec, Topology
 from labctl.console.console import Console
 from labctl.errors import TIMED_OUT, LabError, NotSettled
 from labctl.faults.stepping import is_step_mode
@@ -73,14 +73,14 @@ def start_missing(lab: OpenLab, *, together: bool) -> list[NodeView]:
     console.print(Text("up.missing", {"lab": topology.lab, "nodes": tuple(missing)}))
     if isinstance(lab.runtime, PreparedStarts):
         lab.runtime.cancel_prepared_starts()
-    if not traits(topology.runtime).forwarded:
+    if not has(topology.runtime, ForwardedPorts):
         check_ports_free(_with_next_ports(lab, missing), missing)
     return _bring_up(lab, fresh=False, together=together)
 
 
 def _with_next_ports(lab: OpenLab, sids: Sequence[int]) -> Topology:
     """Return the topology with the ports that these nodes' files will open here."""
-    if not traits(lab.topology.runtime).local:
+    if not has(lab.topology.runtime, LocalServers):
         return lab.topology
     configs = {sid: parse_config(lab.runtime.server_files(sid)) for sid in sids}
     nodes = (

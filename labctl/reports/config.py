@@ -5,11 +5,12 @@ from pathlib import Path
 
 from rich.cells import cell_len
 
+from labctl.config.capabilities import LocalServers, has
 from labctl.config.config_files import CONTAINER_ADMIN
 from labctl.config.lab_configs import config_text
 from labctl.config.selectors import unknown_id_error
 from labctl.config.server_files import ServerFile, ServerFiles
-from labctl.config.topology import Node, traits
+from labctl.config.topology import Node
 from labctl.console.wrap import fold
 from labctl.errors import NO_MATCH, LabError
 from labctl.i18n.text import CATALOG, Text
@@ -119,7 +120,7 @@ class ConfigPage:
     def _ports(self, servers: Mapping[int, ServerFiles]) -> Iterator[str]:
         """Say why the ports differ between the files, or how they are published."""
         topology = self.lab.topology
-        if traits(topology.runtime).local:
+        if has(topology.runtime, LocalServers):
             yield from self._paragraph(Text("config.one-machine"))
             return
         mappings = [

@@ -7,7 +7,8 @@ from typing import Any
 
 from rich.table import Table
 
-from labctl.config.topology import Topology, load, traits
+from labctl.config.capabilities import VirtualTime, has
+from labctl.config.topology import Topology, load
 from labctl.console.console import Console
 from labctl.console.results import Json, Result, Status
 from labctl.errors import LabError
@@ -92,7 +93,7 @@ def _table(labs: Sequence[Status], console: Console) -> Table:
         quorum = Text(
             "quorum.yes" if lab.quorum else "quorum.no", {"leader": lab.leader}
         )
-        clients = lab.connection if traits(lab.runtime).has_ports else "-"
+        clients = "-" if has(lab.runtime, VirtualTime) else lab.connection
         table.add_row(lab.lab, lab.runtime, count, console.text(quorum), clients)
     return table
 

@@ -5,6 +5,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from operator import itemgetter
 
+from labctl.config.capabilities import HostProcesses, has
 from labctl.console.console import Console
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
@@ -19,9 +20,10 @@ _TIMESTAMP = re.compile(r"(\d{4}-\d\d-\d\d)[ T](\d\d:\d\d:\d\d)[,.](\d{3})")
 def show_logs(lab: OpenLab, targets: list[str], *, last: int, follow: bool) -> None:
     """Print the last lines of the logs; with `follow`, tail them across restarts."""
     logs, tails = {}, {}
+    are_processes = has(lab.topology.runtime, HostProcesses)
     try:
         for sid in select_sids(targets, lab.look()):
-            if lab.runtime.name == "process" and lab.runtime.process_state(sid).started:
+            if are_processes and lab.runtime.process_state(sid).started:
                 lab.console.remark(Text("logs.elsewhere", {"sid": sid}))
             logs[sid], tails[sid] = lab.runtime.log(sid, last=last + 1 if last else 0)
         _print_logs(lab.console, {sid: lines[-last:] for sid, lines in logs.items()})

@@ -9,8 +9,8 @@ from rich.table import Table
 from rich.text import Text as RichText
 
 from labctl.clients.background import running
-from labctl.config.capabilities import Adopted
-from labctl.config.topology import DOCKER_RUN, traits
+from labctl.config.capabilities import Adopted, VirtualTime, has
+from labctl.config.topology import DOCKER_RUN
 from labctl.console.console import Console, colour_line
 from labctl.console.glyphs import state_label
 from labctl.console.results import Json, Result, Status
@@ -108,7 +108,7 @@ class StatusReport(Result):
         status = verdict(self.views, lab.changed_rule())
         start = lab.start_remedy(status)
         yield from verdict_lines(status, start)
-        is_real = not traits(lab.topology.runtime).virtual_time
+        is_real = not has(lab.topology.runtime, VirtualTime)
         if is_real and not status.can_commit and (hint := exception_hint(lab.runtime)):
             yield hint
 
@@ -131,7 +131,7 @@ def status_report(lab: OpenLab, targets: Sequence[str] = ()) -> StatusReport:
     if was_starting or is_being_started(lab.folder):
         views = [view._replace(is_starting=not view.up) for view in views]
     sids = select_sids(targets, views) if targets else lab.topology.sids
-    is_simulated = traits(lab.topology.runtime).virtual_time  # only it has a monitor
+    is_simulated = has(lab.topology.runtime, VirtualTime)  # only it has a monitor
     broken = timed_verdicts(lab.folder) if is_simulated else []
     diverged = mismatches(lab.runtime, views)
     return StatusReport(lab, views, sids, faults(lab), broken, diverged)

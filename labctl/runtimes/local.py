@@ -6,7 +6,6 @@ from collections.abc import Iterable, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from labctl.config.capabilities import Provisioning
 from labctl.errors import CONFLICT, LabError
 from labctl.runtimes.base import LineTail, Runtime
 from labctl.runtimes.files import FileTail, last_lines, log_files
@@ -22,7 +21,7 @@ if TYPE_CHECKING:
 _TRACEBACK_LINES = 40
 
 
-class LocalFiles(Runtime, Provisioning):
+class LocalFiles(Runtime):
     """The file handling that the process and simulated runtimes share."""
 
     def configure(self, sid: int) -> None:

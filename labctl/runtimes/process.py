@@ -14,6 +14,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Protocol
 
+from labctl.config.capabilities import ProcessCapabilities
 from labctl.config.fault_ledger import environment as lab_environment
 from labctl.config.topology import Topology
 from labctl.errors import ENVIRONMENT, LabError
@@ -65,7 +66,7 @@ def launch(
         return spawn(args, environment, stdout=log, stderr=errors, cwd=folder)
 
 
-class ProcessRuntime(LocalFiles):
+class ProcessRuntime(LocalFiles, ProcessCapabilities):
     """Runs a lab's nodes as detached local processes that outlive labctl."""
 
     launcher: Launcher = staticmethod(launch)  # see `fork_server.fork_nodes`

@@ -2,7 +2,8 @@
 
 from pathlib import Path
 
-from labctl.config.topology import COMPOSE, CONTAINERS, SIM, Topology
+from labctl.config.capabilities import Containers, has
+from labctl.config.topology import COMPOSE, SIM, Topology
 from labctl.errors import USAGE, LabError
 from labctl.runtimes.base import Runtime
 
@@ -36,7 +37,7 @@ def make_runtime(topology: Topology, folder: Path) -> Runtime:
 
 def place(topology: Topology) -> Topology:
     """Fill in a planned lab's runtime details: its engine and hosts."""
-    if topology.runtime not in CONTAINERS:
+    if not has(topology.runtime, Containers):
         return topology
     if topology.runtime == "kubernetes":
         if topology.dynamic:

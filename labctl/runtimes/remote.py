@@ -7,7 +7,6 @@ from abc import abstractmethod
 from collections.abc import Sequence
 from pathlib import Path
 
-from labctl.config.capabilities import RemoteEvents
 from labctl.config.config_files import CONTAINER_CONFIG, CONTAINER_MYID
 from labctl.config.server_files import ServerFiles, read_server_files
 from labctl.runtimes.base import LineTail, Runtime
@@ -21,7 +20,7 @@ TAR_LOGS_HERE = "ls | grep ^log | tar -cSf - -T -"
 TAR_LOGS_SCRIPT = f"cd /data/version-2 && {TAR_LOGS_HERE}"
 
 
-class RemoteRuntime(Runtime, RemoteEvents):
+class RemoteRuntime(Runtime):
     """A runtime whose nodes have their own clock, and no files on this machine."""
 
     clock: EngineClock

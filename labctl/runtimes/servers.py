@@ -11,13 +11,16 @@ from labctl.config.capabilities import (
     ContainerControl,
     EngineProvisioning,
     Impairments,
+    LocalServers,
     PreparedStarts,
     Provisioning,
     RemoteEvents,
     SeveralHosts,
+    VirtualTime,
+    has,
 )
 from labctl.config.starts import started_configs
-from labctl.config.topology import Topology, traits
+from labctl.config.topology import Topology
 from labctl.errors import CONFLICT, USAGE, LabError
 from labctl.i18n.text import Text
 from labctl.runtimes.base import DOWN, HostSilent, Runtime
@@ -40,7 +43,7 @@ def running_topology(runtime: Runtime) -> Topology:
     A container's ports are published as planned, whatever its file says.
     """
     topology = runtime.topology
-    if not traits(topology.runtime).local:
+    if not has(topology.runtime, LocalServers):
         return topology
     configs = started_configs(runtime.folder, topology.sids)
     nodes = []
@@ -147,9 +150,9 @@ def impair(runtime: Runtime, sid: int, impairments: Impairments) -> None:
 
 
 def _impairment_error(runtime: Runtime, impairments: Impairments) -> LabError:
-    if traits(runtime.name).virtual_time:
+    if has(runtime.name, VirtualTime):
         return LabError.of("sim.no-container", USAGE, "real.process.limit")
-    if not traits(runtime.name).local:
+    if not has(runtime.name, LocalServers):
         return LabError.of("cluster.no-real", USAGE)
     only_limits = all(entry["action"] == "limit" for entry in impairments)
     hint = "real.process.limit" if only_limits else "real.process.hint"

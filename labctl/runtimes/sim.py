@@ -11,6 +11,7 @@ from http import HTTPStatus
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from labctl.config.capabilities import SimCapabilities
 from labctl.config.fault_ledger import environment
 from labctl.config.lab_configs import config_text
 from labctl.config.topology import Node
@@ -58,7 +59,7 @@ class _SimulatedTail:
         self.tail.close()
 
 
-class SimRuntime(LocalFiles):
+class SimRuntime(LocalFiles, SimCapabilities):
     """One lab's nodes as simulated processes."""
 
     @property

@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack, contextmanager, suppress
 from functools import partial
 
-from labctl.config.topology import traits
+from labctl.config.capabilities import LocalServers, VirtualTime, has
 from labctl.errors import LabError
 from labctl.runtimes.base import UP, Runtime
 
@@ -22,7 +22,7 @@ def batches(runtime: Runtime, sids: Sequence[int]) -> list[Sequence[int]]:
     Simulated nodes go one by one. They cannot run in between, and stored runs depend
     on the order of their events.
     """
-    if traits(runtime.name).virtual_time:
+    if has(runtime.name, VirtualTime):
         return [[sid] for sid in sids]
     return [sids] if sids else []
 
@@ -31,7 +31,7 @@ def for_each_node(
     runtime: Runtime, action: Callable[[int], object], sids: Sequence[int]
 ) -> None:
     """Run an action for each node, side by side on an engine; raise the first error."""
-    if traits(runtime.name).local or len(sids) < 2:
+    if has(runtime.name, LocalServers) or len(sids) < 2:
         for sid in sids:
             action(sid)
         return

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING
 
 from labctl.api.connection import Host, shared_host
 from labctl.api.lab import Lab, Nodes, Settings
+from labctl.config.capabilities import OwnBridge, has
 from labctl.console.values import Change
 from labctl.errors import CONFLICT, USAGE, LabError
 from labctl.i18n.text import CHINESE, ENGLISH, Text, text
@@ -112,7 +113,7 @@ class ZooKeeperLab(Lab):
     @property
     def network(self) -> str:
         """The Docker network, on which servers are `n1`, `n2`, … at port 2181."""
-        assert self._options["runtime"] == "docker", "processes have none"
+        assert has(self._options["runtime"], OwnBridge), "processes have none"
         return str(self._request("network"))
 
     @property
@@ -144,7 +145,7 @@ class ZooKeeperLab(Lab):
 
     def _start(self) -> None:
         self._host = shared_host()
-        if self._options["runtime"] == "docker":
+        if has(self._options["runtime"], OwnBridge):
             self._request("use_reaper")
         self._bring_up(language(), getattr(sys.stdout, "encoding", None) or "utf-8")
         self._request("trace_clients")

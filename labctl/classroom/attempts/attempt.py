@@ -53,7 +53,7 @@ from labctl.classroom.journal import (
     with_seal,
 )
 from labctl.classroom.scoring.marking import Marks, mark
-from labctl.config.topology import traits
+from labctl.config.capabilities import VirtualTime, has
 from labctl.console.console import Console
 from labctl.errors import CONFLICT, NO_MATCH, LabError
 from labctl.events.lab_events import ClientDid, LabOpened
@@ -432,9 +432,7 @@ def allow_for_clock_change(attempt: Attempt) -> None:
 
 def _has_virtual_time(attempt: Attempt) -> bool:
     folder = lab_folder(attempt.lab)
-    return (
-        simulated(folder) if folder.exists() else traits(default_runtime()).virtual_time
-    )
+    return simulated(folder) if folder.exists() else has(default_runtime(), VirtualTime)
 
 
 def _clock_offset_ms(attempt: Attempt) -> float:
@@ -586,7 +584,7 @@ def _delayed(recording: Sequence[Record], offset_ms: float) -> Iterator[Record]:
     for record in recording:
         event = record.event
         if isinstance(event, LabOpened):
-            delay_ms = 0 if traits(event.runtime).virtual_time else offset_ms
+            delay_ms = 0 if has(event.runtime, VirtualTime) else offset_ms
         elif isinstance(event, ClientDid):
             event = event._replace(began_ms=event.began_ms + delay_ms)
         yield record._replace(at_ms=record.at_ms + delay_ms, event=event)
@@ -654,6 +652,6 @@ def _ended_during(attempt: Attempt, run: Recording, path: Path) -> bool:
     if attempt.earlier_runs is not None:
         return run_id(path) not in attempt.earlier_runs
     first = run.records[0].event
-    if isinstance(first, LabOpened) and traits(first.runtime).virtual_time:
+    if isinstance(first, LabOpened) and has(first.runtime, VirtualTime):
         return saved_at_ms(path) >= attempt.began_ms  # its events have their own clock
     return run.records[-1].at_ms >= attempt.began_ms

@@ -12,7 +12,7 @@ from labctl.classroom.journal import (
     StepRetried,
     events_of,
 )
-from labctl.config.topology import traits
+from labctl.config.capabilities import VirtualTime, has
 from labctl.events.lab_events import LabOpened
 from labctl.i18n.text import Text
 from node.events import encode
@@ -61,7 +61,7 @@ def fingerprints(submission: Submission) -> frozenset[str]:
         if (
             has_begun
             and isinstance(record.event, LabOpened)
-            and not traits(record.event.runtime).virtual_time
+            and not has(record.event.runtime, VirtualTime)
         ):
             digests.add(f"{record.id} {record.at_ms}")
     return frozenset(f"{submission.exercise} {value}" for value in digests)

@@ -4,10 +4,11 @@ from collections.abc import Collection, Iterator
 from itertools import chain
 from pathlib import Path
 
+from labctl.config.capabilities import Adopted, LocalServers, has
 from labctl.config.server_config import by_trust, may_be_same_host, odd_nodes
 from labctl.config.server_files import ServerFiles
 from labctl.config.starts import read_starts, started_configs
-from labctl.config.topology import COMPOSE, Topology, traits
+from labctl.config.topology import Topology
 from labctl.diagnosis.doctor.checks.ensemble import check_ensemble, compare_configs
 from labctl.diagnosis.doctor.finding import FIX, JAVA_ONLY, Finding
 from labctl.diagnosis.doctor.forms import zoo_cfg
@@ -85,8 +86,8 @@ def _server(topology: Topology, sid: int, files: ServerFiles) -> Server:
     if files.myid.text:
         server.id_source = IdSource.LITERAL
         server.id_text = Located(files.myid.text, f"{name}/myid")
-    server.isolated = not traits(topology.runtime).local
-    if server.isolated and topology.runtime != COMPOSE:
+    server.isolated = not has(topology.runtime, LocalServers)
+    if server.isolated and not has(topology.runtime, Adopted):
         server.names = _names(topology, sid)
         server.neighbours = {
             n for peer in topology.sids for n in _names(topology, peer)

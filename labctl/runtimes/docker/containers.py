@@ -16,7 +16,7 @@ from typing import Any
 from docker.models.containers import Container
 
 from labctl.config import config_files
-from labctl.config.capabilities import Impairments, PreparedStarts
+from labctl.config.capabilities import DockerCapabilities, Impairments
 from labctl.config.fault_ledger import environment as lab_environment
 from labctl.config.lab_configs import config_bytes, config_text
 from labctl.config.server_files import ServerFiles
@@ -50,7 +50,7 @@ _SAVED_CONF = "conf.tar"  # in the node's folder
 _CREATING_MAX = 8  # containers at once; the SDK keeps ten connections
 
 
-class DockerRuntime(EngineRuntime, PreparedStarts):
+class DockerRuntime(EngineRuntime, DockerCapabilities):
     """One lab's nodes as containers on a Docker engine."""
 
     driver = "bridge"

@@ -17,8 +17,6 @@ from docker.models.volumes import Volume
 
 from labctl.config import config_files
 from labctl.config.capabilities import (
-    ContainerControl,
-    EngineProvisioning,
     Impairments,
     Sighting,
 )
@@ -54,7 +52,7 @@ from labctl.system.atomic import write_atomically
 CHOSEN_IMAGE_FILE = "image-name"  # in the lab's folder
 
 
-class EngineRuntime(RemoteRuntime, EngineProvisioning, ContainerControl):
+class EngineRuntime(RemoteRuntime):
     """A lab whose resources labctl creates through a Docker engine."""
 
     driver: str  # of its network

@@ -30,7 +30,7 @@ from docker.types import (
 )
 
 from labctl.config import config_files
-from labctl.config.capabilities import Impairments, SeveralHosts
+from labctl.config.capabilities import Impairments, SwarmCapabilities
 from labctl.config.fault_ledger import environment as lab_environment
 from labctl.config.lab_configs import config_bytes, config_text
 from labctl.config.server_files import ServerFiles
@@ -116,7 +116,7 @@ def _restart_policy() -> RestartPolicy:
     return RestartPolicy("on-failure", delay=_RESTART_DELAY_NS)
 
 
-class SwarmRuntime(EngineRuntime, SeveralHosts):
+class SwarmRuntime(EngineRuntime, SwarmCapabilities):
     """One lab's nodes as services of the swarm that the engine manages."""
 
     driver = "overlay"

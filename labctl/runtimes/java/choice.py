@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from contextlib import closing
 from typing import NamedTuple
 
+from labctl.config.capabilities import HostProcesses, JavaServers, has
 from labctl.config.selectors import SelectableNode, select
 from labctl.config.topology import JAVA, PYTHON, Node, Topology
 from labctl.errors import ENVIRONMENT, USAGE, LabError
@@ -62,7 +63,7 @@ def assign(topology: Topology, sids: Sequence[int], choice: Choice) -> Topology:
     def changed(node: Node) -> Node:
         if choice.impl == PYTHON:
             return node._replace(impl=PYTHON)
-        if topology.runtime not in ("process", "docker"):
+        if not has(topology.runtime, JavaServers):
             raise LabError.of("impl.runtime", USAGE, runtime=topology.runtime)
         name = locate(choice.distribution or node.distribution or default)
         _check(topology, name)
@@ -74,7 +75,7 @@ def assign(topology: Topology, sids: Sequence[int], choice: Choice) -> Topology:
 
 def _check(topology: Topology, name: str) -> None:
     """Refuse a distribution that this lab's runtime cannot start."""
-    if topology.runtime == "process":
+    if has(topology.runtime, HostProcesses):
         if is_image(name):
             raise LabError.of("impl.no-folder", USAGE, name=name)
     elif is_image(name):

@@ -3,9 +3,9 @@
 from collections.abc import Callable, Iterable
 from functools import partial
 
+from labctl.config.capabilities import Containers, VirtualTime, has
 from labctl.config.server_config import ServerConfig
 from labctl.config.starts import read_starts
-from labctl.config.topology import traits
 from labctl.events.recorder import FILE
 from labctl.events.signatures import signed_by
 from labctl.runtimes.base import LineTail, Runtime
@@ -47,7 +47,7 @@ class EventTail:
 
 def has_run_java(runtime: Runtime, sid: int) -> bool:
     """Return whether a node is a Java server, or was one before a `swap`."""
-    if traits(runtime.name).virtual_time:
+    if has(runtime.name, VirtualTime):
         return False  # only our own server can be simulated
     return sid in runtime.topology.java or (runtime.node_folder(sid) / "java").exists()
 
@@ -68,7 +68,7 @@ def history(runtime: Runtime, sid: int) -> list[str]:
         lines, tail = runtime.log(sid, last=_LOG_LINES_MAX)
         tail.close()
         old_log_path = runtime.node_folder(sid) / "node.log"  # of replaced containers
-        if runtime.name == "docker" and old_log_path.exists():
+        if has(runtime.name, Containers) and old_log_path.exists():
             lines[:0] = old_log_path.read_text("utf-8", "replace").splitlines()
         events += _translator(runtime, sid)(lines)
     return to_local_time(runtime, events)

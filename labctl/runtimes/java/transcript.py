@@ -11,6 +11,7 @@ from collections.abc import Callable, Iterable
 from datetime import datetime
 from typing import Any
 
+from labctl.config.capabilities import HostProcesses, has
 from labctl.config.server_config import ServerConfig
 from labctl.config.topology import INIT_LIMIT, SYNC_LIMIT, TICK_MS, Topology
 from labctl.events.ballots import NO_VOTE, Ballot
@@ -315,7 +316,7 @@ class _Boot:
     # --- a learner ------------------------------------------------------------
 
     def dialed(self, host: str, address: str, port: str) -> None:
-        is_local = self.topology.runtime == "process"
+        is_local = has(self.topology.runtime, HostProcesses)
         for sid, member in self.config.members.items():
             if member.quorum_port == int(port) if is_local else host == member.host:
                 self.leader = sid

@@ -15,7 +15,9 @@ from functools import partial
 from pathlib import Path
 
 from labctl.config import config_files
-from labctl.config.capabilities import MovableServers, Provisioning
+from labctl.config.capabilities import (
+    KubernetesCapabilities,
+)
 from labctl.config.fault_ledger import environment as lab_environment
 from labctl.config.server_files import ServerFiles
 from labctl.config.topology import Topology, to_json
@@ -88,7 +90,7 @@ def cluster_image() -> str:
     return os.environ.get("LABCTL_IMAGE", "").strip() or config_files.IMAGE
 
 
-class KubernetesRuntime(RemoteRuntime, Provisioning, MovableServers):
+class KubernetesRuntime(RemoteRuntime, KubernetesCapabilities):
     """One lab's nodes as pods in a namespace of a cluster."""
 
     output: PodOutput

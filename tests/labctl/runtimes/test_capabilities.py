@@ -1,11 +1,11 @@
-"""The runtimes have the capabilities that their table lists, and no silent defaults."""
+"""Each runtime implements exactly the capabilities that it declares."""
 
 import inspect
-import re
 
 import pytest
 
 from labctl.config import capabilities
+from labctl.config.capabilities import RUNTIMES, Capability, has
 from labctl.runtimes.docker.compose import ComposeRuntime
 from labctl.runtimes.docker.containers import DockerRuntime
 from labctl.runtimes.docker.swarm import SwarmRuntime
@@ -13,7 +13,7 @@ from labctl.runtimes.kubernetes.pods import KubernetesRuntime
 from labctl.runtimes.process import ProcessRuntime
 from labctl.runtimes.sim import SimRuntime
 
-RUNTIMES = {
+IMPLEMENTATIONS = {
     "process": ProcessRuntime,
     "sim": SimRuntime,
     "docker": DockerRuntime,
@@ -24,24 +24,30 @@ RUNTIMES = {
 CAPABILITIES = [
     kind
     for _, kind in inspect.getmembers(capabilities, inspect.isclass)
-    if kind.__module__ == capabilities.__name__
+    if issubclass(kind, Capability) and kind not in RUNTIMES.values()
 ]
 
 
 @pytest.mark.parametrize("capability", CAPABILITIES)
-def test_capability_is_abstract_and_listed_with_its_runtimes(capability):
+def test_capability_has_no_default_methods(capability):
     own_methods = {name for name in vars(capability) if not name.startswith("_")}
     assert own_methods <= capability.__abstractmethods__
-    lines = capabilities.__doc__.splitlines()
-    (header,) = (line for line in lines if "process  sim" in line)
-    (row,) = (line for line in lines if line.split()[:1] == [capability.__name__])
-    columns = re.finditer(r"\w+", header)
-    listed = {name[0] for name in columns if "x" in row[name.start() : name.end()]}
-    assert listed == {n for n, kind in RUNTIMES.items() if issubclass(kind, capability)}
 
 
-@pytest.mark.parametrize("runtime", RUNTIMES.values())
-def test_runtime_is_complete_and_either_makes_or_adopts_its_servers(runtime):
+@pytest.mark.parametrize("name", RUNTIMES)
+def test_implementation_is_complete_and_agrees_with_its_declaration(name):
+    runtime = IMPLEMENTATIONS[name]
     assert not inspect.isabstract(runtime)
-    is_adopted = issubclass(runtime, capabilities.Adopted)
-    assert issubclass(runtime, capabilities.Provisioning) != is_adopted
+    inherited = {kind for kind in CAPABILITIES if issubclass(runtime, kind)}
+    assert inherited == {kind for kind in CAPABILITIES if has(name, kind)}
+
+
+@pytest.mark.parametrize("name", RUNTIMES)
+def test_runtime_declares_who_makes_its_servers_and_where_they_run(name):
+    assert has(name, capabilities.Provisioning) != has(name, capabilities.Adopted)
+    assert has(name, capabilities.LocalServers) != has(name, capabilities.Containers)
+
+
+@pytest.mark.parametrize("name", [None, "", "auto"])
+def test_unchosen_runtime_has_no_capability(name):
+    assert not any(has(name, kind) for kind in CAPABILITIES)
