@@ -14,7 +14,7 @@ from typing import Any, cast
 
 from docker.models.containers import Container
 
-from labctl.config.capabilities import Adopted, ContainerControl, Impairments, Sighting
+from labctl.config.capabilities import ComposeCapabilities, Impairments, Sighting
 from labctl.config.server_files import ServerFiles, read_server_files
 from labctl.config.topology import DOCKER_RUN, Node, Topology
 from labctl.errors import CONFLICT, LabError
@@ -58,7 +58,7 @@ _ENDING = ("stop", "kill", "restart", "crash", "exit")
 _WITHOUT_TOKEN = (*_STARTING, *"stop kill pause resume do send heal".split())
 
 
-class ComposeRuntime(RemoteRuntime, Adopted, ContainerControl):
+class ComposeRuntime(RemoteRuntime, ComposeCapabilities):
     """One lab's nodes as the containers of a Compose project."""
 
     def __init__(self, topology: Topology, folder: Path) -> None:
