@@ -181,10 +181,7 @@ class ClusterState(NamedTuple):
 def _as_server(peer: NodeState, cluster: ClusterState) -> Server:
     faults = cluster.faults
     vote = peer.ballots.vote
-    syncs_allowed = 0
-    for fault in faults.values():  # as in the server, the last one sets the count
-        if isinstance(fault.what, FullDisk) and peer.sid in fault.nodes:
-            syncs_allowed = fault.what.after_syncs
+    syncs_allowed = lab_events.syncs_allowed(faults.values(), peer.sid)
     return Server(
         sid=peer.sid,
         up=peer.up,

@@ -5,6 +5,7 @@ you cut this link". Their records have node 0, which may also be a server's id:
 `reporter_of` tells the two apart.
 """
 
+from collections.abc import Iterable
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from labctl.events.fault_kinds import FaultKind, Unplug, read_fault
@@ -193,6 +194,16 @@ def network_fault(sid: int, peers: tuple[int, ...], host: str = "") -> FaultSet:
     return FaultSet(
         f"{_NETWORK_FAULT}{sid}", Unplug.kind, (sid,), tuple(links), host, 0
     )
+
+
+def syncs_allowed(faults: Iterable[FaultSet], sid: int) -> int:
+    """Return after how many syncs a node's writes fail; its newest fault decides."""
+    allowed = 0
+    for fault in faults:
+        syncs = fault.what.effect.syncs_until_full
+        if syncs is not None and sid in fault.nodes:
+            allowed = syncs
+    return allowed
 
 
 def disconnected_node(event: object) -> int | None:

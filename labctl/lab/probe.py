@@ -42,7 +42,7 @@ class NodeAnswer(NamedTuple):
     stepping: bool = False  # its messages wait for somebody to deliver them
     groups: str = ""  # the lines group.N and weight.N, if votes count by groups
     vote: int | None = None
-    syncs_left: int = 0  # until a disk fault fills its disk
+    syncs_left: int | None = None  # until a fault fills its disk; None: it does not say
     lost: tuple[Loss, ...] = ()
     uncommitted: int = 0
     diverged_at: int | None = None  # since this zxid, its digest is not the leader's
@@ -89,6 +89,7 @@ def _parse(document: dict[str, Any]) -> NodeAnswer:
     uncommitted = count_uncommitted(int(document.get("logged_zxid", last)), last)
     if not counter_of(last):  # a leader's mark for its new epoch: no transaction yet
         last = int(document["logged_zxid"])
+    syncs_left = document.get("syncs_until_full")  # since 0.5.0
     return NodeAnswer(
         lab=str(document["lab"]),
         node=int(document["node"]),
@@ -105,7 +106,7 @@ def _parse(document: dict[str, Any]) -> NodeAnswer:
         stepping=bool(document.get("stepping")),
         groups=str(document.get("groups") or ""),
         vote=int(document["vote"]["leader"]) if document.get("vote") else None,
-        syncs_left=int(document.get("syncs_until_full") or 0),
+        syncs_left=None if syncs_left is None else int(syncs_left),
         lost=tuple(Loss(*fields) for fields in document.get("lost", ())),
         uncommitted=uncommitted,
         diverged_at=document.get("diverged_at"),

@@ -18,7 +18,12 @@ from labctl.config.starts import started_configs
 from labctl.config.topology import DOCKER_RUN, Node, Topology
 from labctl.console.results import NodeStatus, Status
 from labctl.events.fault_kinds import LINK_FAULTS
-from labctl.events.lab_events import FaultSet, QuorumRuleChanged, network_fault
+from labctl.events.lab_events import (
+    FaultSet,
+    QuorumRuleChanged,
+    network_fault,
+    syncs_allowed,
+)
 from labctl.events.quorum import Quorum, most_common
 from labctl.events.states import FOLLOWING, LEADING, LOOKING, OBSERVING, STANDALONE
 from labctl.events.verdict import Server, Verdict, decide, node_with_id
@@ -292,6 +297,9 @@ def _as_server(view: NodeView) -> Server:
     )
     if view.answer is None:
         return server
+    syncs_left = view.answer.syncs_left
+    if syncs_left is None:  # it still runs, so none of its writes has failed
+        syncs_left = syncs_allowed(view.faults, view.node.sid)
     return server._replace(
         state=view.answer.state,
         serving=view.answer.serving,
@@ -300,7 +308,7 @@ def _as_server(view: NodeView) -> Server:
         vote=view.answer.vote,
         answers=not view.is_silent,
         withholding=view.withholding,
-        syncs_left=view.answer.syncs_left,
+        syncs_left=syncs_left,
         lost=view.answer.lost,
         uncommitted=view.answer.uncommitted,
     )
