@@ -11,6 +11,7 @@ from labctl.console.progress import print_progress
 from labctl.events.lab_events import LabOpened
 from labctl.lab.open_lab import OpenLab
 from labctl.runtimes import servers
+from labctl.system import clock
 
 
 def prepare(lab: OpenLab, sids: Sequence[int], *, fresh: bool, together: bool) -> None:
@@ -18,7 +19,7 @@ def prepare(lab: OpenLab, sids: Sequence[int], *, fresh: bool, together: bool) -
     topology = lab.topology
     if fresh:
         plans.save(topology, lab.folder)
-        settings = custom_settings(topology, lab.folder)
+        settings = _settings_to_record(lab)
         lab.record_event(
             LabOpened(topology.voters, topology.observers, topology.runtime, settings)
         )
@@ -32,6 +33,13 @@ def prepare(lab: OpenLab, sids: Sequence[int], *, fresh: bool, together: bool) -
             if _is_config_outdated(lab, sid, fresh=fresh):
                 servers.configure(lab.runtime, sid)
         print_progress(lab.runtime.create(), lab.console)
+
+
+def _settings_to_record(lab: OpenLab) -> tuple[str, ...]:
+    virtual_clock = clock.current_virtual()
+    if virtual_clock and virtual_clock.omits_settings:
+        return ()
+    return custom_settings(lab.topology, lab.folder)
 
 
 def _is_config_outdated(lab: OpenLab, sid: int, *, fresh: bool) -> bool:

@@ -27,7 +27,8 @@ FORMAT_VERSION = 4
 EXPIRY_MARKER = "# fails on expiry"
 # The format that each marker needs.
 _MARKER_VERSIONS = {EXPIRY_MARKER: 2, revision.MARKERS[2]: 3, revision.MARKERS[3]: 4}
-_ELECTION_VERSION = 4
+_ELECTION_VERSION = _OMITTED_SETTINGS_VERSION = 4
+_RELEASES_WITHOUT_SETTINGS = ("0.1.", "0.2.", "0.3.", "0.4.")
 _EVENTS_SETTING = re.compile(
     r"^quorumlab\.events=(.+)[/\\]n\d+[/\\]events\.jsonl", re.MULTILINE
 )
@@ -52,6 +53,15 @@ class Script(NamedTuple):
     version: str = ""  # of the labctl that made the digests
     commands: tuple[ScriptEntry, ...] = ()
     rules: str = ""  # of `up --rules`: see `labctl.config.code_store`
+    # Its first run recorded no `LabOpened.custom_settings`. A replay must not add them,
+    # or an exercise would reject the lab that it had accepted.
+    omits_settings: bool = False
+
+    @property
+    def my_ids(self) -> dict[str, str]:
+        """The last stored text of each myid, by its path in the lab."""
+        files = (file for entry in self.commands for file in entry.files.items())
+        return {name: text for name, text in files if name.endswith("/myid")}
 
     @property
     def elections(self) -> set[str]:
@@ -106,6 +116,8 @@ def read_script(folder: Path) -> Script:
         for entry in document.pop("verbs"):
             entry["files"] = relocated(entry.get("files", {}), folder)
             commands.append(ScriptEntry(tuple(entry.pop("words")), **entry))
+        if document.get("version", "").startswith(_RELEASES_WITHOUT_SETTINGS):
+            document["omits_settings"] = True
         return Script(**document, commands=tuple(commands))
     except (OSError, ValueError, KeyError, TypeError, AttributeError) as error:
         raise LabError.of(
@@ -122,12 +134,15 @@ def write_script(folder: Path, script: Script) -> None:
     ]
     if script.elections:
         versions.append(_ELECTION_VERSION)
+    if script.omits_settings:
+        versions.append(_OMITTED_SETTINGS_VERSION)
     document: dict[str, Any] = {"v": max(versions, default=1), **script._asdict()}
     document["verbs"] = [entry._asdict() for entry in document.pop("commands")]
     for entry in document["verbs"]:
         entry["words"] = entry.pop("args")
-    if not script.rules:
-        del document["rules"]  # earlier releases can then read the script
+    for field in ("rules", "omits_settings"):
+        if not document[field]:
+            del document[field]  # earlier releases can then read the script
     write_atomically(folder / SCRIPT_FILE, json.dumps(document).encode())
 
 

@@ -119,7 +119,7 @@ class Simulation:
         console: Console,
     ) -> int:
         """Restore the lab from a script, run a command, and return its exit code."""
-        edits = self._cfg_edits()
+        edits = self._cfg_edits(script)
         is_new = not (self.folder / "lab.json").exists()
         with self._patched_servers(script):
             with ExitStack() as stack:
@@ -199,7 +199,9 @@ class Simulation:
 
     def cache_checkpoint(self) -> None:
         """Cache a checkpoint in memory, unless the lab's files were edited."""
-        if self.machine is not None and self.script.commands and not self._cfg_edits():
+        if self.machine is None or not self.script.commands:
+            return
+        if not self._cfg_edits(self.script):
             with self._patched_servers(self.script):
                 self.cache.save(self.folder, self.script, self.machine)
 
@@ -290,6 +292,7 @@ class Simulation:
         began_s = machine.now_s
         machine.deadline_s = began_s + self.limit_s
         virtual_clock = clock.VirtualClock(machine, is_replay=is_replay)
+        virtual_clock.omits_settings = self.script.omits_settings
         outcome: int | LabError
         with clock.use_clock(virtual_clock):
             try:
@@ -421,11 +424,12 @@ class Simulation:
             if loaded_source_ns() < last_edit_ns():  # an edit during the command
                 os.utime(self.folder / CACHED_STATUS_FILE, ns=(loaded_source_ns(),) * 2)
 
-    def _cfg_edits(self) -> dict[str, str]:
+    def _cfg_edits(self, script: Script) -> dict[str, str]:
         """Return each zoo.cfg and myid that was edited since the last command."""
         if (self.folder / BUSY_MARKER).exists():
             return {}
-        known = read_cached_status(self.folder).configs
+        # The cached status of a release up to 0.5.0 has no myid.
+        known = {**script.my_ids, **read_cached_status(self.folder).configs}
         configs = texts(self.folder, *CONFIG_GLOBS).items()
         edits = {name: text for name, text in configs if known.get(name, text) != text}
         return relocated(edits, self.folder)

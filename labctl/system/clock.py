@@ -81,6 +81,7 @@ class VirtualClock(Clock):
     def __init__(self, machine: "VirtualMachine", *, is_replay: bool = False) -> None:
         self.machine = machine
         self.is_replay = is_replay
+        self.omits_settings = False  # see `Script.omits_settings`
         self.input_lines: list[str] = []
         self.files: dict[str, str] = {}
 
