@@ -9,6 +9,7 @@ from labctl.config.starts import last_start, started_configs
 from labctl.errors import USAGE, LabError
 from labctl.events.lab_events import ConfigEdited
 from labctl.i18n.text import Text
+from labctl.lab.earlier_starts import generated_config
 from labctl.lab.monitor import EventMonitor
 from labctl.lab.next_start import next_files, record_starts
 from labctl.lab.open_lab import OpenLab
@@ -62,7 +63,8 @@ def _check_usable(lab: OpenLab, sid: int, files: ServerFiles) -> None:
 def announce_starts(lab: OpenLab, monitor: EventMonitor, sids: Sequence[int]) -> None:
     """Record the files that these nodes start with; print edits and their problems."""
     files = review_edits(lab, sids)
-    was_new = not started_configs(lab.folder, lab.topology.sids)
+    running = [peer.sid for peer in monitor.cluster.peers.values() if peer.up]
+    was_new = not (running or started_configs(lab.folder, lab.topology.sids))
     were_alone = [sid for sid in sids if monitor.cluster.peers[sid].is_standalone]
     changed = record_starts(monitor, files, lab.command_id)
     _print_edits(lab, changed)
@@ -71,7 +73,6 @@ def announce_starts(lab: OpenLab, monitor: EventMonitor, sids: Sequence[int]) ->
             lab.console.print(Text("edit.rejoins", {"sid": sid}))
     # The files of a new lab were checked by `up`.
     if changed or (monitor.cluster.odd and not was_new):
-        running = [peer.sid for peer in monitor.cluster.peers.values() if peer.up]
         for line in problems_of(lab, [*running, *sids]):
             lab.console.print(line)
 
@@ -115,7 +116,9 @@ def _rescue_container_edits(
         if start and _lacks_edit(inside, start.copy, copy):
             key = "edit.unread.dynamic" if lab.topology.dynamic else "edit.unread"
             yield Text(key, params)
-    elif start is None or start.copy != text:
+        return
+    given = start.copy if start else generated_config(lab.runtime, sid)
+    if text != given:
         kept = path.with_name("zoo.cfg.container")
         write_atomically(kept, text.encode())
         yield Text("edit.kept", {**params, "kept": kept})
