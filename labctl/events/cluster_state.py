@@ -364,7 +364,7 @@ def _track_syncs(
         case fault_events.NodeFaultSet(action=FullDisk.action):
             return peer._replace(syncs=0)
         case events.TxnsLogged() | events.EpochAccepted() | events.EpochSaved() if any(
-            isinstance(fault.what, FullDisk) for fault in faults
+            fault.what.effect.fails_writes for fault in faults
         ):
             return peer._replace(syncs=peer.syncs + getattr(event, "txns", 1))
         case _:

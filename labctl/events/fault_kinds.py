@@ -1,6 +1,6 @@
 """Every kind of fault: its parameters, its effect, and how it is set and lifted.
 
-The verdict knows a fault only by its `effect`, which each kind must declare.
+The lab knows what a fault does only by its `effect`, which each kind must declare.
 Recordings, ledgers and servers store a fault as its `kind` and `detail`. Those two are
 released formats, and `read_fault` is the only function that turns them into a value.
 """
@@ -33,10 +33,16 @@ class Effect(NamedTuple):
     loses: str = ""  # this type of message is dropped
     latency_ms: int = 0  # of each message
     fsync_ms: int = 0  # added to each sync
-    syncs_until_full: int | None = None  # after these, a write ends the server
+    # After this many syncs a write fails, for whatever reason, and ends the server.
+    syncs_until_full: int | None = None
     starves: bool = False  # the server is slower, by an unknown amount
     freezes: bool = False  # the server does nothing at all
     hinders_clients: bool = False  # every client's writes, or their replies
+
+    @property
+    def fails_writes(self) -> bool:
+        """Whether the disk refuses writes, now or later."""
+        return self.syncs_until_full is not None
 
     def stops(self, message: str) -> bool:
         """Return whether no message of this type gets through."""
@@ -57,6 +63,7 @@ class FaultKind(ABC):
 
     carrier: ClassVar[str]
     command: ClassVar[str]  # the one that sets it
+    overlap: ClassVar[str] = ""  # how two on one node combine: sum | newest | lowest
 
     @property
     @abstractmethod
@@ -77,6 +84,11 @@ class FaultKind(ABC):
     def options(self) -> tuple[str, ...]:
         """Its parameters on the command line, each option joined with its value."""
         return ()
+
+    @property
+    def server_fields(self) -> dict[str, object]:
+        """Its parameters in the command for a server."""
+        return {}
 
     def __str__(self) -> str:
         return f"{self.kind} {self.detail}".strip()
@@ -145,6 +157,10 @@ class Hold(LinkFault):
     command = "hold"
 
     @property
+    def server_fields(self) -> dict[str, object]:
+        return {"from_type": self.from_type}
+
+    @property
     def effect(self) -> Effect:
         return Effect(holds_from=self.from_type or EVERY_MESSAGE)
 
@@ -164,6 +180,10 @@ class Delay(LinkFault):
     ms: int
     jitter_ms: int = 0
     command = "delay"
+
+    @property
+    def server_fields(self) -> dict[str, object]:
+        return {"delay_ms": self.ms, "jitter_ms": self.jitter_ms}
 
     @property
     def effect(self) -> Effect:
@@ -188,6 +208,10 @@ class Lose(LinkFault):
     times: int = 1
     command = "cut"
     kind = "lose"
+
+    @property
+    def server_fields(self) -> dict[str, object]:
+        return {"from_type": self.message, "times": self.times}
 
     @property
     def effect(self) -> Effect:
@@ -220,6 +244,11 @@ class SlowDisk(NodeFault):
 
     ms: int
     action = "fsync-delay"
+    overlap = "sum"
+
+    @property
+    def server_fields(self) -> dict[str, object]:
+        return {"ms": self.ms}
 
     @property
     def effect(self) -> Effect:
@@ -240,6 +269,12 @@ class FullDisk(NodeFault):
 
     after_syncs: int = 0
     action = "full"
+    overlap = "newest"
+
+    @property
+    def server_fields(self) -> dict[str, object]:
+        # Older servers refuse the field.
+        return {"after_syncs": self.after_syncs} if self.after_syncs else {}
 
     @property
     def effect(self) -> Effect:
@@ -271,7 +306,12 @@ class ClockSkew(NodeFault):
     offset_ms: int
     command = "clock"
     action = "clock"
+    overlap = "sum"
     effect = Effect()
+
+    @property
+    def server_fields(self) -> dict[str, object]:
+        return {"ms": self.offset_ms}
 
     @property
     def detail(self) -> str:
@@ -290,6 +330,7 @@ class Limit(FaultKind):
     cpus: float  # 0.5: half of one
     carrier = CONTAINER_FAULTS
     command = "limit"
+    overlap = "lowest"
     effect = Effect(starves=True)
 
     @property

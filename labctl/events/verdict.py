@@ -454,11 +454,11 @@ class _Ensemble:
         return causes if total_ms >= self.limit_ms else []
 
     def _filling(self, sid: int) -> list[FaultSet]:
-        """Return the faults that leave this voter no space for its next write."""
+        """Return the faults that make this voter's next disk write fail."""
         server = self.voters[sid]
         if server.up and server.syncs_left > 0:
             return []
-        disks = (f for f in self.faults if f.what.effect.syncs_until_full is not None)
+        disks = (f for f in self.faults if f.what.effect.fails_writes)
         return [fault for fault in disks if sid in fault.nodes]
 
     def _keeping_out(self, leader: int, sid: int) -> list[FaultSet]:

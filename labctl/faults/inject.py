@@ -12,7 +12,7 @@ from labctl.config.capabilities import Adopted, ContainerControl, has
 from labctl.config.fault_ledger import Entry, Ledger
 from labctl.console.console import Console
 from labctl.errors import PARTLY, USAGE, AdminUnheard, LabError
-from labctl.events.fault_kinds import CONTAINER_FAULTS, Delay, Hold, LinkFault, Lose
+from labctl.events.fault_kinds import CONTAINER_FAULTS, LinkFault
 from labctl.events.lab_events import FaultHealed, FaultSet
 from labctl.faults.active import NETWORK, FaultRow, fault_rows
 from labctl.faults.grammar import Link
@@ -31,6 +31,7 @@ from labctl.system import clock
 from labctl.system.processes.spawn import spawn
 
 BodiesByNode = Mapping[int, list[dict[str, Any]]]  # the commands for each node
+_LINK_DEFAULTS = {"from_type": "", "delay_ms": 0, "jitter_ms": 0, "times": 1}
 
 
 class LinkFaultSpec(NamedTuple):
@@ -289,17 +290,13 @@ def heal_links(lab: OpenLab, links: Collection[Link]) -> None:
 def _link_commands(name: str, spec: LinkFaultSpec, java: Sequence[int]) -> BodiesByNode:
     commands: dict[int, list[dict[str, Any]]] = {}
     what = spec.what
-    delay = what if isinstance(what, Delay) else Delay(0)
-    from_type = what.from_type if isinstance(what, Hold) else what.effect.loses
     for sender, receiver in spec.links:
         command = {
             "id": f"{name}>{receiver}",
             "to": receiver,
             "action": what.action,
-            "from_type": from_type,
-            "delay_ms": delay.ms,
-            "jitter_ms": delay.jitter_ms,
-            "times": what.times if isinstance(what, Lose) else 1,
+            **_LINK_DEFAULTS,
+            **what.server_fields,
             "for_ms": spec.for_ms,
             "kind": what.kind,
             "detail": what.detail[:100],

@@ -7,7 +7,7 @@ from typing import Any
 
 from labctl.config.server_config import STANDALONE_ROLE
 from labctl.errors import CONFLICT, USAGE, LabError
-from labctl.events.fault_kinds import ClockSkew, Limit, NodeFault
+from labctl.events.fault_kinds import Limit, NodeFault
 from labctl.events.lab_events import FaultSet, NodeEnded, NodeWiped
 from labctl.events.quorum import Quorum
 from labctl.faults.inject import inject, next_fault_id
@@ -41,11 +41,8 @@ def set_node_fault(
     lab.topology.require_python(sids, fault.kind)
     name = next_fault_id(lab)
     event = FaultSet(name, fault.kind, tuple(sids), (), fault.detail, for_ms)
-    ms = fault.offset_ms if isinstance(fault, ClockSkew) else fault.effect.fsync_ms
-    body = {"id": name, "action": fault.action, "ms": ms, "for_ms": for_ms}
-    body |= {"kind": fault.kind, "detail": fault.detail}
-    if syncs := fault.effect.syncs_until_full:  # older nodes refuse the field
-        body["after_syncs"] = syncs
+    body = {"id": name, "action": fault.action, "ms": 0, "for_ms": for_ms}
+    body |= {"kind": fault.kind, "detail": fault.detail, **fault.server_fields}
     inject(lab, event, fault.carrier, {sid: [body] for sid in sids})
     lab.recorder.record(event)
     return name

@@ -7,21 +7,10 @@ from labctl.events.fault_kinds import (
     ALL_CLIENTS,
     EVERY_MESSAGE,
     ClientFault,
-    ClockSkew,
     Delay,
-    FullDisk,
-    Limit,
-    SlowDisk,
 )
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
-
-_NODE_RULES: dict[type, str] = {  # for two faults of one kind on one node
-    SlowDisk: "sum",
-    ClockSkew: "sum",
-    FullDisk: "newest",
-    Limit: "lowest",
-}
 
 
 def print_overlaps(lab: OpenLab, fault: str) -> None:
@@ -43,7 +32,7 @@ def _rule(new: Entry, old: Entry, sids: Collection[int]) -> str:
     if isinstance(new.what, Delay):
         return _delay_rule(new, old) if new.links(sids) & old.links(sids) else ""
     if type(new.what) is type(old.what) and new.commands.keys() & old.commands.keys():
-        return _NODE_RULES.get(type(new.what), "")
+        return new.what.overlap
     return ""
 
 

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from labctl.config.fault_ledger import Entry, Ledger
-from labctl.events.fault_kinds import CLIENT_FAULTS, LINK_FAULTS, FullDisk
+from labctl.events.fault_kinds import CLIENT_FAULTS, LINK_FAULTS
 from labctl.lab.admin import AdminClient
 
 
@@ -25,9 +25,9 @@ def remove_used_up(ledger: Ledger, admin: AdminClient) -> None:
 
 
 def full_disk(entries: Iterable[Entry], sid: int) -> str:
-    """Return the full-disk fault that keeps this node from starting, or ""."""
-    full_disks = (entry for entry in entries if isinstance(entry.what, FullDisk))
-    return next((entry.id for entry in full_disks if sid in entry.commands), "")
+    """Return the disk fault that keeps this node from starting, or ""."""
+    failing = (entry for entry in entries if entry.what.effect.fails_writes)
+    return next((entry.id for entry in failing if sid in entry.commands), "")
 
 
 def used_up_client_faults(listings: Iterable[Mapping[str, Any] | None]) -> set[str]:

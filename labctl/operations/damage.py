@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 
 from labctl.config.fault_ledger import Ledger
-from labctl.events.fault_kinds import FullDisk, NodeFault
+from labctl.events.fault_kinds import NodeFault
 from labctl.faults import node_faults
 from labctl.faults.active import blocked_links
 from labctl.faults.outcome import print_outcome, settle, skips_settling
@@ -39,7 +39,7 @@ def inject(lab: OpenLab, targets: Sequence[str], fault: NodeFault, for_ms: int) 
     """Inject a fault, narrate the nodes' reaction, and print what to expect."""
     views = lab.look()
     sids = lab.select(targets, views)
-    if isinstance(fault, FullDisk):
+    if fault.effect.fails_writes:
         check_command(lab.runtime, "exit", sids)
     lab.record_command(fault.kind, [*targets, fault.detail], sids)
     with lab.monitor() as monitor:

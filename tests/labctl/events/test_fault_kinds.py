@@ -7,7 +7,7 @@ import pytest
 from labctl.events import fault_kinds as kinds
 from labctl.events.fault_kinds import ClientFault, RequestFilter, read_fault
 
-STORED = [  # the texts that every release has written
+STORED = [  # examples of each kind; a released text must stay as it is
     ("cut", "", kinds.Cut()),
     ("partition", "1,2 / 3", kinds.Partition(((1, 2), (3,)))),
     ("unplug", "", kinds.Unplug()),
@@ -56,12 +56,14 @@ def declared_kinds(base=kinds.FaultKind):
 
 @pytest.mark.parametrize(("kind", "detail", "fault"), STORED)
 def test_stored_text_and_value_convert_into_each_other(kind, detail, fault):
-    assert read_fault(kind, detail) == fault
+    assert read_fault(kind, detail) == fault, "see _STORED_FORMS in fault_kinds.py"
     assert (fault.kind, fault.detail) == (kind, detail)
 
 
-def test_every_kind_has_a_stored_form():
-    assert {type(fault) for *_, fault in STORED} == set(declared_kinds())
+@pytest.mark.parametrize("kind", declared_kinds())
+def test_kind_has_an_example(kind):
+    examples = {type(fault) for *_, fault in STORED}
+    assert kind in examples, f"add {kind.__name__} to STORED in test_fault_kinds.py"
 
 
 @pytest.mark.parametrize(

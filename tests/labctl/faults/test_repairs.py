@@ -35,10 +35,10 @@ def status(box):
 @pytest.mark.parametrize(
     ("faults", "sentence"),
     [
-        ("disk 1,3 --full", "f1 (disk full) leaves no disk space on n1, n3"),
+        ("disk 1,3 --full", "f1 (disk full) makes disk writes fail on n1, n3"),
         (
             f"{NAMED_WRITE};disk 1,3 --full-after 1;{NAMED_WRITE}",
-            "leaves no disk space on n1, n3",
+            "makes disk writes fail on n1, n3",
         ),
         (
             "cut 2->* --lose PROPOSAL --count 9 --out-of-model",
