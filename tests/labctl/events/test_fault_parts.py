@@ -7,9 +7,11 @@ import pytest
 
 from labctl.commands import load
 from labctl.events import fault_kinds as kinds
+from labctl.events.lab_events import ClientDid
 from labctl.execution.declaration import all_commands
 from labctl.execution.recorded import invocation_of
 from labctl.execution.sandbox import Sandbox
+from labctl.faults.matrix import FAULT_SYMBOLS
 from labctl.i18n.text import CATALOG, Text, text
 from node.faults import client_fault, link_faults, node_faults
 from tests.labctl.events.test_fault_kinds import STORED
@@ -32,6 +34,7 @@ def each_example(*carriers, among=EXAMPLES):
 
 def text_keys(fault):
     """Yield the keys that the lab builds from a fault's kind, action and overlap."""
+    yield f"help.{fault.command}"
     if fault.carrier != kinds.CONTAINER_FAULTS:
         yield f"page.fault.{fault.kind}"
     if fault.overlap:
@@ -103,6 +106,12 @@ def test_server_knows_the_action(fault):
     assert fault.action in getattr(module, table), missing
 
 
+@each_example(kinds.LINK_FAULTS)
+def test_net_has_a_symbol_for_the_action(fault):
+    missing = f"add {fault.action!r} to FAULT_SYMBOLS in labctl/faults/matrix.py"
+    assert fault.action in FAULT_SYMBOLS, f"{missing}, and to the text net.legend"
+
+
 @pytest.mark.parametrize("kind", KINDS)
 def test_search_has_values_for_each_parameter(kind):
     missing = {field.name for field in fields(kind)} - {*PARAMETERS, "groups"}
@@ -115,18 +124,20 @@ def test_command_sets_the_fault_and_writes_fare_as_its_effect_says(fault):
 
         def ok(line):
             result = box.run(line)
-            assert result.code == 0, f"`labctl {line}` fails: {result.err}"
+            assert result.code == 0, f"`labctl {line}` fails: {result.err!r}"
             return result.out
 
         ok("up")
         ok(WRITE)  # opening its session is a write, too
-        ok(line_for_all_servers(fault))
+        ok(f"{line_for_all_servers(fault)} -v")
         status = json.loads(box.run("status --json").out)
         listed = [(row["kind"], row["detail"]) for row in status["faults"]]
         assert listed == [(fault.kind, fault.detail)], "the command sets another fault"
         ok("why")
         has_committed = box.run(WRITE).code == 0
-        assert has_committed == status["can_commit"], (
-            f"node/faults/ does not do what {type(fault).__name__}.effect declares"
-        )
-        ok("heal --all")
+        wrong = f"node/faults/ does not do what {type(fault).__name__}.effect declares"
+        assert has_committed == status["can_commit"], wrong
+        events = [record.event for record in box.records()]
+        write = [event for event in events if isinstance(event, ClientDid)][-1]
+        assert write.took_ms >= fault.effect.latency_ms + fault.effect.fsync_ms, wrong
+        ok("heal --all -v")
