@@ -224,6 +224,25 @@ def test_every_step_of_the_course_fits_a_small_laptop(browser, lang, url, tmp_pa
 
 
 @pytest.mark.full
+def test_chapter_and_experiment_do_not_replay_as_an_old_link_would(reader):
+    """In a link without markers, a client whose session has expired opens another."""
+    open_chapter(reader, "sessions", "what-a-master-must-do")
+    reader.run(STEP_BUTTON, 2)
+    assert "SESSION_EXPIRED" in shown_text(reader, "#stage")
+    reader.click("#aside")
+    assert "SESSION_EXPIRED" in shown_text(reader, "#stage")
+
+
+@pytest.mark.full
+def test_step_without_a_lab_runs_in_the_terminal(reader):
+    open_chapter(reader, "simulation", "exercise")
+    assert not is_shown(reader, "#stage")
+    reader.click(".evidence button", 1)
+    assert "no majority" in " ".join(reader.output.split())
+    assert is_shown(reader, "#screen")
+
+
+@pytest.mark.full
 def test_no_screen_scrolls_sideways_or_hides_a_story_at_1024(reader):
     reader.page.set_size(1024, 700)
     screens = ("course=a-write", "levels", "level=amnesia", "code=lock", "lab")

@@ -7,7 +7,7 @@ import { StepView } from "./chapter-step.js";
 import { addressOf, viewOf } from "./chapter-views.js";
 
 /** There the window scrolls instead of the chapter, and the stage stands in the text. */
-export const phone = matchMedia("(max-width: 860px)");
+export const phone = matchMedia("screen and (max-width: 860px)");
 const READING_LINE = 0.4; // of the visible text's height, from its top
 const SCROLL_SLACK_PX = 60;
 
