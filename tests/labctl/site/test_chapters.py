@@ -146,6 +146,10 @@ def test_pictures_show_the_run_that_prints_the_books_lines(name, tmp_path):
         def ask(target, **body):
             return json.loads(tab.ask(target, json.dumps(body)))
 
+        def history():
+            """Leave out the files: with `--dynamic`, they hold a random password."""
+            return [entry._replace(files={}) for entry in tab.box.commands]
+
         def run(commands):
             for command in commands:
                 result = ask("do", line=command.line, columns=200, forCard=True)
@@ -158,9 +162,9 @@ def test_pictures_show_the_run_that_prints_the_books_lines(name, tmp_path):
             if block.kind == "step" and block.link:
                 assert ask("follow", link=block.link, asTyped=True)["code"] == 0
                 run(block.setup + block.commands)
-                typed = tab.box.commands  # each with a digest of its events
+                typed = history()
                 ask("follow", link=item.pictures[block.result].link, asTyped=True)
-                assert tab.box.commands == typed
+                assert history() == typed
             elif block.kind == "prose":
                 for line in re.findall(r'"command" value="(.*?)"', block.html):
                     assert ask("do", line=unescape(line))["code"] == 0
