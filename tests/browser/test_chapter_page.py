@@ -175,6 +175,7 @@ def test_what_releases_stored_opens_at_its_section(reader):
     assert reader.texts(".saved-lab code") == ["status", "mine"]
 
 
+@pytest.mark.full
 def test_phone_has_the_picture_in_the_step_that_plays(url, tmp_path):
     width, height = VIEWPORT_SIZES["phone"]
     with open_reader("chromium", tmp_path) as reader:

@@ -13,8 +13,12 @@ from tests.docs.running import run_in_process
 from tests.support.goldens import is_rewriting
 from tools.harness import pages
 
+# Its long simulations take minutes, and the English page runs the same ones.
+SLOW_TRANSLATION = "docs/course/13-simulation.zh.md"
+
 
 @pytest.mark.slow
+@pytest.mark.full(in_system=sorted(set(pages.SIMULATED_PAGES) - {SLOW_TRANSLATION}))
 @pytest.mark.parametrize("page", pages.SIMULATED_PAGES)
 def test_docs_transcripts_match_the_exact_command_output(
     page: str, tmp_path: Path
