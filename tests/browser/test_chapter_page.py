@@ -212,6 +212,8 @@ def test_every_step_of_the_course_fits_a_small_laptop(browser, lang, url, tmp_pa
         for chapter in chapters(lang):
             steps = choices = 0
             for block in chapter.blocks:
+                if isinstance(block, Prediction | Step):
+                    reader.click("#name")  # two clicks on one spot are a double click
                 if isinstance(block, Prediction):
                     reader.click(".prediction button", choices + block.right)
                     choices += len(block.choices)
