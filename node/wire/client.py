@@ -23,7 +23,7 @@ from node.wire.jute import (
 
 
 class Op:
-    """The request types; negative ones never come from a client's header."""
+    """The request types; of the negative ones, a client sends only CLOSE_SESSION."""
 
     CREATE_SESSION = -10
     CLOSE_SESSION = -11

@@ -21,8 +21,8 @@ SHARED_NAMES = {"SYNC", "PING"}  # a request of a client, and a packet between s
 
 def test_opcodes_on_the_wire_page_match_the_code() -> None:
     page = (ROOT / "docs/design/protocol" / "wire.md").read_text(encoding="utf-8")
-    rows = re.findall(r"\| ([A-Z][A-Z0-9_]+) \| (\d+) ?(?=\|)", page)
-    assert len(rows) > 35
+    rows = re.findall(r"\| ([A-Z][A-Z0-9_]+) \| (-?\d+) ?(?=\|)", page)
+    assert {name for name, _ in rows} == {name for name in CODES if name.isupper()}
     for name, code in rows:
         known_codes = {
             CODES[name],
