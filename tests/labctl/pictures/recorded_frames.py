@@ -28,7 +28,10 @@ def check_frames(recording, *, has_planted_bug=False, is_complete=True):
         scene = entries.frames.scene
         if not has_planted_bug:
             _check_vote_caption(entry.get("caption"), scene)
+        peer = entries.state.peers.get(record.node)
         match record.event:
+            case _ if peer and peer.is_standalone:
+                pass  # its writes and its disk are not the ensemble's
             case LeaderEstablished(epoch=epoch, need=need):
                 needs[epoch] = min(need, scene["need"])
             case TxnsProposed(last=last):

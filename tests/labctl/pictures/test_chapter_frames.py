@@ -3,6 +3,7 @@
 import pytest
 
 from labctl.events.recording import parse
+from labctl.events.signatures import signed_lines
 from labctl.execution.sandbox import Sandbox
 from labctl.narration.timeline import start_state
 from labctl.pictures.entries import Entries
@@ -35,7 +36,9 @@ def test_every_frame_of_a_chapter_is_consistent(page, tmp_path, monkeypatch):
         result = run(box, *args, **options)
         for folder in filter(simulated, box.home.glob("labs/*")):
             paths = [*folder.glob("lab.jsonl"), *folder.glob("n*/events.jsonl")]
-            lines = {x for path in paths for x in path.read_text("utf-8").splitlines()}
+            lines = set()
+            for path in paths:
+                lines.update(signed_lines(path, path.read_text("utf-8")))
             script = read_script(folder)
             recordings[frozenset(lines)] = bool(script.bug or script.rules)
         return result
