@@ -5,6 +5,7 @@ network breaks, peers meet on the other.  After ZooKeeper's MultipleAddresses.
 """
 
 import asyncio
+import re
 import socket
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
@@ -173,14 +174,15 @@ async def _connect_after(
 def describe_port_failure(config: Config, error: OSError) -> tuple[int, str]:
     """Return the exit code and message for a port that could not be bound."""
     why = error.strerror or str(error)
+    numbers = re.findall(r"\d+", why)
     own_server = config.servers.get(config.my_id)
-    if own_server is not None and str(own_server.election_port) in why:
+    if own_server is not None and str(own_server.election_port) in numbers:
         location = config.where(f"server.{own_server.sid}")
         return EXIT_ELECTION_PORT, f"{location}: election port: {why}"
     for key, port in (
         ("metricsProvider.httpPort", config.metrics_port),
         ("metricsProvider.httpsPort", config.metrics_https_port),
     ):
-        if port and str(port) in why:
+        if port and str(port) in numbers:
             return 1, f"{config.where(key)}: metrics port: {why}"
     return 1, f"{config.where('clientPort')}: client port: {why}"

@@ -1,13 +1,15 @@
 """Listening and connecting with several addresses per server."""
 
 import asyncio
+import errno
 import socket
 from collections.abc import Callable
 from typing import Any
 
 import pytest
 
-from node.shell.addresses import connect, listen
+from node.config import load_config
+from node.shell.addresses import connect, describe_port_failure, listen
 from node.shell.secure import Sockets
 from tools.harness.ensemble import free_ports
 
@@ -89,3 +91,19 @@ def test_listen_binds_all_addresses_or_none() -> None:
         (await listen(SOCKETS, asyncio.Protocol, addresses)).close()
 
     asyncio.run(identify_peer())
+
+
+@pytest.mark.parametrize(
+    ("port", "code", "name"), [(3888, 14, "election port"), (13888, 1, "client port")]
+)
+def test_taken_port_is_not_confused_with_a_similar_number(tmp_path, port, code, name):
+    (tmp_path / "myid").write_text("1")
+    path = tmp_path / "zoo.cfg"
+    path.write_text(
+        f"dataDir={tmp_path.as_posix()}\nclientPort=13888\ninitLimit=10\nsyncLimit=5\n"
+        "server.1=n1:2888:3888\nserver.2=n2:2888:3888\n"
+    )
+    error = OSError(errno.EADDRINUSE, f"cannot bind on ('0.0.0.0', {port}): in use")
+    exit_code, message = describe_port_failure(load_config(str(path)), error)
+    assert exit_code == code
+    assert name in message
