@@ -21,7 +21,7 @@ NOTIFICATION_VERSION = 2
 _GREETING_HEADER = struct.Struct(">qqi")
 _NOTIFICATION_HEADER = struct.Struct(">iqqqq")  # 36 bytes: "version 1", before configs
 _VERSION_AND_LENGTH = struct.Struct(">ii")
-_OLD_NOTIFICATION = struct.Struct(">iqqq")  # 28 bytes: before 3.4.6, without peerEpoch
+_OLD_NOTIFICATION = struct.Struct(">iqqq")  # 28 bytes, without peerEpoch
 
 
 class PeerState(IntEnum):
