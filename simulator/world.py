@@ -92,6 +92,8 @@ class World:
         """Start the servers that are down, repairing any power-cut damage.
 
         A removed server also gets a member list that includes it, so it can rejoin.
+        It must remember its removal, or it could revive the old configuration together
+        with a server that has missed the commit.
         """
         for host in hosts:
             self._boot(host)
@@ -101,8 +103,10 @@ class World:
             return
         if host.sid not in host.config.servers:
             servers = {**host.config.servers, host.sid: server_spec(host.sid)}
-            config = host.config._replace(servers=servers, version=0)
-            host.config = config._replace(next_ensemble=None)
+            last_seen = host.config.next_ensemble or host.config.ensemble()
+            host.config = host.config._replace(
+                servers=servers, version=0, next_ensemble=last_seen
+            )
         try:
             host.boot()
         except Crashed as crash:

@@ -5,7 +5,9 @@ from collections.abc import Iterable
 import pytest
 
 from node.quorum import JointMajority
-from tests.simulator.fast_mode import run_schedule
+from simulator.host import KILL, server_spec
+from simulator.world import Scenario
+from tests.simulator.fast_mode import FastWorld, run_schedule
 from tests.support.seeds import fresh_seeds
 
 
@@ -28,3 +30,21 @@ def test_counting_only_one_config_during_reconfig_is_detected(
     monkeypatch.setattr(JointMajority, "agrees", agrees_in_one_config)
     violations = (run_schedule(seed, reconfiguring=True).broken for seed in range(200))
     assert next(filter(None, violations), "") != ""
+
+
+def test_restarted_leader_that_removed_itself_needs_the_new_majority():
+    world = FastWorld(1, Scenario(5, 0, 100, reconfiguring=True))
+    n1, n2, n3 = (world.hosts[sid] for sid in (1, 2, 3))
+    world.boot(n1, n2, n3)
+    world.run(3000)
+    for host in (n1, n2, n3):
+        host.die(KILL)
+    members = {sid: server_spec(sid) for sid in (1, 2, 5)}
+    n3.config = n3.config._replace(servers=members, version=n3.config.version + 1)
+    world.boot(n1, n3)
+    world.run(10_000)
+    assert not n1.server.peer.serving
+    world.boot(n2)
+    world.run(30_000)
+    assert n1.server.peer.serving
+    assert set(n1.config.servers) == {1, 2, 5}
