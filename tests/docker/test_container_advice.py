@@ -1,6 +1,7 @@
 """Advice on a user's containers does what it promises, and a repair changes nothing."""
 
 import re
+import tarfile
 
 import pytest
 
@@ -98,15 +99,34 @@ def test_repaired_faults_leave_the_configuration_as_before(ensemble, cli):
         assert list(map(configuration, ensemble.names)) == before, fault
 
 
-@pytest.mark.full
-@pytest.mark.parametrize("kind", ["rm", "restart"])
-def test_advised_restart_revives_servers_with_new_addresses(kind, ensemble, cli):
-    start(ensemble, kind)
-    client(cli, "create /kept")
-    before = list(map(configuration, ensemble.names[1:]))
+def hint_for_new_addresses(ensemble, cli):
     disconnect(ensemble, 2, 3)
     docker("stop", ensemble.names[0])  # n2 gets its address, and n3 that of n2
-    follow(cli, hint_of(cli, "heal", "--all"), r"(\w+ restart .*?)( does|$)")
+    return hint_of(cli, "heal", "--all")
+
+
+@pytest.mark.full
+@pytest.mark.parametrize("kind", ["rm", "restart"])
+def test_advised_backup_has_the_data_that_a_restart_can_delete(
+    kind, ensemble, cli, tmp_path
+):
+    start(ensemble, kind, storage="anonymous" if kind == "rm" else "tmpfs")
+    client(cli, "create /kept")
+    name = ensemble.names[1]
+    hint = hint_for_new_addresses(ensemble, cli).replace("CONTAINER", name)
+    follow(cli, hint, r"(docker exec .*)\. Then \w+ restart", folder=tmp_path)
+    with tarfile.open(tmp_path / f"{name}.tgz") as backup:
+        assert "data/version-2/currentEpoch" in backup.getnames()
+        logs = [member for member in backup if "/log." in member.name]
+        assert any(b"/kept" in backup.extractfile(log).read() for log in logs)
+
+
+@pytest.mark.full
+def test_advised_restart_revives_servers_with_new_addresses(ensemble, cli):
+    start(ensemble, "restart")
+    client(cli, "create /kept")
+    before = list(map(configuration, ensemble.names[1:]))
+    follow(cli, hint_for_new_addresses(ensemble, cli), r"^(labctl restart .*)")
     ensemble.wait_serving((2, 3))
     assert "kept" in docker("exec", ensemble.names[1], "zkCli.sh", "ls", "/")
     assert list(map(configuration, ensemble.names[1:])) == before

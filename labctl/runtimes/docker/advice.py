@@ -1,5 +1,6 @@
 """Advice that stops, removes or replaces a user's containers, and what it loses."""
 
+import shlex
 from collections.abc import Callable, Iterable, Mapping, Sequence
 
 from docker.models.containers import Container
@@ -52,6 +53,22 @@ def stopping_or_replacing(error: LabError, containers: Sequence[Container]) -> L
         hint = Text("compose.stopping", {"hint": error.hint, **loss})
         error = LabError(error.message, hint, error.code)
     return replacing(error, containers)
+
+
+def restarting(error: LabError, containers: Iterable[Container]) -> LabError:
+    """Advise a backup first, if the restart in an error's hint can delete data.
+
+    `docker restart` races with the removal of a container that has `--rm`.
+    """
+    volatile = [c for c in map(Description, containers) if c.lost_on_stop()]
+    if not volatile:
+        return error
+    params = {
+        "hint": error.hint,
+        "names": tuple(container.name for container in volatile),
+        "folders": shlex.join(_loss(volatile, Description.lost_on_stop)["folders"]),
+    }
+    return LabError(error.message, Text("compose.restarting", params), error.code)
 
 
 def own_limits_error(containers: Sequence[Container]) -> LabError:

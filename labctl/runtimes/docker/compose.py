@@ -373,13 +373,14 @@ class ComposeRuntime(RemoteRuntime, ComposeCapabilities):
         )
         if not moved:
             return None
-        return self._error(
+        error = self._error(
             "compose.moved",
             hint="docker-run.moved.rm" if self._removed_on_exit(moved) else "",
             moved=moved,
             nodes=",".join(map(str, moved)),
             names=" ".join(map(self.container_name, moved)),
         )
+        return advice.restarting(error, self._containers(moved))
 
     def _endpoint(self, sid: int, network: str) -> endpoints.Endpoint:
         container, service = self._container(sid), self.services[sid]
