@@ -19,7 +19,7 @@ from tools.harness.pages import ROOT
 # untagged parents, which another worker's build may just have taken from the cache.
 _BASE_DOCKERFILE = """
 FROM {base}
-LABEL test-worker={worker}
+LABEL test-base={name}
 COPY pip /opt/pip/pip
 COPY index /opt/index
 ENV PYTHONPATH=/opt/pip PIP_INDEX_URL=file:///opt/index PIP_DISABLE_PIP_VERSION_CHECK=1
@@ -46,10 +46,10 @@ def base_with_pip(folder: Path) -> Iterator[str]:
     run([*download, h11], ROOT)
     (wheel,) = project.iterdir()
     (project / "index.html").write_text(f'<a href="{wheel.name}">{wheel.name}</a>')
+    name = f"quorumlab-test:pip-{os.urandom(4).hex()}"  # a worker may have several
     (folder / "Dockerfile").write_text(
-        _BASE_DOCKERFILE.format(base=engine.base_image(), worker=os.getpid())
+        _BASE_DOCKERFILE.format(base=engine.base_image(), name=name)
     )
-    name = f"quorumlab-test:pip-{os.getpid()}"
     run(["docker", "build", "--force-rm", "-t", name, "."], folder)
     try:
         yield name
