@@ -152,6 +152,28 @@ def test_recipe_exercise_is_kept_when_switching_screens_and_is_graded(reader, ur
 
 
 @pytest.mark.full
+def test_older_tab_keeps_what_another_tab_has_scored(reader, url):
+    driver = reader.page.driver
+    reader.visit(f"{url}#code=counter")
+    reader.click("#code-exercise summary")
+    reader.fill("#code-student", "Ann")
+    reader.click("#code-start")
+    older_tab = driver.current_window_handle
+    driver.switch_to.new_window("tab")
+    reader.visit(f"{url}#code=counter")
+    reader.paste("#source", COUNTER_SOURCE)
+    reader.click("#code-check")
+    reader.click("#code-next")
+    driver.close()
+    driver.switch_to.window(older_tab)
+    reader.page.evaluate("window.confirm = () => true")
+    reader.click("#code-skip")  # this tab still shows step 1
+    assert reader.texts("#code-exercise summary") == ["Step 2 of 5 · 3 of 15 points"]
+    reader.reload()
+    assert reader.texts("#code-exercise summary") == ["Step 2 of 5 · 3 of 15 points"]
+
+
+@pytest.mark.full
 def test_last_step_names_the_file_to_submit_and_shows_the_reference_rules(reader, url):
     reader.visit(f"{url}#code=rules")
     reader.click("#code-exercise summary")

@@ -18,6 +18,7 @@ import { readSetting, requestPersistence, writeSetting } from "./storage.js";
 
 /** @param {Span[]} spans */
 const plainText = (spans) => spans.map(([text]) => text).join("").trimEnd();
+const storedAttempts = () => JSON.stringify(readSetting("code attempts") ?? {});
 const OUTPUT_COLUMNS = 80;
 const SERVER_TRACKS = ["rules", "server-election"];
 const STUB = /^\s+\.\.\.\s*$/m;
@@ -39,6 +40,8 @@ export class CodeScreen {
   /** The name of the submission file, from its download until the next check or step. */
   #submission = "";
   #hasLibrary = false;
+  /** The stored attempts as this tab last saw them. */
+  #attempts = "";
   /** @type {RecipeReplay | RulesReplay | null} The failing run on the stage. */
   #replay = null;
   editor = new CodeEditor({
@@ -213,9 +216,23 @@ export class CodeScreen {
    */
   #queue(work) {
     return this.app.session.queue(async (job) => {
-      if (job.fresh) await job.request("restore", { seed: 1, files: readSetting("code attempts") ?? {} });
+      if (job.fresh) await this.#restoreAttempts(job);
       if (job.isCurrent()) await work(job);
     }, { onError: (message) => (this.error = STACK_OVERFLOW.test(message) ? t("code.overflow") : message) }).then(() => this.#draw());
+  }
+
+  /**
+   * Give Python the stored attempts, in place of all its files.
+   * @param {Job} job
+   */
+  async #restoreAttempts(job) {
+    if (this.lesson?.hasRun) this.#clearLesson();
+    this.#attempts = storedAttempts();
+    await job.request("restore", { seed: 1, files: JSON.parse(this.#attempts) });
+  }
+
+  get #isBehindAnotherTab() {
+    return this.#attempts !== storedAttempts();
   }
 
   /**
@@ -223,9 +240,15 @@ export class CodeScreen {
    * @param {"open" | "check"} action
    */
   async #request(job, action, body = {}) {
-    const answer = await job.request("code", { action, track: this.track, ...body });
+    const request = { action, track: this.track, ...body };
+    let answer;
+    do {
+      if (this.#isBehindAnotherTab) await this.#restoreAttempts(job);
+      answer = await job.request("code", request);
+    } while (this.#isBehindAnotherTab); // saving now would erase what that tab did meanwhile
     this.starters = answer.starters ?? this.starters;
     if (answer.attempts) writeSetting("code attempts", answer.attempts);
+    this.#attempts = storedAttempts();
     if (!job.isCurrent()) return answer;
     if (answer.spans) {
       this.error = plainText(answer.spans);
@@ -262,7 +285,12 @@ export class CodeScreen {
 
   /** @param {string[]} args The arguments of `labctl ex`. */
   #runExercise(args) {
+    const shownStep = this.step?.step;
     this.#queue(async (job) => {
+      if (this.#isBehindAnotherTab) {
+        await this.#request(job, "open");
+        if (this.step?.step !== shownStep) return; // the click was meant for another step
+      }
       const { spans, code, files } = await job.request("do", { line: commandLine(["ex", ...args]), columns: OUTPUT_COLUMNS });
       this.error = code ? plainText(spans) : "";
       for (const [name, content] of Object.entries(files ?? {})) download(name, content);
