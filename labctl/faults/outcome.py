@@ -17,7 +17,6 @@ from labctl.events.settled import (
     leader_of,
     settled,
 )
-from labctl.events.verdict import Backoff
 from labctl.faults import stepping
 from labctl.faults.active import faults
 from labctl.faults.stuck_election import StuckElection
@@ -35,7 +34,6 @@ SETTLE_TIMEOUT_S = 40.0
 CLOSE_GRACE_S = 1.5  # lets connections that were abandoned during a fault close
 PATIENCE_S = 60.0  # no command waits for a longer syncLimit
 _WAIT_MAX_S = 300.0
-_BACKOFF_MAX_S = 60.0  # between two votes of a server that gets no answer
 _IMPASSE_S = 5.0  # a follower tries its leader's port for about this long
 _UNESTABLISHED = ("no-epoch-quorum", "no-epoch-acks", "no-newleader-quorum")
 _STANDSTILL_S = 3.0  # longer than a tick, and than the steps of an election
@@ -180,8 +178,7 @@ def settle(  # noqa: PLR0913  (the last three are optional keywords)
             stuck.check(cluster)
         return standstill.is_reached(cluster) or impasse.is_reached(cluster)
 
-    must_settle = not is_partial and not stuck.file
-    if _wait(monitor, done, limit_s) or (must_settle and _wait_backoff(monitor, done)):
+    if _wait(monitor, done, limit_s):
         if standstill.was_reached:
             lab.console.print(Text("settle.patient", {"limit": f"{sync_limit_s:g}"}))
         return not has_ended
@@ -218,14 +215,6 @@ def _wait(
     if limit_s <= _WAIT_MAX_S or revision.applies():
         return False
     return monitor.until(done, limit_s - _WAIT_MAX_S)
-
-
-def _wait_backoff(monitor: EventMonitor, done: Callable[[ClusterState], bool]) -> bool:
-    """Wait longer for `done`, if servers only have to send their votes again."""
-    cluster = monitor.cluster
-    if cluster.changed_rule or not isinstance(cluster.verdict().wait, Backoff):
-        return False
-    return revision.applies(3) and _wait(monitor, done, _BACKOFF_MAX_S)
 
 
 def skips_settling(lab: OpenLab, monitor: EventMonitor) -> bool:
