@@ -278,7 +278,7 @@ def test_browser_storage_from_an_earlier_release_is_restored(url, tmp_path):
         assert "6 of 12 points" in reader.texts("#card h2")[0]
 
 
-@pytest.mark.full(in_system=["0238ed93"])
+@pytest.mark.full(in_system=["61361131"])
 @pytest.mark.long(in_full=["f3567cf8"])
 @pytest.mark.parametrize("entry", STORAGE)
 def test_progress_stored_by_a_released_site_is_shown(entry, url, tmp_path):
@@ -293,7 +293,9 @@ def test_progress_stored_by_a_released_site_is_shown(entry, url, tmp_path):
         assert reader.leader == 5
         reader.click("#tab-exercises")
         # An attempt keeps the scale on which it was begun.
-        points = "3 of 6" if entry in ("2b6a516e", "0238ed93") else "6 of 12"
+        points = (
+            "6 of 12" if entry in ("f3567cf8", "6bcbc3a2", "1ccadfda") else "3 of 6"
+        )
         assert f"{points} points" in reader.texts("#card h2")[0]
         reader.visit(f"{url}#levels")
         assert reader.texts(".tile[data-solved]") == [
