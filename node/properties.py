@@ -9,6 +9,8 @@ import re
 from typing import NamedTuple
 
 _LINE_END = re.compile("\r\n|[\r\n]")  # and nothing else that Unicode calls one
+# A key, in which a backslash escapes a separator; then the separator, and a value.
+_SETTING = re.compile(r"((?:[^=: \t\f\\]+|\\.?)*)[ \t\f]*[=:]?[ \t\f]*(.*)", re.DOTALL)
 _NUMBER_PATTERN = re.compile("[+-]?[0-9]+")
 _INTERVAL_PATTERN = re.compile("([+-]?[0-9]{1,10})(ms|s|m|h|d)?", re.IGNORECASE)
 _UNIT_MS = {"ms": 1, "s": 1000, "m": 60_000, "h": 3_600_000, "d": 86_400_000}
@@ -101,13 +103,9 @@ def _logical_lines(text: str) -> list[tuple[int, str]]:
 
 def _split(line: str) -> tuple[str, str]:
     """Split at the first unescaped separator."""
-    at = 0
-    while at < len(line) and line[at] not in "=: \t\f":
-        at += 2 if line[at] == "\\" else 1
-    key, rest = line[:at], line[at:].lstrip(" \t\f")
-    if rest[:1] in ("=", ":"):
-        rest = rest[1:]
-    return key, rest.lstrip(" \t\f")
+    match = _SETTING.fullmatch(line)
+    assert match is not None  # every part may be empty
+    return match[1], match[2]
 
 
 _ESCAPES = {"t": "\t", "n": "\n", "r": "\r", "f": "\f"}

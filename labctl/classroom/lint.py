@@ -30,6 +30,7 @@ from labctl.classroom.scoring.matching import UnresolvedVariable
 from labctl.classroom.scoring.predictions import predicted
 from labctl.classroom.solutions import (
     Performance,
+    first_command,
     perform_solution,
     perform_solutions,
 )
@@ -115,15 +116,15 @@ def _variants(base: Exercise) -> list[str]:
 
 def _simulate(seeds_by_path: Mapping[Path, int], progress: Progress) -> _Runs:
     """Run and check the solutions of these versions of one exercise, on all cores."""
-    # Those of one seed and case mostly begin alike, so they share a lab.
-    groups: dict[tuple[int, int], dict[_RunKey, Exercise]] = defaultdict(dict)
+    # Those that begin with the same command share a lab.
+    groups: dict[tuple[int, str], dict[_RunKey, Exercise]] = defaultdict(dict)
     for path, seeds in seeds_by_path.items():
         for variant in _variants(load(path)):
             for case, exercise in enumerate(load_cases(path, variant)):
                 if _is_scripted(exercise) and exercise.can_be_simulated:
                     for seed in range(1, seeds + 1):
                         key = _RunKey(path, variant, case, seed)
-                        groups[seed, case][key] = exercise
+                        groups[seed, first_command(exercise, seed)][key] = exercise
     runs: dict[_RunKey, _CheckedRun] = {}
     largest_first = sorted(groups.values(), key=len, reverse=True)
     with mapped(_check_runs, largest_first) as results:

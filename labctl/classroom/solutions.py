@@ -48,9 +48,15 @@ def perform_solutions(
     exercises: Sequence[Exercise], seed: int
 ) -> list[Performance | None]:
     """Run these solutions in the simulator; None for each that cannot be performed."""
-    with ScriptedLab(seed) as lab:
+    with ScriptedLab(seed, is_trial=True) as lab:
         found = _SharedRun(exercises, seed, lab).branch(0, [], range(len(exercises)))
     return [found.get(number) for number in range(len(exercises))]
+
+
+def first_command(exercise: Exercise, seed: int) -> str:
+    """Return the command with which a solution begins."""
+    commands = (command for step in exercise.steps for command in step.solution)
+    return fill(next(commands, ""), exercise.variables_for(seed))
 
 
 class _SharedRun:

@@ -9,6 +9,7 @@ environment, so they hold before it connects.
 import json
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from contextlib import suppress
+from functools import lru_cache
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -22,6 +23,7 @@ from labctl.events.fault_kinds import (
 )
 from labctl.system import clock
 from labctl.system.atomic import load_or_create_secret, write_atomically
+from labctl.system.small_files import read_file
 
 LEDGER_FILE = "faults.json"
 TOKEN_FILE = "token"  # noqa: S105  (a file's name)
@@ -100,16 +102,16 @@ class Ledger:
 
     def __init__(self, folder: Path) -> None:
         """Load the ledger; a missing or unreadable one holds no faults."""
-        self.path = folder / LEDGER_FILE
-        self.number = 0
-        self.entries: tuple[Entry, ...] = ()
-        with suppress(OSError, ValueError, KeyError, TypeError, AttributeError):
-            document = json.loads(self.path.read_text(encoding="utf-8"))
-            faults = document["faults"]
-            if document["v"] == 1:
-                faults = map(_migrate_v1, faults)
-            self.entries = tuple(_parse_entry(fault) for fault in faults)
-            self.number = int(document["number"])
+        self.folder = folder
+        try:
+            self.number, self.entries = _parse(read_file(folder, LEDGER_FILE))
+        except (OSError, ValueError, KeyError, TypeError, AttributeError):
+            self.number, self.entries = 0, ()
+
+    @property
+    def path(self) -> Path:
+        """The ledger's file."""
+        return self.folder / LEDGER_FILE
 
     def active(self) -> list[Entry]:
         """Return the faults that have not expired, or have yet to be lifted."""
@@ -187,7 +189,7 @@ class Ledger:
             "number": self.number,
             "faults": [entry._asdict() for entry in self.entries],
         }
-        self.path.parent.mkdir(parents=True, exist_ok=True)
+        self.folder.mkdir(parents=True, exist_ok=True)
         write_atomically(self.path, json.dumps(document, indent=1).encode())
 
 
@@ -228,6 +230,16 @@ def environment(folder: Path, sid: int) -> dict[str, str]:
 def token(folder: Path) -> str:
     """Return the token that authenticates commands to the lab's nodes."""
     return load_or_create_secret(folder / TOKEN_FILE)
+
+
+@lru_cache(maxsize=16)  # a wait reads the ledger at every poll
+def _parse(data: bytes) -> tuple[int, tuple[Entry, ...]]:
+    """Return the number of the newest fault, and the entries, which are shared."""
+    document = json.loads(data.decode())
+    faults = document["faults"]
+    if document["v"] == 1:
+        faults = map(_migrate_v1, faults)
+    return int(document["number"]), tuple(_parse_entry(fault) for fault in faults)
 
 
 def _migrate_v1(v1_entry: dict[str, Any]) -> dict[str, Any]:

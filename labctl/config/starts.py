@@ -14,6 +14,7 @@ from typing import Any, NamedTuple
 from labctl.config.server_config import ServerConfig, has_same_part, parse_config
 from labctl.config.server_files import ServerFile, ServerFiles
 from labctl.system.atomic import write_atomically
+from labctl.system.small_files import read_file
 
 _FILE = "started.json"
 
@@ -33,10 +34,7 @@ class Start(NamedTuple):
 
 def read_starts(node_folder: Path) -> tuple[Start, ...]:
     """Return a server's starts, oldest first; none if an earlier release made them."""
-    try:
-        return _decode((node_folder / _FILE).read_bytes())
-    except (OSError, ValueError, KeyError, TypeError):
-        return ()
+    return _decode(_read(node_folder, _FILE))
 
 
 def last_start(node_folder: Path) -> Start | None:
@@ -49,13 +47,8 @@ def started_configs(lab_folder: Path, sids: Iterable[int]) -> dict[int, ServerCo
     """Return the settings of these servers' present or last runs, where known."""
     configs = {}
     for sid in sorted(sids):
-        starts = read_starts(lab_folder / f"n{sid}")
-        if starts and (config := starts[-1].config):
-            first = starts[0].config
-            is_original = first is config or bool(
-                first and has_same_part(first, config)
-            )
-            configs[sid] = config._replace(is_original=is_original)
+        if config := _last_config(_read(lab_folder, f"n{sid}/{_FILE}")):
+            configs[sid] = config
     return configs
 
 
@@ -80,12 +73,34 @@ def _encode(start: Start) -> dict[str, Any]:
     }
 
 
-@lru_cache(maxsize=256)  # a wait looks at every server many times
+def _read(folder: Path, name: str) -> bytes:
+    try:
+        return read_file(folder, name)
+    except OSError:
+        return b""
+
+
+@lru_cache(maxsize=256)
 def _decode(data: bytes) -> tuple[Start, ...]:
+    """Parse the file; a missing or damaged one has no starts."""
     starts = []
-    for entry in json.loads(data):
-        configs = tuple(ServerFile(*file) for file in entry["configs"])
-        source = Path(entry["source"]) if entry["source"] else None
-        files = ServerFiles(configs, ServerFile(*entry["myid"]), source)
-        starts.append(Start(entry["at_ms"], files, entry["copy"]))
+    try:
+        for entry in json.loads(data):
+            configs = tuple(ServerFile(*file) for file in entry["configs"])
+            source = Path(entry["source"]) if entry["source"] else None
+            files = ServerFiles(configs, ServerFile(*entry["myid"]), source)
+            starts.append(Start(entry["at_ms"], files, entry["copy"]))
+    except (ValueError, KeyError, TypeError):
+        return ()
     return tuple(starts)
+
+
+@lru_cache(maxsize=256)
+def _last_config(data: bytes) -> ServerConfig | None:
+    starts = _decode(data)
+    config = starts[-1].config if starts else None
+    if config is None:
+        return None
+    first = starts[0].config
+    is_original = first is config or bool(first and has_same_part(first, config))
+    return config._replace(is_original=is_original)

@@ -1,8 +1,10 @@
 """The layout of a lab: its nodes, with their roles, ports and files."""
 
 import json
+import os
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
+from functools import lru_cache
 from pathlib import Path
 from typing import NamedTuple
 
@@ -56,8 +58,8 @@ class Node(NamedTuple):
         """The student's file that the node runs, if any, as a user would type it."""
         if not self.election_path or self.impl == JAVA:
             return ""
-        with suppress(ValueError, OSError):
-            return Path(self.election_path).relative_to(Path.cwd()).as_posix()
+        with suppress(OSError):
+            return _as_typed(self.election_path, os.getcwd())  # noqa: PTH109
         return self.election_path
 
     def host_ports(self, runtime: str) -> tuple[int, ...]:
@@ -82,6 +84,13 @@ class Node(NamedTuple):
     def voter(self) -> bool:
         """Whether the node is a voter rather than an observer."""
         return self.role == VOTER
+
+
+@lru_cache(maxsize=4)  # every verdict asks each node
+def _as_typed(path: str, working_dir: str) -> str:
+    with suppress(ValueError):
+        return Path(path).relative_to(working_dir).as_posix()
+    return path
 
 
 class Topology(NamedTuple):

@@ -6,6 +6,7 @@ import os
 import re
 import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from functools import cached_property
 from io import StringIO, TextIOBase
 from typing import TYPE_CHECKING, Any, Protocol, TextIO, cast
 
@@ -108,6 +109,8 @@ class _Result(Protocol):
 class Console:
     """Prints texts, narration and JSON documents in one language."""
 
+    is_mute = False  # a command may then skip the work of finding what to print
+
     def __init__(
         self,
         lang: str,
@@ -141,16 +144,25 @@ class Console:
         self.prefers_summary = False  # no option asked for an amount of detail
         self.flush_rows: Callable[[], None] = lambda: None  # held back for merging
         self.narrate_pending: Callable[[], None] = lambda: None  # before a pdb prompt
-        self.out = RichConsole(
+
+    @cached_property
+    def out(self) -> RichConsole:
+        """The renderer of standard output; a mute console seldom needs one."""
+        out = RichConsole(
             file=cast(TextIO, self.pipe),
             highlight=False,
             markup=False,
             emoji=False,
-            force_terminal=False if plain else None,
+            force_terminal=False if self.plain else None,
         )
-        if not self.out.is_terminal:
-            self.out.width = _NO_WRAP_WIDTH  # a file has no edge
-        self.err = RichConsole(stderr=True, highlight=False, markup=False, emoji=False)
+        if not out.is_terminal:
+            out.width = _NO_WRAP_WIDTH  # a file has no edge
+        return out
+
+    @cached_property
+    def err(self) -> RichConsole:
+        """The renderer of standard error."""
+        return RichConsole(stderr=True, highlight=False, markup=False, emoji=False)
 
     @property
     def lang(self) -> str:
@@ -438,6 +450,8 @@ class Console:
 
 class MuteConsole(Console):
     """A silent console for replayed commands; it confirms every prompt."""
+
+    is_mute = True
 
     def print(self, message: Text, *, wrap: bool = True) -> None:
         """Discard the message."""

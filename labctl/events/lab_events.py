@@ -223,6 +223,8 @@ def silent_host_of(event: object) -> str:
 
 def is_outside(event: object) -> bool:
     """Return whether labctl has only observed this event, and did not cause it."""
+    if not is_lab_event(event):  # as for most events, and this is often called
+        return False
     match event:
         case NodeEnded() | NodePaused() | NodeResumed():
             return bool(event.outside)

@@ -10,6 +10,7 @@ from bisect import bisect_right
 from collections.abc import Iterable, Sequence
 from heapq import heapify, heappop, heappush
 from math import inf
+from operator import attrgetter
 
 from labctl.events.lab_events import reporter_of
 from node import events
@@ -18,6 +19,7 @@ from node.zxid import epoch_of
 
 LATE_MS = 100.0  # no node publishes a write later than this after it happened
 CYCLE_WAIT_MS = 2 * LATE_MS  # a longer wait means a cycle
+_AT_MS = attrgetter("at_ms")
 _WRITE_EVENTS = (events.TxnsProposed, events.TxnsLogged, events.TxnsCommitted)
 
 
@@ -74,7 +76,7 @@ class ReorderBuffer:
 
     def release(self, now_ms: float) -> list[Record]:
         """Return, in order, the records that have been held long enough."""
-        if all(record.at_ms > now_ms - self.hold_ms for record in self.held):
+        if not self.held or min(map(_AT_MS, self.held)) > now_ms - self.hold_ms:
             return []  # sorting can wait until one of them is due
         self.held = causal_order(self.held)
         due = [
@@ -102,8 +104,10 @@ def _cause_indices(by_time: Sequence[Record]) -> list[set[int]]:
         last_index[incarnation] = index
         if isinstance(record.event, _WRITE_EVENTS):
             causes |= batches.causes_of(index)
-        near_causes = {c for c in causes if by_time[c].at_ms - record.at_ms <= LATE_MS}
-        all_causes.append(near_causes - {index})
+        if causes and max(causes) >= index:  # seldom
+            causes = {c for c in causes if by_time[c].at_ms - record.at_ms <= LATE_MS}
+            causes.discard(index)
+        all_causes.append(causes)
     return all_causes
 
 

@@ -11,6 +11,7 @@ from typing import Any
 from labctl.events.lab_events import LAB_EVENTS
 from labctl.system import clock
 from labctl.system.atomic import append_lines
+from labctl.system.small_files import read_file
 from node.events import Record, decode, encode
 
 FILE = "lab.jsonl"
@@ -102,9 +103,12 @@ def pending_since_ms(folder: Path) -> float:
 def read_events(folder: Path, *markers: str) -> list[Record]:
     """Return the lab's records whose line contains one of these strings."""
     try:
-        lines = (folder / FILE).read_text("utf-8", "replace").splitlines()
+        content = read_file(folder, FILE).decode("utf-8", "replace")
     except OSError:
         return []
+    if not any(text in content for text in markers):
+        return []
+    lines = content.splitlines()
     relevant_lines = (line for line in lines if any(text in line for text in markers))
     return [record for line in relevant_lines if (record := decode(line, LAB_EVENTS))]
 

@@ -36,6 +36,22 @@ def settled(cluster: ClusterState, blocked: LinkSet = NO_BLOCKED_LINKS) -> bool:
     return all(_is_group_settled(cluster, group) for group in groups)
 
 
+class SettledCheck:
+    """`settled` for a wait, which sees the same state at most of its polls."""
+
+    def __init__(self, blocked: LinkSet) -> None:
+        self._blocked = blocked
+        self._cluster: ClusterState | None = None
+        self._is_settled = False
+
+    def __call__(self, cluster: ClusterState) -> bool:
+        """Return whether the ensemble has reached a stable state."""
+        if cluster is not self._cluster:
+            self._is_settled = settled(cluster, self._blocked)
+            self._cluster = cluster
+        return self._is_settled
+
+
 def blocked_links(cluster: ClusterState) -> LinkSet:
     """Return the one-way links that the active faults block."""
     cuts = [fault for fault in cluster.faults.values() if fault.what.effect.disconnects]

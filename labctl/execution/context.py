@@ -70,7 +70,7 @@ class Context:
         self.on_line: Callable[[str], None] | None = None  # gets each line of `sh`
         self.breakpoints: list[Location] = []  # of `--break`
 
-    @property
+    @cached_property
     def folder(self) -> Path:
         """The lab's folder."""
         return lab_folder(self.lab)

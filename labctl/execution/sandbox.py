@@ -11,6 +11,7 @@ import shlex
 import shutil
 from collections.abc import Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager, suppress
+from itertools import chain
 from pathlib import Path
 from tempfile import mkdtemp
 from typing import NamedTuple, TextIO
@@ -18,7 +19,9 @@ from typing import NamedTuple, TextIO
 from labctl.console.console import Console
 from labctl.console.streams import redirected
 from labctl.errors import USAGE, LabError
+from labctl.events.order import causal_order
 from labctl.events.recorder import FILE
+from labctl.events.recording import decode_line
 from labctl.events.signatures import signed_lines
 from labctl.execution.context import Caller
 from labctl.execution.execute import run_command_line
@@ -33,6 +36,7 @@ from labctl.runtimes.sim_script import (
 )
 from labctl.simlab.resident import ResidentLabs
 from labctl.system import clock
+from labctl.system.small_files import read_file
 from node.events import Record
 
 
@@ -103,22 +107,55 @@ class Sandbox(ResidentLabs):
         return Captured(result.code, stdout.getvalue(), stderr.getvalue(), result.error)
 
     @property
+    def stored_script(self) -> Script | None:
+        """The lab's script; None without a lab."""
+        if not simulated(self.folder):
+            return None
+        simulation = self.simulations.get(self.folder)
+        return simulation.stored_script() if simulation else read_script(self.folder)
+
+    @property
     def commands(self) -> list[ScriptEntry]:
         """The commands in the lab's script, `up` first."""
-        return list(read_script(self.folder).commands) if simulated(self.folder) else []
+        script = self.stored_script
+        return list(script.commands) if script else []
 
     @property
     def now_ms(self) -> float:
         """The lab's time; 0 without a lab."""
-        return read_cached_status(self.folder).now_ms
+        machine = self.machine(self.folder)
+        return machine.now_ms if machine else read_cached_status(self.folder).now_ms
 
     def records(self) -> tuple[Record, ...]:
         """Return the lab's recording; it is empty without a lab."""
+        if self.is_trial:
+            return tuple(causal_order(self.unsorted_records()))
         paths = [*self.folder.glob(FILE), *sorted(self.folder.glob("n*/events.jsonl"))]
         lines = []
         for path in paths:
             lines += signed_lines(path, path.read_text(encoding="utf-8"))
         return self.parser.parse(self.folder.name, lines).records
+
+    def unsorted_records(self) -> Sequence[Record]:
+        """Return the same records in any order, which a trial has at no cost."""
+        if not self.is_trial:
+            return self.records()
+        if (machine := self.machine(self.folder)) is None:
+            return ()
+        lines = read_file(self.folder, FILE).decode().splitlines()
+        own_records = filter(None, map(decode_line, lines))
+        return list(chain(own_records, *machine.events.values()))
+
+    def rewind(self, script: Script) -> None:
+        """Return the lab to the state after a script that it has run."""
+        simulation = self.simulation(self.folder, self.simulations[self.folder].replay)
+        with self._environment(), clock.use_clock(CachedClock(self.folder)):
+            simulation.rewind(script, Console(ENGLISH))
+
+    def keep_commands(self, count: int) -> None:
+        """Take back all but the first commands of the lab."""
+        script = self.simulations[self.folder].script
+        self.rewind(script._replace(commands=script.commands[:count]))
 
     def precompute(self) -> None:
         """Use idle time to precompute what `undo`, `why`, `votes` and `log` need."""
@@ -130,6 +167,7 @@ class Sandbox(ResidentLabs):
     @contextmanager
     def entered(self) -> Iterator[None]:
         """Make this sandbox the current one temporarily, for read-only access."""
+        self.write_out()
         with self._environment(), clock.use_clock(CachedClock(self.folder)):
             yield
 

@@ -16,7 +16,6 @@ from labctl.runtimes.sim_script import (
     CachedClock,
     Script,
     is_cached_status_stale,
-    read_script,
 )
 from labctl.system import clock
 from labctl.system.server_source import SourceError
@@ -57,6 +56,8 @@ def run_simulated(ctx: Context, action: Action) -> int:
     command = ctx.command
     if ctx.caller.replaying:  # the virtual clock is running already
         return action() if command.scriptable else USAGE
+    if ctx.caller.sandbox and (command.removes_lab or not command.scriptable):
+        ctx.caller.sandbox.write_out()
     if command.scriptable and ctx.has_lab:
         return run_in_virtual_time(ctx, action)
     if command.access is not Access.STATUS or not ctx.has_lab:
@@ -108,11 +109,12 @@ def run_in_virtual_time(ctx: Context, action: Action, new: Script | None = None)
         if ctx.command.removes_lab:
             with _report_violations(ctx):
                 return simulation.remove(args, action, console)
-        script = new or read_script(simulation.folder)
+        script = new or simulation.stored_script()
         needs_monitor = script.bug or script.rules
         if needs_monitor:  # the evidence of a bug is in the steps that a summary omits
             ctx.console.prefers_summary = False
-        with _report_violations(ctx) if needs_monitor else nullcontext():
+        reports = needs_monitor and not ctx.console.is_mute
+        with _report_violations(ctx) if reports else nullcontext():
             return simulation.perform(script, args, action, console)
 
 

@@ -11,8 +11,8 @@ It differs from a stock Typer application in five ways:
 
 import inspect
 import re
-from collections.abc import Callable, Sequence
-from functools import cache
+from collections.abc import Callable, Mapping, Sequence
+from functools import cache, lru_cache
 from pathlib import Path
 from types import GenericAlias, NoneType, UnionType
 from typing import Annotated, Any, Literal, NamedTuple, Union, get_args, get_origin
@@ -45,8 +45,8 @@ _UsageError: Any = typer.BadParameter.__base__  # of Click, or of Typer's copy o
 class Assignment(NamedTuple):
     """The words of a command line, assigned to parameters."""
 
-    given: dict[str, Any]  # by name: a bool, one word, or a sequence of words
-    extra: list[str]  # the arguments that no parameter takes
+    given: Mapping[str, Any]  # by name: a bool, one word, or a sequence of words
+    extra: Sequence[str]  # the arguments that no parameter takes
 
 
 class _Syntax(NamedTuple):
@@ -148,7 +148,7 @@ def _syntax(param: Param) -> _Syntax:
     return _Syntax(param.name, param.count, (*param.flags, *negations))
 
 
-@cache  # a sandbox parses thousands of lines, and this is most of the work
+@cache
 def _typer_command(params: tuple[_Syntax, ...]) -> Any:
     def callback() -> None:
         """Carry the signature."""
@@ -187,11 +187,16 @@ def _keep_text(_ctx: object, value: object) -> object:
 
 def assign(params: Sequence[Param], args: list[str]) -> Assignment:
     """Assign the words to the parameters; LabError for an unknown or misused option."""
-    command = _typer_command(tuple(map(_syntax, params)))
     try:
-        ctx = command.make_context("labctl", args, allow_extra_args=True)
+        return _assign(tuple(map(_syntax, params)), tuple(args))
     except _UsageError as error:
         raise _option_error(vars(error)["option_name"], params) from None
+
+
+@lru_cache(maxsize=256)  # the values are placeholders, so few command lines differ
+def _assign(params: tuple[_Syntax, ...], args: tuple[str, ...]) -> Assignment:
+    command = _typer_command(params)
+    ctx = command.make_context("labctl", list(args), allow_extra_args=True)
     given = {
         name: value
         for name, value in ctx.params.items()

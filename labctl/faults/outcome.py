@@ -12,6 +12,7 @@ from labctl.events.quorum import rule_text
 from labctl.events.settled import (
     NO_BLOCKED_LINKS,
     LinkSet,
+    SettledCheck,
     connected_groups,
     fingerprint,
     leader_of,
@@ -123,7 +124,7 @@ class Impasse:
 
     def is_reached(self, cluster: ClusterState) -> bool:
         """Return whether the same servers have served for a while; others may loop."""
-        if not any(peer.sid in cluster.odd for peer in cluster.alive()):
+        if not (cluster.odd and any(p.sid in cluster.odd for p in cluster.alive())):
             return False
         now_s = clock.monotonic()
         if fingerprint(cluster) != self.service:
@@ -165,16 +166,15 @@ def settle(  # noqa: PLR0913  (the last three are optional keywords)
     has_ended = False
     settled_since_s = math.inf  # when it came to rest
     last_fingerprint: object = None
-    last_unsettled: ClusterState | None = None  # no need to check it again
+    is_at_rest = SettledCheck(blocked_links)
 
     def done(cluster: ClusterState) -> bool:
-        nonlocal has_ended, settled_since_s, last_fingerprint, last_unsettled
+        nonlocal has_ended, settled_since_s, last_fingerprint
         monitor.check_exceptions()
         has_ended = has_ended or fault_ended()
         now = clock.monotonic()
         settled_since_s = min(settled_since_s, now)
-        if cluster is last_unsettled or not settled(cluster, blocked_links):
-            last_unsettled = cluster
+        if not is_at_rest(cluster):
             settled_since_s = math.inf
         elif is_partial and fingerprint(cluster) != last_fingerprint:
             last_fingerprint = fingerprint(cluster)
@@ -182,7 +182,7 @@ def settle(  # noqa: PLR0913  (the last three are optional keywords)
         is_settled = now - settled_since_s >= max(stable_s, unchanged_s)
         if has_ended or is_settled:
             return True
-        if cluster is last_unsettled and not is_partial:
+        if not (is_partial or is_at_rest(cluster)):
             stuck.check(cluster)
         return standstill.is_reached(cluster) or impasse.is_reached(cluster)
 
@@ -260,6 +260,8 @@ def print_fault_end(lab: OpenLab, fault: str, left_s: float | None) -> None:
 
 def print_sides(lab: OpenLab, cluster: ClusterState, blocked_links: LinkSet) -> None:
     """Report the outcome on each side of a partition, if there is one."""
+    if lab.console.is_mute:
+        return
     cluster = _with_ended_pauses(lab, cluster)
     if lab.sync_limit_s > PATIENCE_S and not settled(cluster, blocked_links):
         return  # the sides have not noticed yet; the verdict says so
@@ -292,6 +294,8 @@ def print_outcome(
 
     Without `even_if_unchanged`, report only a change from one leader to another.
     """
+    if lab.console.is_mute:
+        return
     if lab.sync_limit_s > PATIENCE_S and verdict(lab.look()).is_stalled:
         return  # there is no outcome yet
     before = verdict(monitor.before)

@@ -96,7 +96,7 @@ def reconcile_faults(
             admin.send(sid, command, missing)
     if sid in admin.topology.java:
         return
-    for command, is_on in switches(ledger.path.parent).items():
+    for command, is_on in switches(ledger.folder).items():
         # An older server lacks the command, and so does one that takes no faults.
         with suppress(LabError):
             if admin.listed(sid, command).get("on", is_on) != is_on:

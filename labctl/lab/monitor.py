@@ -44,7 +44,6 @@ from labctl.events.lab_events import (
     network_fault,
 )
 from labctl.events.order import ReorderBuffer, causal_order
-from labctl.events.recording import decode_line
 from labctl.events.states import LEADING, LOOKING
 from labctl.i18n.text import Text
 from labctl.lab.change_detector import ChangeDetector
@@ -53,9 +52,9 @@ from labctl.lab.wire_tap import Wiretap
 from labctl.narration.narrator.java import JavaLog
 from labctl.narration.narrator.narrate import narrate
 from labctl.narration.student_election import stop_text
-from labctl.runtimes.base import DOWN, PAUSED, UP, LineTail, Runtime
+from labctl.runtimes.base import DOWN, PAUSED, UP, Runtime
 from labctl.runtimes.exits import exit_cause
-from labctl.runtimes.java.streams import EventTail
+from labctl.runtimes.record_tails import RecordTail, node_tail
 from labctl.system import clock, revision
 from node.events import (
     ElectionStarted,
@@ -79,7 +78,7 @@ _LIVENESS_CHECK_S = 0.25
 _CAUSE_WAIT_MS = 3000.0  # an engine reports an exit later than the peers notice it
 _DISKS_WAIT_MS = 250.0  # a server flushes its events about writes every 200 ms
 
-Tails = dict[int, LineTail]  # of each node
+Tails = dict[int, RecordTail]  # of each node
 ShowLine = Callable[[Line, Record | None], None]  # None: the lab's own line
 
 
@@ -90,7 +89,7 @@ class StartPoint(NamedTuple):
     cluster: ClusterState
     views: Sequence[NodeView] = ()  # the nodes' answers, if the state is made of them
     known: Collection[str] = ()  # the records' ids, if it is made of those
-    lab_tail: LineTail | None = None  # of the lab's own events
+    lab_tail: RecordTail | None = None  # of the lab's own events
 
     def includes(self, record: Record) -> bool:
         """Return whether the initial state already includes this event."""
@@ -108,6 +107,7 @@ class Hooks(NamedTuple):
     """The callbacks of an event monitor."""
 
     show: ShowLine = lambda _line, _record: None
+    narrates: bool = True  # False: nobody reads the lines of the nodes' events
     on_record: Callable[[Record], None] = lambda _record: None
     on_exit: Callable[[int], None] = lambda _sid: None  # a simulated node ended
     detector: ChangeDetector | None = None  # of real nodes
@@ -284,7 +284,7 @@ class EventMonitor:
             tail.close()
         self.hooks.on_time(float("inf"))
 
-    def _tails(self) -> list[LineTail]:
+    def _tails(self) -> list[RecordTail]:
         return [*self.start.tails.values(), *filter(None, [self.start.lab_tail])]
 
     def _unexplained_since_ms(self) -> float:
@@ -318,7 +318,8 @@ class EventMonitor:
 
     def _read_tails(self) -> None:
         for tail in self._tails():
-            self._add(filter(None, map(decode_line, tail.read())))
+            if records := tail.read():
+                self._add(records)
 
     def _add(self, records: Iterable[Record]) -> None:
         for record in records:
@@ -331,7 +332,7 @@ class EventMonitor:
             self.buffer.add([record])
 
     def _line_for(self, record: Record) -> Line | None:
-        if record.id in self.narrated_early:
+        if not self.hooks.narrates or record.id in self.narrated_early:
             return None
         line = narrate(self.cluster, record)
         if line is not None and self.hooks.java is not None:
@@ -361,7 +362,7 @@ class EventMonitor:
             self.cluster = advance(self.cluster, record)
             tails = self.start.tails  # another command may add a node meanwhile
             if isinstance(record.event, NodeAdded) and record.event.sid not in tails:
-                tails[record.event.sid] = EventTail(self.runtime, record.event.sid)
+                tails[record.event.sid] = node_tail(self.runtime, record.event.sid)
             if line is not None:
                 self.hooks.show(line, record)
             self.hooks.on_record(record)
@@ -381,9 +382,8 @@ class EventMonitor:
         if now < self.next_check_s:
             return
         self.next_check_s = now + _LIVENESS_CHECK_S
-        self.cluster = self.cluster._replace(
-            peers={**self.cluster.peers, **self.hooks.poll_eventless()}
-        )
+        if polled := self.hooks.poll_eventless():
+            self.cluster = self.cluster._replace(peers={**self.cluster.peers, **polled})
         if self.hooks.detector is not None:
             self._add(self.hooks.detector.check())  # a full disk does not store them
             return

@@ -52,6 +52,7 @@ if TYPE_CHECKING:  # read-only commands need no narrator, which saves 60 modules
     from labctl.events.cluster_state import NodeState
     from labctl.events.recorder import Recorder
     from labctl.lab.monitor import EventMonitor, Hooks, ShowLine, StartPoint, Tails
+    from labctl.runtimes.record_tails import RecordTail
 
 LOG_FILE_BYTES = 64 << 20  # preAllocSize: what a new log file takes
 
@@ -231,9 +232,16 @@ class OpenLab:
 
     def tails(self) -> "Tails":
         """Start collecting the nodes' events, for a monitor to narrate later."""
-        from labctl.runtimes.java.streams import EventTail
+        from labctl.runtimes.record_tails import node_tail
 
-        return {sid: EventTail(self.runtime, sid) for sid in self.topology.sids}
+        return {sid: node_tail(self.runtime, sid) for sid in self.topology.sids}
+
+    def own_tail(self) -> "RecordTail":
+        """Start collecting the lab's own events."""
+        from labctl.events.recorder import FILE
+        from labctl.runtimes.record_tails import DecodingTail
+
+        return DecodingTail(FileTail(self.folder / FILE))
 
     def event_monitor(
         self, start: "StartPoint", hooks: "Hooks", *, brief: bool
@@ -263,7 +271,6 @@ class OpenLab:
     def monitor(self, show: "ShowLine | None" = None) -> "closing[EventMonitor]":
         """Query the nodes' state once, and monitor their events from then on."""
         from labctl.events.lab_events import NodeEnded
-        from labctl.events.recorder import FILE
         from labctl.lab.monitor import (
             Hooks,
             StartPoint,
@@ -272,7 +279,7 @@ class OpenLab:
         )
 
         tails = self.tails()  # before the look: nothing may fall between the two
-        lab_tail = FileTail(self.folder / FILE) if self.detector.is_active else None
+        lab_tail = self.own_tail() if self.detector.is_active else None
         views = self.look()
         self.console.origin_ms = clock.now_ms()
         polled_sids = {v.node.sid for v in views if v.answer and not v.answer.lab}
@@ -284,6 +291,7 @@ class OpenLab:
 
         hooks = Hooks(
             show=show or (lambda line, _record: self.console.narrate(line)),
+            narrates=bool(show or self.console.on_event or not self.console.is_mute),
             on_exit=lambda sid: self.record_event(NodeEnded(sid, "died")),
             poll_eventless=poll_eventless,
         )
@@ -328,8 +336,10 @@ class OpenLab:
         refusal = servers.refusal(self.runtime, "start", status.stopped)
         return refusal.hint if refusal else None
 
-    def conclude(self) -> list[NodeView]:
-        """Print the quorum status and a next step; return the nodes' status."""
+    def conclude(self) -> None:
+        """Print the quorum status and a next step."""
+        if self.console.is_mute:
+            return
         self.name_silent_hosts()  # one may have fallen silent during the command
         views = self.look()
         status = verdict(views, self.changed_rule())
@@ -346,7 +356,6 @@ class OpenLab:
             self.console.print(Text("next.code-check", {"file": status.wait.file}))
         else:
             self.console.print(self._next_step_hint(views, status))
-        return views
 
     def _spare_voters(self, views: Sequence[NodeView], status: Verdict) -> Text | None:
         """Say how many voters may fail; None unless a plain count decides that."""

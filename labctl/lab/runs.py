@@ -17,11 +17,10 @@ from typing import TYPE_CHECKING, NamedTuple
 from labctl.config.capabilities import VirtualTime, has
 from labctl.console.console import Console
 from labctl.errors import NO_MATCH, USAGE, LabError, newer_format_error
-from labctl.events.recorder import FILE, pending_since_ms
+from labctl.events.recorder import pending_since_ms
 from labctl.events.recording import Parser, Recording, parse
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab, find_topology, missing_lab_hint, open_lab
-from labctl.runtimes.files import FileTail
 from labctl.runtimes.java.streams import all_events
 from labctl.system import clock
 from labctl.system.atomic import write_atomically
@@ -288,7 +287,7 @@ def follow(
     from labctl.narration.timeline import Timeline
 
     tails = lab.tails()
-    lab_tail = FileTail(lab.folder / FILE)
+    lab_tail = lab.own_tail()
     recording = current_recording(lab)
     cluster = Timeline(recording).at(len(recording.records))
     start = StartPoint(

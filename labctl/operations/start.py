@@ -12,7 +12,7 @@ from labctl.config.fault_ledger import Ledger
 from labctl.config.starts import read_starts
 from labctl.errors import ASKED_FALSE, TIMED_OUT, LabError, NotSettled, StartFailed
 from labctl.events.cluster_state import ClusterState
-from labctl.events.settled import has_started_voting, settled
+from labctl.events.settled import SettledCheck, has_started_voting, settled
 from labctl.faults.active import blocked_links
 from labctl.faults.outcome import Impasse, Standstill
 from labctl.faults.stepping import is_step_mode
@@ -92,7 +92,7 @@ def _await_start(
     lab: OpenLab, monitor: EventMonitor, sids: Sequence[int], *, must_settle: bool
 ) -> NotSettled | None:
     """Wait until these nodes have started or exited, and the ensemble has settled."""
-    links = blocked_links(lab)
+    is_settled = SettledCheck(blocked_links(lab))
     must_settle = _waits_for_outcome(lab) and must_settle
     standstill, impasse = Standstill(lab), Impasse(lab)
     stuck = StuckElection(lab, monitor)
@@ -103,7 +103,7 @@ def _await_start(
         all_voting = all(has_started_voting(cluster, sid) for sid in sids)
         if died or not all_voting:
             return died
-        if not must_settle or settled(cluster, links):
+        if not must_settle or is_settled(cluster):
             return True
         stuck.check(cluster)
         return standstill.is_reached(cluster) or impasse.is_reached(cluster)

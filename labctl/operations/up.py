@@ -68,7 +68,8 @@ def start_missing(lab: OpenLab, *, together: bool) -> list[NodeView]:
             console.print(remark)
         if together:
             console.print(Text("up.already.together", {"lab": lab.suffix}))
-        return lab.conclude()
+        lab.conclude()
+        return lab.look()
     lab.update_election()  # first, so that a refused file changes nothing
     console.print(Text("up.missing", {"lab": topology.lab, "nodes": tuple(missing)}))
     if isinstance(lab.runtime, PreparedStarts):

@@ -17,6 +17,7 @@ from node.system.sharing import retry_while_in_use
 
 if TYPE_CHECKING:
     from labctl.config.server_files import ServerFiles
+    from node.config import Config
 
 _TRACEBACK_LINES = 40
 
@@ -26,6 +27,9 @@ class LocalFiles(Runtime):
 
     def configure(self, sid: int) -> None:
         """Write a node's zoo.cfg and myid, and validate them with the node's parser."""
+        self._write_config(sid)
+
+    def _write_config(self, sid: int) -> "Config":
         from labctl.config import adopt, adopted_files, config_files
 
         folder = self.node_folder(sid)
@@ -35,7 +39,7 @@ class LocalFiles(Runtime):
         else:
             config = config_files.zoo_cfg(self.topology, member, self.folder)
             config_files.write_node(folder, member, config)
-        adopt.check(folder / "zoo.cfg")
+        return adopt.check(folder / "zoo.cfg")
 
     def server_files(self, sid: int) -> "ServerFiles":
         """Read the files, with the node's folder as the working directory."""

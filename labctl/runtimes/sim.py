@@ -5,7 +5,7 @@ the simulation; between commands, the nodes are frozen.
 """
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from http import HTTPStatus
 from pathlib import Path
@@ -22,41 +22,20 @@ from labctl.runtimes.base import (
     DOWN,
     PAUSED,
     UP,
-    LineTail,
     NodeRun,
     Signal,
 )
 from labctl.runtimes.local import LocalFiles
 from labctl.runtimes.sim_script import CachedStatus, read_cached_status
 from labctl.system.clock import VirtualClock, current_virtual
+from labctl.system.small_files import node_files
+from node.events import encode
 
 if TYPE_CHECKING:  # a command that only looks imports no server
     from simulator.lab.machine import VirtualMachine
     from simulator.lab.server import ServerProcess
 
-CONFIG_GLOBS = ("n*/zoo.cfg", "n*/data/myid")
 _CACHED_PATHS = [f"/commands/quorumlab{kind}" for kind in ("", "/active", "/step")]
-
-
-class _SimulatedTail:
-    """Follows a simulated server's events; reads the file only after it has grown."""
-
-    def __init__(self, tail: LineTail, machine: "VirtualMachine", sid: int) -> None:
-        self.tail = tail
-        self.servers = machine.servers
-        self.sid = sid
-        self.read_up_to: tuple[str, int] | None = None  # a boot, and its saves
-
-    def read(self) -> list[str]:
-        server = self.servers.get(self.sid)
-        saved = (server.boot, server.events.save_count) if server else None
-        if saved == self.read_up_to:
-            return []
-        self.read_up_to = saved
-        return self.tail.read()
-
-    def close(self) -> None:
-        self.tail.close()
 
 
 class SimRuntime(LocalFiles, SimCapabilities):
@@ -70,17 +49,14 @@ class SimRuntime(LocalFiles, SimCapabilities):
 
     def create(self) -> Iterator[Text]:
         """Write the config files, and store a copy in the simulation's script."""
-        from node.config import load_config
         from simulator.lab.server import unsupported_settings
 
         for sid in self.topology.sids:
-            path = self.node_folder(sid) / "zoo.cfg"
-            if not path.exists():
-                self.configure(sid)
-                if unsupported_keys := unsupported_settings(load_config(str(path))):
+            if not self.has_config(sid):
+                if unsupported_keys := unsupported_settings(self._write_config(sid)):
                     raise LabError.of("sim.lacks", USAGE, what=unsupported_keys)
-                patterns = ("lab.json", f"n{sid}/zoo.cfg", f"n{sid}/data/myid")
-                self._clock.files |= texts(self.folder, *patterns)
+                names = ("lab.json", f"n{sid}/zoo.cfg", f"n{sid}/data/myid")
+                self._clock.files |= _texts(self.folder, names)
         yield from ()
 
     def start(self, sid: int) -> None:
@@ -106,12 +82,12 @@ class SimRuntime(LocalFiles, SimCapabilities):
             return _node_run(virtual_clock.machine.servers.get(sid))
         return NodeRun(*read_cached_status(self.folder).runs.get(str(sid), [DOWN]))
 
-    def events(self, sid: int) -> LineTail:
-        """Follow events.jsonl from its end."""
-        tail = super().events(sid)
-        if virtual_clock := current_virtual():
-            return _SimulatedTail(tail, virtual_clock.machine, sid)
-        return tail
+    def history(self, sid: int) -> list[str]:
+        """Read the whole of events.jsonl, which a trial keeps only in memory."""
+        virtual_clock = current_virtual()
+        if virtual_clock and not virtual_clock.machine.writes_logs:
+            return [encode(record) for record in virtual_clock.machine.events[sid]]
+        return super().history(sid)
 
     def exchange(
         self,
@@ -153,17 +129,17 @@ def cached_status_of(world: "VirtualMachine", folder: Path) -> CachedStatus:
                 path: server.answer("GET", path, b"")[1].decode()
                 for path in _CACHED_PATHS
             }
-    return CachedStatus(world.now_ms, runs, answers, texts(folder, *CONFIG_GLOBS))
+    return CachedStatus(world.now_ms, runs, answers, config_texts(folder))
 
 
-def texts(folder: Path, *patterns: str) -> dict[str, str]:
-    """Return the text of the given lab files, keyed by relative path."""
-    found = {}
-    for pattern in patterns:
-        for path in sorted(folder.glob(pattern)):
-            text = config_text(path)
-            found[path.relative_to(folder).as_posix()] = re.sub("\r\n?", "\n", text)
-    return found
+def config_texts(folder: Path) -> dict[str, str]:
+    """Return the text of each zoo.cfg and myid, by its path in the lab."""
+    names = node_files(folder, "zoo.cfg") + node_files(folder, "data/myid")
+    return _texts(folder, names)
+
+
+def _texts(folder: Path, names: Iterable[str]) -> dict[str, str]:
+    return {name: re.sub("\r\n?", "\n", config_text(folder / name)) for name in names}
 
 
 def _node_run(server: "ServerProcess | None") -> NodeRun:

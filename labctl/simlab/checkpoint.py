@@ -20,7 +20,7 @@ from labctl.runtimes.sim_script import BUSY_MARKER, Script, loaded_source_ns
 from labctl.system.atomic import load_or_create_secret, naming_errors, write_atomically
 from labctl.system.ownership import contents, remove_files
 from node import VERSION
-from simulator.lab.machine import VirtualMachine
+from simulator.lab.machine import Events, VirtualMachine
 
 DISK_CHECKPOINTS_MAX = 4  # the newest ones, so that `undo` is quick too
 MEMORY_CHECKPOINTS_MAX = 12  # the same in memory, where they cost less
@@ -47,6 +47,7 @@ class _CachedCheckpoint(NamedTuple):
     script: Script
     pickled: bytes
     blocks: dict[str, list[bytes]]  # of each file
+    events: Events  # those that are not in the files
 
 
 class CheckpointCache:
@@ -55,21 +56,25 @@ class CheckpointCache:
     def __init__(self) -> None:
         self._entries: list[_CachedCheckpoint] = []
 
-    def save(self, folder: Path, script: Script, machine: VirtualMachine) -> None:
-        """Save the state after the whole script, if it can be pickled now."""
+    def save(self, folder: Path, script: Script, machine: VirtualMachine) -> bool:
+        """Save the state after the whole script; False if it cannot be pickled now."""
         checkpoints = self._prefix_checkpoints(script)
-        if (checkpoints and checkpoints[-1].script == script) or not (
-            pickled := _pickled(machine)
-        ):
-            return
+        if checkpoints and checkpoints[-1].script == script:
+            return True
+        events = machine.take_events()  # they never change, so they need no copies
+        pickled = _pickled(machine)
+        machine.put_events(events)
+        if not pickled:
+            return False
         files = checkpoints[-1].blocks.values() if checkpoints else ()
         known_blocks = {block: block for file in files for block in file}
         blocks = {
             name: [known_blocks.get(block, block) for block in _split_blocks(data)]
             for name, data in read_files(folder).items()
         }
-        checkpoints.append(_CachedCheckpoint(script, pickled, blocks))
+        checkpoints.append(_CachedCheckpoint(script, pickled, blocks, events))
         self._entries = checkpoints[-MEMORY_CHECKPOINTS_MAX:]
+        return True
 
     def load(self, script: Script) -> Checkpoint | None:
         """Return the newest cached checkpoint taken at a prefix of this script."""
@@ -77,9 +82,11 @@ class CheckpointCache:
 
         if not (checkpoints := self._prefix_checkpoints(script)):
             return None
-        prefix, pickled, blocks = checkpoints[-1]
+        prefix, pickled, blocks, events = checkpoints[-1]
         files = {name: b"".join(file) for name, file in blocks.items()}
-        return Checkpoint(len(prefix.commands), load_machine(pickled), files)
+        machine = load_machine(pickled)
+        machine.put_events(events)
+        return Checkpoint(len(prefix.commands), machine, files)
 
     def _prefix_checkpoints(self, script: Script) -> list[_CachedCheckpoint]:
         return [entry for entry in self._entries if script.begins_with(entry.script)]

@@ -23,6 +23,7 @@ class ResidentLabs:
     def __init__(self, script: Script, limit_s: float) -> None:
         self.script = script  # the seed, bug and start time of a new lab
         self.limit_s = limit_s
+        self.is_trial = False  # see `Simulation.is_trial`
         self.runs_checkers = False  # whether the simulator's checkers run
         self.rules: StudentRules | None = None  # stand in for a script's stored rules
         self.election_loader: ElectionLoader = StoredElection
@@ -49,6 +50,7 @@ class ResidentLabs:
             self.cleanup.callback(self.simulations[folder].close)
         simulation = self.simulations[folder]
         simulation.stays_in_memory = True
+        simulation.is_trial = self.is_trial
         simulation.runs_checkers = self.runs_checkers
         simulation.rules_override = self.rules
         simulation.election_loader = self.election_loader
@@ -66,10 +68,15 @@ class ResidentLabs:
         self._timeline = Timeline(recording, self._timeline)
         return self._timeline
 
-    def checkpoint(self, folder: Path) -> None:
-        """Cache the state of this lab, so that `undo` can return to it quickly."""
-        if folder in self.simulations:
-            self.simulations[folder].cache_checkpoint()
+    def checkpoint(self, folder: Path) -> bool:
+        """Cache this lab's state, so that `undo` is quick; False if that fails."""
+        simulation = self.simulations.get(folder)
+        return simulation is not None and simulation.cache_checkpoint()
+
+    def write_out(self) -> None:
+        """Bring the files of trials up to date; other labs' files always are."""
+        for simulation in self.simulations.values():
+            simulation.write_out()
 
     def unload(self) -> None:
         """Drop the labs from memory; the next command replays their scripts."""

@@ -12,7 +12,13 @@ import os
 import re
 import shlex
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import AbstractContextManager, ExitStack, contextmanager, nullcontext
+from contextlib import (
+    AbstractContextManager,
+    ExitStack,
+    contextmanager,
+    nullcontext,
+    suppress,
+)
 from functools import partial
 from pathlib import Path
 from typing import NoReturn
@@ -30,11 +36,12 @@ from labctl.errors import (
     EndlessSimulation,
     LabError,
 )
+from labctl.events.recorder import FILE
 from labctl.events.recording import parse
 from labctl.i18n.text import Text
 from labctl.lab import runs
 from labctl.narration.guarantees import record_verdicts
-from labctl.runtimes.sim import CONFIG_GLOBS, cached_status_of, texts
+from labctl.runtimes.sim import cached_status_of, config_texts
 from labctl.runtimes.sim_script import (
     BUSY_MARKER,
     CACHED_STATUS_FILE,
@@ -43,6 +50,7 @@ from labctl.runtimes.sim_script import (
     last_edit_ns,
     loaded_source_ns,
     read_cached_status,
+    read_script,
     relocated,
     write_script,
 )
@@ -54,9 +62,11 @@ from labctl.system.atomic import replacing_file, write_atomically
 from labctl.system.lock import locked
 from labctl.system.ownership import remove_files, remove_if_empty
 from labctl.system.server_source import SourceError, source_error
+from labctl.system.small_files import node_files, read_file
 from labctl.usercode.rules import StudentRules
 from labctl.usercode.source import CodeError
 from node import VERSION
+from node.events import encode
 from simulator.bugs.bug import patched
 from simulator.lab.budget import WorkBudget, WorkLimitExceeded
 from simulator.lab.earlier_election import newer_election_rules
@@ -70,7 +80,6 @@ TYPING_S = 0.25  # passes after each command: nobody types the next one sooner
 _WORK_PER_SERVER = 70_000
 _WORK_PER_SERVER_WITH_RULES = 7000
 _WORK_PER_SERVER_FIRST_UP = 7000  # its replay is silent; nine servers need about 800
-_EVENT_LOGS = ("lab.jsonl", "n*/events.jsonl")
 _CONFIG_FILE_PATTERN = re.compile(r"lab\.json|n\d+/(zoo\.cfg|data/myid|election)")
 
 
@@ -84,6 +93,9 @@ class Simulation:
         self.machine: VirtualMachine | None = None
         self.stays_in_memory = False  # it stays in memory between commands
         self.cache = checkpoint.CheckpointCache()  # and so do its checkpoints then
+        # A trial's lab belongs to this process alone, and nobody reads its node.log.
+        # Its script, status and servers' events stay in memory until `write_out`.
+        self.is_trial = False
         self.runs_checkers = False
         self.rules_override: StudentRules | None = None  # instead of the stored ones
         self.election_loader: ElectionLoader = StoredElection
@@ -93,7 +105,8 @@ class Simulation:
     def locked(self, command: str) -> Iterator[None]:
         """Lock the lab for one command, since all commands share one virtual clock."""
         lock_dir = self.folder.parents[1] / "simulations"
-        with locked(self.folder, command, lock_dir):
+        lock = locked(self.folder, command, lock_dir)
+        with nullcontext() if self.is_trial else lock:
             try:
                 yield
             except SourceError as failure:
@@ -111,6 +124,10 @@ class Simulation:
                     remove_if_empty(self.folder)
         remove_if_empty(lock_dir)
 
+    def stored_script(self) -> Script:
+        """Return the script of a lab that exists; LabError if it cannot be read."""
+        return self.script if self.is_trial else read_script(self.folder)
+
     def perform(
         self,
         script: Script,
@@ -124,7 +141,7 @@ class Simulation:
         with self._patched_servers(script):
             with ExitStack() as stack:
                 # After a killed command, an edit cannot be told from its writes.
-                if (self.folder / BUSY_MARKER).exists():
+                if not self.is_trial and (self.folder / BUSY_MARKER).exists():
                     stack.enter_context(reporting_rewrites(self.folder, console.remark))
                 self._restore(script, console)
             before = self.script
@@ -135,7 +152,7 @@ class Simulation:
                 raise
             except BaseException as error:
                 self.close()
-                if self.rules_override is not None:  # a trial: nobody needs its lab
+                if self.rules_override is not None:  # nobody needs its lab
                     if isinstance(error, WorkLimitExceeded):
                         raise _unsettled_error(error) from None
                     raise
@@ -175,15 +192,25 @@ class Simulation:
                 console.remark(Text("sim.unchanged"))
             raise
 
-    def _log_sizes(self) -> dict[Path, int]:
-        return {path: path.stat().st_size for path in self._event_log_paths()}
+    def _log_sizes(self) -> dict[str, int]:
+        """Return the size of each event log, by its path in the lab."""
+        sizes = {}
+        for name in (FILE, *node_files(self.folder, "events.jsonl")):
+            with suppress(FileNotFoundError):
+                sizes[name] = os.path.getsize(f"{self.folder}/{name}")  # noqa: PTH202
+        return sizes
 
-    def _truncate_logs(self, sizes: Mapping[Path, int]) -> None:
-        for path, size in self._log_sizes().items():
-            os.truncate(path, min(sizes.get(path, 0), size))
+    def _recorded_since(self, sizes: Mapping[str, int]) -> bytes:
+        """Return what the event logs have gained since they had these sizes."""
+        logs = self._log_sizes()
+        return b"".join(read_file(self.folder, log, sizes.get(log, 0)) for log in logs)
+
+    def _truncate_logs(self, sizes: Mapping[str, int]) -> None:
+        for name, size in self._log_sizes().items():
+            os.truncate(self.folder / name, min(sizes.get(name, 0), size))
 
     def _roll_back(
-        self, script: Script, sizes: Mapping[Path, int], console: Console
+        self, script: Script, sizes: Mapping[str, int], console: Console
     ) -> None:
         """Undo a failed command, given the script and the logs' sizes before it."""
         self._truncate_logs(sizes)  # first, because it needs no space
@@ -197,13 +224,14 @@ class Simulation:
             self._restore(script, console)
             self._save(self.script)
 
-    def cache_checkpoint(self) -> None:
-        """Cache a checkpoint in memory, unless the lab's files were edited."""
+    def cache_checkpoint(self) -> bool:
+        """Cache a checkpoint in memory; False if that fails, or files were edited."""
         if self.machine is None or not self.script.commands:
-            return
-        if not self._cfg_edits(self.script):
-            with self._patched_servers(self.script):
-                self.cache.save(self.folder, self.script, self.machine)
+            return False
+        if self._cfg_edits(self.script):
+            return False
+        with self._patched_servers(self.script):
+            return self.cache.save(self.folder, self.script, self.machine)
 
     def close(self) -> None:
         """Discard the simulation without running its clients' cleanup."""
@@ -276,7 +304,7 @@ class Simulation:
         if (self.folder / "lab.json").exists() and finished_entry is not None:
             commands = (*self.script.commands, finished_entry)
             self._save(self.script._replace(commands=commands))
-        (self.folder / BUSY_MARKER).unlink(missing_ok=True)
+        self._mark_saved()
         if isinstance(outcome, LabError):
             raise outcome
         return outcome
@@ -302,13 +330,11 @@ class Simulation:
             if machine.now_s == began_s or not self.folder.exists():
                 return None, outcome
             machine.run(TYPING_S)
+        if machine.writes_logs:
+            machine.take_events()
         # A millisecond without events: an exercise notes its own here.
         machine.scheduler.now_us += 1000
-        new_lines: list[bytes] = []
-        for path in self._event_log_paths():
-            with path.open("rb") as stream:
-                stream.seek(sizes.get(path, 0))
-                new_lines += stream.readlines()
+        new_lines = self._recorded_since(sizes).splitlines(keepends=True)
         if (self.folder / "lab.json").exists():
             # They only observe, so they are not in the digest.
             record_verdicts(machine, self.folder)
@@ -334,7 +360,7 @@ class Simulation:
         self.script = script._replace(version=VERSION)
         if not script.commands:
             return
-        recorded = b"".join(path.read_bytes() for path in self._event_log_paths())
+        recorded = self._recorded_since({})
         entries = script.commands[start.commands :]
         with checkpoint.keeping_files(self.folder) if entries else nullcontext():
             try:
@@ -352,10 +378,11 @@ class Simulation:
             self._report_difference(script, recorded, console)
         if start.commands < len(commands):
             self._save(self.script)
-        (self.folder / BUSY_MARKER).unlink(missing_ok=True)
+        self._mark_saved()
 
     def _new_machine(self, script: Script) -> VirtualMachine:
         machine = VirtualMachine(script.seed, script.origin_ms)
+        machine.writes_logs = not self.is_trial
         machine.may_hasten_syncs = revision.applies
         machine.election_loader = self.election_loader
         if script.bug or script.rules:
@@ -412,6 +439,21 @@ class Simulation:
         console.remark(Text("sim.differs", params))
 
     def _save(self, script: Script) -> None:
+        if self.is_trial:
+            self.script = script
+        else:
+            self._write_state(script)
+
+    def write_out(self) -> None:
+        """Write what a trial has in memory, for a command that reads the files."""
+        if self.is_trial and self.machine is not None:
+            self._write_state(self.script)
+            for sid in self.machine.servers:
+                records = self.machine.events[sid]
+                lines = "".join(f"{encode(record)}\n" for record in records)
+                write_atomically(self.folder / f"n{sid}/events.jsonl", lines.encode())
+
+    def _write_state(self, script: Script) -> None:
         assert self.machine is not None
         status = cached_status_of(self.machine, self.folder)._asdict()
         with replacing_file(
@@ -424,13 +466,17 @@ class Simulation:
             if loaded_source_ns() < last_edit_ns():  # an edit during the command
                 os.utime(self.folder / CACHED_STATUS_FILE, ns=(loaded_source_ns(),) * 2)
 
+    def _mark_saved(self) -> None:
+        if not self.is_trial:  # its folder stays ahead of its script
+            (self.folder / BUSY_MARKER).unlink(missing_ok=True)
+
     def _cfg_edits(self, script: Script) -> dict[str, str]:
         """Return each zoo.cfg and myid that was edited since the last command."""
         if (self.folder / BUSY_MARKER).exists():
             return {}
         # The cached status of a release up to 0.5.0 has no myid.
         known = {**script.my_ids, **read_cached_status(self.folder).configs}
-        configs = texts(self.folder, *CONFIG_GLOBS).items()
+        configs = config_texts(self.folder).items()
         edits = {name: text for name, text in configs if known.get(name, text) != text}
         return relocated(edits, self.folder)
 
@@ -438,9 +484,6 @@ class Simulation:
         for name in filter(_CONFIG_FILE_PATTERN.fullmatch, files):
             (self.folder / name).parent.mkdir(parents=True, exist_ok=True)
             write_atomically(self.folder / name, files[name].encode())
-
-    def _event_log_paths(self) -> list[Path]:
-        return [path for name in _EVENT_LOGS for path in sorted(self.folder.glob(name))]
 
 
 def _record_input(line: str) -> None:

@@ -57,7 +57,7 @@ def default_runtime() -> str:
 
 def has_started_exercise() -> bool:
     """Return whether an exercise has been started."""
-    return (home() / "classroom" / "current").is_file()
+    return (_configured_home() / "classroom/current").is_file()
 
 
 def lab_folder(name: str) -> Path:

@@ -9,7 +9,7 @@ from collections import Counter
 from collections.abc import Callable, Collection, Mapping
 from contextlib import AbstractContextManager
 from functools import partial
-from itertools import groupby
+from itertools import groupby, islice
 from typing import Any, NamedTuple
 
 from labctl.i18n.text import Text
@@ -164,6 +164,12 @@ class StudentRules:
         student.answers = self.answers
         student.printed = self.printed
         return student
+
+    def results_after(self, count: int) -> tuple[dict[str, Any], Printed]:
+        """Return the answers and printed lines of all calls but the first `count`."""
+        answers = dict(islice(self.answers.items(), count, None))
+        printed = {text: self.printed[text] for text in answers if text in self.printed}
+        return answers, printed
 
     def adopt(self, answers: Mapping[str, Any], printed: Printed) -> bool:
         """Add the results of a copy; return False instead if any contradicts ours."""

@@ -50,18 +50,23 @@ class EventLog:
                 self.node,
                 self.boot,
                 self.seq,
-                self.wall_s() * 1000,
+                round(self.wall_s() * 1000, 3),
                 cause,
                 note.src,
                 note.event,
             )
-            try:
-                self.out.write(encode(record) + "\n")
-            except OSError:
-                self._reopen()
+            self.store(record)
             if type(note.event) not in _FREQUENT_EVENTS:
                 self.flush()
         return event_id
+
+    def store(self, record: Record) -> None:
+        """Append a record to the open file."""
+        assert self.out is not None
+        try:
+            self.out.write(encode(record) + "\n")
+        except OSError:
+            self._reopen()
 
     def flush(self) -> None:
         """Flush the buffered events, so that readers see them."""

@@ -125,8 +125,7 @@ class ZkLog:
         )
 
     def _format(self, line: Line, number: str) -> str:
-        now = self.now()
-        timestamp = f"{now:%Y-%m-%d %H:%M:%S},{now.microsecond // 1000:03d}"
+        timestamp = self.now().isoformat(" ", "milliseconds")[:23].replace(".", ",")
         my_id = self.me.my_id if self.me.my_id >= 0 else ""
         trace = f"{line.trace}\n" if line.trace else ""
         return (

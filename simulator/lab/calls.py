@@ -31,7 +31,7 @@ class ServerCall(NamedTuple):
     @property
     def sid(self) -> int:
         """The server's id, from its folder's name: it may not have read myid yet."""
-        return int(self.process.folder.name.removeprefix("n"))
+        return self.process.output.sid
 
     def handled(self) -> Handled | None:
         """Return the input that the server handles, or whose effects it performs."""

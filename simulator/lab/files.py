@@ -40,7 +40,6 @@ class OutputFile(RealFiles):
     def __init__(self, path: Path) -> None:
         self.path = path
         self.unsaved_texts: list[str] = []
-        self.save_count = 0  # how often the file has grown
 
     def write(self, text: str) -> None:
         """Buffer text until `save`."""
@@ -55,7 +54,6 @@ class OutputFile(RealFiles):
             with self._noting_failure(), self.path.open("ab") as file:
                 file.write("".join(self.unsaved_texts).encode())
             self.unsaved_texts.clear()
-            self.save_count += 1
 
 
 class SimFolder(RealFiles):

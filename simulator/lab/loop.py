@@ -46,15 +46,23 @@ class Handle:
 
     def _run(self) -> None:
         loop = self.loop
-        if self.callback is None or loop.is_closed():
+        if self.callback is None or loop.exit_code is not None:
             return
         if loop.backlog is not None:
             loop.backlog.append(self)
             return
+        asyncio._set_running_loop(loop)  # type: ignore[arg-type]
+        loop.perform(self.callback, self.args)
+
+
+class LoopScheduler(Scheduler):
+    """Runs the callbacks of loops, each of which makes its own the running loop."""
+
+    def run(self, until_us: int, done: Callable[[], bool] = lambda: False) -> None:
+        """Run the callbacks that are due, and then restore the running loop."""
         outer_loop = asyncio._get_running_loop()  # a browser always has one
-        asyncio._set_running_loop(cast(asyncio.AbstractEventLoop, loop))
         try:
-            loop.perform(self.callback, self.args)
+            super().run(until_us, done)
         finally:
             asyncio._set_running_loop(outer_loop)
 
@@ -99,7 +107,7 @@ class Loop:
 
     def call_soon(self, callback: Callable[..., Any], *args: Any, **_: Any) -> Handle:
         """Schedule a callback after those that are already due."""
-        return self.call_later(0, callback, *args)
+        return Handle(self, self.scheduler.now_us, callback, args).schedule()
 
     def call_later(
         self, delay: float, callback: Callable[..., Any], *args: Any, **_: Any

@@ -2,25 +2,30 @@
 
 import asyncio
 import math
+from collections import defaultdict
 from collections.abc import Callable, Coroutine, Mapping
 from hashlib import sha256
 from pathlib import Path
 from random import Random
 from typing import TYPE_CHECKING, Any
 
+from node.events import Record
 from node.quorum import Majority
 from simulator.lab import EPOCH_MS
 from simulator.lab.budget import WorkBudget
+from simulator.lab.loop import LoopScheduler
+from simulator.lab.output import ServerOutput
 from simulator.lab.server import ElectionLoader, ServerProcess
 from simulator.lab.sockets import Process
 from simulator.network import Network
-from simulator.scheduler import US_PER_S, Scheduler
+from simulator.scheduler import US_PER_S
 
 if TYPE_CHECKING:
     from simulator.lab.checked import LabChecker
     from simulator.lab.monitored import Monitor
 
 Work = Callable[[], Coroutine[Any, Any, None]]
+Events = Mapping[int, list[Record]]  # by server
 _TIMESTAMP_STEP_US = 2  # no two events have the same time
 
 
@@ -35,11 +40,14 @@ class VirtualMachine:
         """`origin_ms` is the start time; it affects only timestamps and event ids."""
         self.seed = seed
         self.origin_ms = int(origin_ms) or EPOCH_MS
-        self.scheduler = Scheduler()
+        self.scheduler = LoopScheduler()
         self.network = Network(self.scheduler, Random(seed))
         # Continue after the client ports that earlier labs have used.
         self.network.connections = (self.origin_ms - EPOCH_MS) // 10
         self.servers: dict[int, ServerProcess] = {}
+        # What each server has published, in all its runs, since `take_events`.
+        self.events: defaultdict[int, list[Record]] = defaultdict(list)
+        self.writes_logs = True  # False: no events.jsonl and no node.log
         self.clients: list[Process] = []  # that outlive their command
         self.resumable: dict[Process, Work] = {}  # some of the clients
         self.timers = Process(self.network)
@@ -86,11 +94,24 @@ class VirtualMachine:
     def start(self, sid: int, folder: Path, variables: Mapping[str, str]) -> None:
         """Start a server on the zoo.cfg in this folder."""
         variables = {**variables, "QUORUMLAB_BOOT": self.token(4)}
-        self.servers[sid] = self.process(self.network, folder, variables, self.stamp_s)
+        output = ServerOutput(folder, self.events[sid], writes_logs=self.writes_logs)
+        self.servers[sid] = self.process(self.network, output, variables, self.stamp_s)
         self.servers[sid].may_hasten_syncs = self.may_hasten_syncs
         self.servers[sid].election_loader = self.election_loader
         if self.monitor is not None:
             self.servers[sid].on_node = self.monitor.attach
+
+    def take_events(self) -> Events:
+        """Remove and return the events that the servers have published."""
+        taken = {sid: records.copy() for sid, records in self.events.items()}
+        for records in self.events.values():
+            records.clear()
+        return taken
+
+    def put_events(self, taken: Events) -> None:
+        """Undo `take_events`."""
+        for sid, records in taken.items():
+            self.events[sid] += records
 
     @staticmethod
     def votes_needed(voters: tuple[int, ...]) -> int:

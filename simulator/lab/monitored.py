@@ -48,26 +48,29 @@ class Monitor:
 
     def inspect(self) -> None:
         """Check the running servers' client-visible state for violations."""
-        processes = sorted(self.servers.items())
-        running = {s: p.node for s, p in processes if p.node and p.backlog is None}
-        serving = {s: node.server for s, node in running.items() if node.peer.serving}
-        healthy = {
-            sid: node.server
-            for sid, node in running.items()
-            if not node.stepping.on and not node.node_faults.active.by_id
-        }
-        impaired_links = frozenset(
-            (sid, fault.to)
-            for sid, node in running.items()
-            for fault in node.link_faults.active.by_id.values()
-        )
+        now_ms = self.now_ms
+        serving, healthy = {}, {}
+        links: list[tuple[int, int]] = []
+        refusing_sids = set()
+        for sid, process in sorted(self.servers.items()):
+            if process.exit_code == _EXIT_BAD_DATA:
+                refusing_sids.add(sid)
+            node = process.node
+            if node is None or process.backlog is not None:
+                continue
+            if node.peer.serving:
+                serving[sid] = node.server
+            if not node.stepping.on and not node.node_faults.active.by_id:
+                healthy[sid] = node.server
+            if faults := node.link_faults.active.by_id:
+                links += [(sid, fault.to) for fault in faults.values()]
+        impaired_links = frozenset(links)
         for sid in (self.servers.keys() - healthy.keys()).union(*impaired_links):
-            self.clients.sessions.last_fault_ms[sid] = self.now_ms
-        refusing_sids = {sid for sid, p in processes if p.exit_code == _EXIT_BAD_DATA}
+            self.clients.sessions.last_fault_ms[sid] = now_ms
         self.service.check_starts(self.voters, refusing_sids)
         self.service.check_leaders(serving)
         self.clients.data.inspect(serving)
-        self.service.check_progress(healthy, impaired_links, self.now_ms)
+        self.service.check_progress(healthy, impaired_links, now_ms)
 
     def attach(self, node: Node) -> None:
         """Attach the monitor to a node's events, transactions and clients."""

@@ -7,7 +7,7 @@ from collections.abc import Callable, Mapping
 from datetime import UTC, datetime
 from pathlib import Path
 from random import Random
-from typing import Any, NoReturn, TextIO, cast
+from typing import Any, NoReturn, cast
 
 from node.config import Config, ConfigError, load_config
 from node.faults.node_faults import NodeFaults
@@ -24,8 +24,9 @@ from node.storage.store import Store, StoreEnvironment
 from node.tls.settings import admin_tls, client_tls, quorum_tls
 from node.usercode.actions import ElectionCode
 from simulator.lab import EPOCH_MS
-from simulator.lab.files import Disk, OutputFile, SimFolder, Worker
+from simulator.lab.files import Disk, SimFolder, Worker
 from simulator.lab.loop import ProcessExited
+from simulator.lab.output import ServerOutput
 from simulator.lab.sockets import Process
 from simulator.network import Network
 from simulator.scheduler import US_PER_S
@@ -44,23 +45,20 @@ class ServerProcess(Process, SystemServices):
     def __init__(
         self,
         network: Network,
-        folder: Path,
+        output: ServerOutput,
         variables: Mapping[str, str],
         stamp_s: Callable[[], float],
     ) -> None:
-        """Start on the zoo.cfg in `folder`; `stamp_s` supplies event timestamps."""
+        """Start on the zoo.cfg beside `output`; `stamp_s` supplies event timestamps."""
         Process.__init__(self, network)
-        self.folder = folder
+        self.output = output
+        self.folder = output.folder
         self.variables = variables
         self.boot = variables["QUORUMLAB_BOOT"]
         self.stamp_s = stamp_s
         self.rng = Random(network.rng.getrandbits(64))
         self.wall_s = lambda: EPOCH_MS / 1000 + self.time()
         self.monotonic_ms = lambda: self.scheduler.now_us // 1000
-        self.events = OutputFile(folder / "events.jsonl")
-        self.log = OutputFile(folder / "node.log")
-        self.errors = OutputFile(folder / "stderr.log")
-        self.errors.path.write_bytes(b"")
         self.real_folders: list[SimFolder] = []
         self.node: Node | None = None
         self.start_error: Exception | None = None  # until `perform` reports it
@@ -89,12 +87,11 @@ class ServerProcess(Process, SystemServices):
         config = _simulated_config(
             load_config(str(self.folder / "zoo.cfg")), self.folder
         )
-        log = ZkLog(log_context(config), cast(TextIO, self.log))
+        log = self.output.open_log(log_context(config))
         log.now = lambda: datetime.fromtimestamp(self.wall_s(), UTC)
         log_configuration(config, log)
         lab = config.extra.get("quorumlab.lab", "")
-        events = EventLog("", lab, config.my_id, self.boot)
-        events.out = cast(TextIO, self.events)
+        events = self.output.open_event_log(lab, config.my_id, self.boot)
         events.wall_s = self.stamp_s
         self.node = self.make_node(config, events, log)
         if self.on_node is not None:
@@ -186,11 +183,7 @@ class ServerProcess(Process, SystemServices):
         for folder in self.real_folders:
             if folder.failure:
                 raise folder.failure
-        for output in (self.events, self.log, self.errors):
-            if output.failure:
-                raise output.failure
-            if output.unsaved_texts:  # seldom, and this runs after every poll
-                output.save()
+        self.output.save()
 
     # --- the computer -------------------------------------------------------------
 
@@ -230,7 +223,7 @@ class ServerProcess(Process, SystemServices):
 
     def print_error(self, line: str) -> None:
         """Write a line to stderr.log."""
-        self.errors.write(f"{line}\n")
+        self.output.errors.write(f"{line}\n")
 
     def exit(self, code: int) -> NoReturn:
         """Exit the process in the middle of a callback."""

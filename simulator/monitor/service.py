@@ -29,9 +29,10 @@ class ServiceMonitor:
         """
         leaders_with_quorum = []
         for sid, leader in serving_servers.items():
+            if leader.peer.state is not PeerState.LEADING:
+                continue
             followers = _followers(sid, serving_servers)
-            is_leading = leader.peer.state is PeerState.LEADING
-            if is_leading and leader.membership.quorum.agrees([sid, *followers]):
+            if leader.membership.quorum.agrees([sid, *followers]):
                 leaders_with_quorum.append(sid)
         if len(leaders_with_quorum) > 1:
             self.report(Verdict("two-leaders", tuple(leaders_with_quorum[:2])))
@@ -64,10 +65,11 @@ class ServiceMonitor:
 
 def _followers(sid: int, servers: Mapping[int, Server]) -> list[int]:
     """Return the servers that follow this one in its epoch, itself included."""
+    own_epoch = epoch(servers[sid])
     return [
         other
         for other, server in servers.items()
-        if (server.peer.leader, epoch(server)) == (sid, epoch(servers[sid]))
+        if server.peer.leader == sid and epoch(server) == own_epoch
     ]
 
 
@@ -101,14 +103,17 @@ def _progress_limits_ms(
 def _idle_majority(healthy: Mapping[int, Server], impaired: Links) -> tuple[int, ...]:
     for sid, server in healthy.items():
         quorum = server.membership.committed.quorum
+        if quorum.groups is not None or (server.peer.serving and sid in quorum.voters):
+            continue
         voters = sorted(quorum.voters & healthy.keys())
-        group = [v for v in voters if not {(sid, v), (v, sid)} & impaired]
+        group = [v for v in voters if impaired.isdisjoint([(sid, v), (v, sid)])]
+        # Counted here, because the server's own rule may be wrong.
+        if 2 * len(group) <= len(quorum.voters):
+            continue
         connected = impaired.isdisjoint(permutations(group, 2))
         idle = not any(healthy[voter].peer.serving for voter in group)
         # A server outside the group that has a fault may keep winning their votes.
         is_misled = any(healthy[v].peer.leader not in (None, *group) for v in group)
-        # Counted here, because the server's own rule may be wrong.
-        is_quorum = 2 * len(group) > len(quorum.voters)
-        if quorum.groups is None and is_quorum and connected and idle and not is_misled:
+        if connected and idle and not is_misled:
             return tuple(group)
     return ()

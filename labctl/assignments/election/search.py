@@ -1,13 +1,13 @@
 """Checks a student's election stage by stage, and explains the first failure."""
 
 from collections.abc import Iterator
-from typing import Any
+from contextlib import closing
 
 from labctl.assignments.election.lesson import lesson
 from labctl.assignments.election.properties import ERROR
 from labctl.assignments.election.scenarios import SCENARIOS, STAGES, Scenario
-from labctl.assignments.election.tape import Player, Recorder
-from labctl.assignments.election.trial import GRACE, ElectionRun, play
+from labctl.assignments.election.tape import Player
+from labctl.assignments.election.trial import GRACE, ElectionRun, RecordingLabs, play
 from labctl.assignments.report import Answers, Report, Status
 from labctl.assignments.rules.shrink import drop_commands
 from labctl.assignments.track import Progress
@@ -25,15 +25,11 @@ _STAND_IN = Source(f"class {CLASS_NAME}(object): ...", "recorded.py")
 def check(source: Source, progress: Progress) -> Report:
     """Check a file; a failure is shrunk and explained."""
     method_lines(source)
-
-    def record(scenario: Scenario) -> tuple[ElectionRun, dict[str, Any]]:
-        recorder = Recorder()
-        return play(source, recorder.load, scenario), recorder.tape
-
+    labs = RecordingLabs(source, SCENARIOS)
     tapes = {}
     commands = 0
     progress(0, len(SCENARIOS))
-    with mapped(record, SCENARIOS) as outcomes:
+    with closing(labs), mapped(labs.play, SCENARIOS) as outcomes:
         for scenario, (run, tape) in zip(SCENARIOS, outcomes, strict=True):
             if run.trial.harm:
                 break

@@ -25,7 +25,9 @@ class Recorder:
         """The recording, as JSON values."""
         return {"results": list(map(json.loads, self._results)), "calls": self._calls}
 
-    def load(self, reference: str, me: int, voters: tuple[int, ...]) -> ElectionCode:
+    def __call__(
+        self, reference: str, me: int, voters: tuple[int, ...]
+    ) -> ElectionCode:
         """Return the code for a server that starts."""
         return _RecordedCode(StoredElection(reference, me, voters), self)
 

@@ -1,20 +1,21 @@
 """Plays a scenario on a simulated lab that runs a student's election."""
 
 import shlex
-from collections import defaultdict
-from collections.abc import Mapping
-from pathlib import Path
-from typing import NamedTuple
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Mapping
+from contextlib import closing
+from typing import Any, NamedTuple, cast
 
 from labctl.assignments.election.properties import Election, decision_in, violation_in
 from labctl.assignments.election.scenarios import AGREE, Scenario
+from labctl.assignments.election.tape import Recorder
 from labctl.assignments.report import election_option
 from labctl.assignments.rules.trial import SEED, Trial, TrialStep, leaders_of, nodes_of
 from labctl.errors import BUG, DONE, INTERRUPTED, EndlessSimulation
-from labctl.execution.sandbox import Sandbox
+from labctl.execution.sandbox import Captured, Sandbox
 from labctl.system.atomic import write_atomically
 from labctl.usercode.source import Source
-from node.events import ElectionStarted, NodeStarted, Record, decode
+from node.events import ElectionStarted, NodeStarted, Record
 from simulator.lab.server import ElectionLoader
 from simulator.monitor.verdict import Verdict
 
@@ -34,24 +35,77 @@ class ElectionRun(NamedTuple):
 
 def play(source: Source, load: ElectionLoader, scenario: Scenario) -> ElectionRun:
     """Run a scenario's commands until a property is broken."""
-    with Sandbox(SEED) as sandbox:
-        sandbox.election_loader = load
-        path = sandbox.home / "code" / source.filename
-        path.parent.mkdir()
-        write_atomically(path, source.text.encode(errors="replace"))
-        return _Runner(sandbox, scenario, path).play()
+    with closing(_Lab(source)) as lab:
+        lab.election_loader = load
+        return _Runner(lab, scenario).play()
+
+
+class RecordingLabs:
+    """Plays and records many scenarios; those that begin alike share their `up`."""
+
+    def __init__(self, source: Source, scenarios: Iterable[Scenario]) -> None:
+        self._source = source
+        self._uses = Counter(map(_beginning, scenarios))
+        self._labs: dict[tuple[str, str], _Lab] = {}
+
+    def play(self, scenario: Scenario) -> tuple[ElectionRun, dict[str, Any]]:
+        """Run a scenario until a property is broken; also return its tape."""
+        key = _beginning(scenario)
+        if key not in self._labs:
+            self._labs[key] = _Lab(self._source, is_shared=self._uses[key] > 1)
+        lab = self._labs[key]
+        lab.election_loader = Recorder()
+        run = _Runner(lab, scenario).play()
+        return run, cast(Recorder, lab.election_loader).tape
+
+    def close(self) -> None:
+        """Remove the labs."""
+        for lab in self._labs.values():
+            lab.close()
+
+
+def _beginning(scenario: Scenario) -> tuple[str, str]:
+    return scenario.commands[0], scenario.nodes
+
+
+class _Lab(Sandbox):
+    """A sandbox with the student's file. A shared one runs its `up` only once."""
+
+    def __init__(self, source: Source, *, is_shared: bool = False) -> None:
+        super().__init__(SEED)
+        self.is_trial = True
+        self.path = self.home / "code" / source.filename
+        self.path.parent.mkdir()
+        write_atomically(self.path, source.text.encode(errors="replace"))
+        self._is_shared = is_shared
+        self._up: Captured | None = None
+
+    def up(self, args: list[str]) -> Captured:
+        """Run `up`, or return to the state after it."""
+        if self._up is None:
+            result = self.run(args, mute=True)
+            if self._is_shared and self.machine(self.folder):
+                self.checkpoint(self.folder)
+                self._up = result
+            return result
+        self.keep_commands(1)
+        machine = self.machine(self.folder)
+        assert machine is not None
+        assert machine.election_loader is not None
+        self.election_loader = machine.election_loader  # with what it has recorded
+        return self._up
 
 
 class _Runner:
-    """One lab, and the events of its servers so far."""
+    """One run on a lab, and the events of its servers so far."""
 
-    def __init__(self, sandbox: Sandbox, scenario: Scenario, path: Path) -> None:
+    def __init__(self, sandbox: _Lab, scenario: Scenario) -> None:
         self.sandbox = sandbox
         self.scenario = scenario
-        self.up_options = election_option(scenario.nodes, str(path))
+        self.up_options = election_option(scenario.nodes, str(sandbox.path))
         self.played: list[TrialStep] = []
         self.elections: defaultdict[int, list[list[Record]]] = defaultdict(list)
-        self.bytes_read: defaultdict[Path, int] = defaultdict(int)
+        self.read_counts: Counter[int] = Counter()  # of each server's events
 
     def play(self) -> ElectionRun:
         for command in self.scenario.commands:
@@ -67,8 +121,10 @@ class _Runner:
 
     def _step(self, command: str) -> ElectionRun | None:
         """Run a command; return the run if the student's code has made a mistake."""
-        args = shlex.split(command) + ([] if self.played else self.up_options)
-        result = self.sandbox.run(args, mute=True)
+        if self.played:
+            result = self.sandbox.run(command, mute=True)
+        else:
+            result = self.sandbox.up(shlex.split(command) + self.up_options)
         if result.code == INTERRUPTED:
             raise KeyboardInterrupt
         has_no_lab = self.sandbox.machine(self.sandbox.folder) is None
@@ -81,10 +137,12 @@ class _Runner:
         return self._first_mistake()
 
     def _read_events(self) -> None:
-        for path in sorted(self.sandbox.folder.glob("n*/events.jsonl")):
-            data = path.read_bytes()[self.bytes_read[path] :]
-            self.bytes_read[path] += len(data)
-            for record in filter(None, map(decode, data.decode().split("\n"))):
+        machine = self.sandbox.machine(self.sandbox.folder)
+        assert machine is not None
+        for sid, records in sorted(machine.events.items()):
+            new_records = records[self.read_counts[sid] :]
+            self.read_counts[sid] = len(records)
+            for record in new_records:
                 elections = self.elections[record.node]
                 if isinstance(record.event, ElectionStarted | NodeStarted):
                     elections.append([])

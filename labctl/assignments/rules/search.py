@@ -98,8 +98,9 @@ def _search(student: StudentRules, progress: Progress, *, sweeps: bool) -> _Outc
     labs = TrialLabs()
 
     def play(run: _Run) -> tuple[Trial, Answers, Printed]:
+        known = len(student.answers)
         trial = labs.play(student.without(run.replaced), run.scenario.commands)
-        return trial, student.answers, student.printed
+        return trial, *student.results_after(known)
 
     commands = 0
     progress(0, len(runs))

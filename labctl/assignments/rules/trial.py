@@ -6,10 +6,8 @@ from functools import cmp_to_key
 from typing import Any, NamedTuple, cast
 
 from labctl.assignments.rules.scenarios import ROLES
-from labctl.console.console import Console
 from labctl.errors import BUG, DONE, INTERRUPTED, TIMED_OUT, EndlessSimulation
 from labctl.execution.sandbox import Sandbox
-from labctl.i18n.text import ENGLISH
 from labctl.runtimes.sim_script import Script
 from labctl.usercode.rules import BUILT_IN, EndlessElection, RuleCall, StudentRules
 from node.rules import Vote
@@ -96,6 +94,7 @@ class _TrialRunner:
     def __init__(self, student: StudentRules) -> None:
         self.student = student
         self.sandbox = Sandbox()
+        self.sandbox.is_trial = True
         self.sandbox.script = Script(SEED, origin_ms=EPOCH_MS, rules="trial")
         self.sandbox.rules = student
         self.start: TrialStep | None = None  # the `up`, once it has done no harm
@@ -103,7 +102,7 @@ class _TrialRunner:
     def play(self, commands: Sequence[str]) -> Trial:
         played: list[TrialStep] = []
         if self.start is not None:
-            self._rewind()
+            self.sandbox.keep_commands(1)
             played.append(self.start)
         elif harm := self._step(commands[0], played):
             return Trial(tuple(played), harm)
@@ -114,13 +113,6 @@ class _TrialRunner:
             if harm := self._step(command, played):
                 return Trial(tuple(played), harm)
         return Trial(tuple(played), None)
-
-    def _rewind(self) -> None:
-        simulation = self.sandbox.simulations[self.sandbox.folder]
-        script = simulation.script
-        with self.sandbox.entered():
-            start = script._replace(commands=script.commands[:1])
-            simulation.rewind(start, Console(ENGLISH))
 
     def _step(self, command: str, played: list[TrialStep]) -> Verdict | None:
         """Run a command, add its steps to `played`, and return any violation."""

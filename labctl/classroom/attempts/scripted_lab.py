@@ -36,7 +36,7 @@ from labctl.execution.sandbox import Captured, Sandbox
 from labctl.lab import runs
 from labctl.lab.open_lab import OpenLab, open_lab
 from labctl.lab.status import verdict
-from labctl.runtimes.sim_script import Script, read_script
+from labctl.runtimes.sim_script import Script
 from labctl.shipped import our_environment, python
 from labctl.system import clock, parallel
 from labctl.system.folder_copy import FolderCopy
@@ -62,9 +62,15 @@ class LabCheckpoint(NamedTuple):
 class ScriptedLab(AbstractContextManager["ScriptedLab"]):
     """Runs commands on successive simulated labs, and keeps all their records."""
 
-    def __init__(self, seed: int, bug: str = "", *, judged: bool = False) -> None:
-        """With `judged`, the simulator's invariant checkers are enabled."""
+    def __init__(
+        self, seed: int, bug: str = "", *, judged: bool = False, is_trial: bool = False
+    ) -> None:
+        """With `judged`, the simulator's invariant checkers are enabled.
+
+        A trial is faster, and has no node.log; see `Simulation.is_trial`.
+        """
         self.box = Sandbox()
+        self.box.is_trial = is_trial
         self.box.script = Script(seed, bug, EPOCH_MS)
         self.box.runs_checkers = judged
         self.past_records: list[Record] = []  # of labs that are down
@@ -153,8 +159,8 @@ class ScriptedLab(AbstractContextManager["ScriptedLab"]):
         `work` may run in another process. The lab is left as the last item leaves it.
         """
         pending = list(items)
-        # A fork also copies running clients, for which a checkpoint needs a replay.
-        if len(pending) > 1 and parallel.can_fork():
+        # A fork costs more than a checkpoint, but less than the replay in its place.
+        if len(pending) > 1 and not self._cache_state() and parallel.can_fork():
             files = FolderCopy(self.box.home)
             while len(pending) > 1:
                 try:
@@ -174,30 +180,31 @@ class ScriptedLab(AbstractContextManager["ScriptedLab"]):
 
     def checkpoint(self) -> LabCheckpoint:
         """Remember the present state."""
-        folder = self.box.folder
-        self.box.checkpoint(folder)
-        script = read_script(folder) if folder.exists() else None
+        self._cache_state()
+        script = self.box.stored_script
         records = tuple(self.past_records)
         return LabCheckpoint(script, self.box.script, records, tuple(self.notes))
 
     def return_to(self, checkpoint: LabCheckpoint) -> None:
         """Undo everything since a checkpoint."""
-        folder = self.box.folder
-        script = checkpoint.script
-        if folder.exists() and not (script and read_script(folder).begins_with(script)):
+        script, present = checkpoint.script, self.box.stored_script
+        if present and not (script and present.begins_with(script)):
             self.try_run(["down"])  # a later lab
         if script:
-            with self.box.entered():
-                self.box.simulations[folder].rewind(script, Console("en"))
+            self.box.rewind(script)
         self.box.script = checkpoint.next_script
         self.past_records = list(checkpoint.past_records)
         self.notes = list(checkpoint.notes)
+
+    def _cache_state(self) -> bool:
+        """Return False if only a replay can restore the lab, as with a busy client."""
+        return not self.box.folder.exists() or self.box.checkpoint(self.box.folder)
 
     def _fault_ids(self) -> set[str]:
         return {event.fault for event in events_of(FaultSet, self.records)}
 
     def _current_records(self) -> Sequence[Record]:
-        return self.box.records()
+        return self.box.unsorted_records()
 
     def _run(self, args: list[str], stdin: str | None = None) -> Captured:
         return self.box.run(args, mute=True, stored_input=stdin)

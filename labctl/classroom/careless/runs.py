@@ -57,7 +57,7 @@ def play_reference(exercise: Exercise) -> Reference:
         step if step.needs_lab else step._replace(do=(), solve=())
         for step in exercise.steps
     ]
-    with ScriptedLab(SEED) as lab:
+    with ScriptedLab(SEED, is_trial=True) as lab:
         performance = perform_solution(exercise._replace(steps=tuple(steps)), SEED, lab)
     return reference_of(exercise, performance)
 
@@ -81,7 +81,7 @@ def play_mutants(
     position = mutants[0].position
     prefix = reference.run.lines[:position]
     step = reference.run.lines[position].step
-    with ScriptedLab(SEED) as lab:
+    with ScriptedLab(SEED, is_trial=True) as lab:
         _play(lab, exercise, prefix, "")
         if not prefix or prefix[-1].step != step:
             lab.note(StepBegan(exercise.id, step, ""))
@@ -90,7 +90,7 @@ def play_mutants(
         def play(mutant: Mutant) -> Outcome:
             _play(lab, exercise, mutant.lines, step)
             records = lab.records
-            obstacle = _obstacle(lab, exercise, step)
+            obstacle = _obstacle(lab, records, exercise, step)
             repair = obstacle.repair if obstacle else ()  # a retry is the reference run
             advised = [Line(step, shlex.join(command)) for command in repair]
             later = _later_lines(reference, step, mutant)
@@ -109,9 +109,11 @@ def play_mutants(
         yield from lab.branches(play, mutants)
 
 
-def _obstacle(lab: ScriptedLab, exercise: Exercise, step_id: str) -> Obstacle | None:
+def _obstacle(
+    lab: ScriptedLab, records: list[Record], exercise: Exercise, step_id: str
+) -> Obstacle | None:
     """Return what `ex check` would say, unless the step is done."""
-    step, records = exercise.step(step_id), lab.records
+    step = exercise.step(step_id)
     marks = mark(exercise, records, SEED)
     if marks.is_done(step):
         return None

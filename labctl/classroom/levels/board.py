@@ -10,9 +10,7 @@ from labctl.classroom.levels.moves import available_moves, move_name, unused_val
 from labctl.classroom.levels.position import position_of
 from labctl.classroom.scoring.marking import replay_states
 from labctl.classroom.scoring.verdicts import StepState, is_action, judge
-from labctl.console.console import Console
 from labctl.events.cluster_state import ClusterState, advance
-from labctl.i18n.text import ENGLISH
 from node import rules
 from simulator.bugs.plant import BUGS
 
@@ -71,14 +69,11 @@ class Board:
             self._box.checkpoint(self._box.folder)
 
     def _take_back_to(self, count: int) -> None:
-        script = self._simulation.script
-        script = script._replace(commands=script.commands[: len(self._setup) + count])
-        with self._box.entered():
-            self._simulation.rewind(script, Console(ENGLISH))
+        self._box.keep_commands(len(self._setup) + count)
         self._played = self._played[:count]
         machine = self._simulation.machine
         if machine and machine.live_clients():  # such a lab may lack checkpoints
-            self.command_count += len(script.commands)
+            self.command_count += len(self._setup) + count
 
     def _play(self, move: Move) -> None:
         self._box.run(move, mute=True)

@@ -5,9 +5,9 @@ same change, and a command without an effect is none. The command's other parame
 such as `--for 3s`, are the change's options.
 """
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
-from itertools import islice
+from itertools import accumulate, islice
 from types import MappingProxyType
 from typing import NamedTuple
 
@@ -32,7 +32,7 @@ from labctl.execution.declaration import all_commands
 from labctl.execution.recorded import invocation_of
 from labctl.faults.grammar import Link, parse_links
 from labctl.pictures.requests import request_of
-from node.events import Record
+from node.events import EVENTS, Record
 
 # The kinds of change. Any other command makes a change that is named after it.
 STOP = "stop"
@@ -156,13 +156,13 @@ def recorded_changes(
 ) -> list[RecordedChange]:
     """Return the changes in these records, in order; `typed` is the command before."""
     changes: list[RecordedChange] = []
-    cluster = NO_LAB
     given, given_index, given_state = _NO_COMMAND, 0, NO_LAB
     started: set[int] = set()
     announced: list[lab.VerbGiven] = []  # lines of `do` that await their replies
-    for index, record in enumerate(records):
+    states = list(accumulate(records, state_after, initial=NO_LAB))
+    for index in _notable(records, states):
+        record, before, cluster = records[index], states[index], states[index + 1]
         event = record.event
-        before, cluster = cluster, state_after(cluster, record)
         if isinstance(event, lab.LabOpened):
             started = set()
         elif isinstance(event, CommandGiven):
@@ -199,8 +199,24 @@ def recorded_changes(
             RecordedChange(change, record, cause, start, end, before, before, args)
         )
     if changes:
-        changes[-1] = changes[-1]._replace(after=cluster)
+        changes[-1] = changes[-1]._replace(after=states[-1])
     return changes
+
+
+def _notable(
+    records: Sequence[Record], states: Sequence[ClusterState]
+) -> Iterator[int]:
+    """Yield the index of each record that may be a change; `states` precede them.
+
+    Most records are a server's, and those matter only if it has started or exited.
+    """
+    for index, record in enumerate(records):
+        if type(record.event).__name__ not in EVENTS:
+            yield index
+        elif (old := states[index].peers.get(record.node)) is not None:
+            new = states[index + 1].peers[record.node]
+            if old.up != new.up or old.paused != new.paused:
+                yield index
 
 
 def _announces_request(given: lab.VerbGiven) -> bool:

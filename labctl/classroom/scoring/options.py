@@ -52,8 +52,8 @@ _PARSERS: dict[str, Callable[[str], object]] = {
 def options_of(invocation: Invocation) -> dict[str, object]:
     """Return the options of a command that are compared."""
     values = invocation.values
-    ignored = HARMLESS | COMPARED_BY_EFFECT
-    params = [p for p in invocation.params if p.name in values.keys() - ignored]
+    compared = values.keys() - HARMLESS - COMPARED_BY_EFFECT
+    params = [param for param in invocation.params if param.name in compared]
     parsed = {param.name: _parsed(param, values[param.name]) for param in params}
     options = {
         param.name: parsed[param.name]

@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from enum import Enum, auto
 from typing import NamedTuple
 
@@ -71,6 +71,10 @@ class Task:
     status: Status = Status.PENDING
     made: tuple[RecordedChange, ...] = ()
     has_failed: bool = False  # its write has, as the exercise intends
+    # Its changes in each state, by identity. Holding a state keeps its identity unique.
+    _resolved: dict[int, tuple[ClusterState, list[Change]]] = field(
+        default_factory=dict, repr=False
+    )
 
     @property
     def name(self) -> str:
@@ -123,10 +127,14 @@ class Task:
 
     def changes(self, cluster: ClusterState) -> list[Change]:
         """Return all its changes. A role such as `leader` is fixed by the first one."""
-        try:
-            return _resolve(self, self.made[0].before if self.made else cluster)
-        except LabError:  # its role has no server
-            return [Change("unresolved")]
+        state = self.made[0].before if self.made else cluster
+        if id(state) not in self._resolved:
+            try:
+                resolved = _resolve(self, state)
+            except LabError:  # its role has no server
+                resolved = [Change("unresolved")]
+            self._resolved[id(state)] = state, resolved
+        return self._resolved[id(state)][1]
 
     def open_changes(self, cluster: ClusterState) -> list[Change]:
         """Return the changes, or their parts, that are still to be made."""

@@ -50,6 +50,8 @@ def performed_alone(*solutions):
 @pytest.mark.parametrize("first", FIRST_STEPS.values(), ids=FIRST_STEPS)
 def test_branches_do_not_affect_each_other(monkeypatch, first, forks):
     monkeypatch.setattr(parallel, "can_fork", lambda: forks)
+    if forks:
+        monkeypatch.setattr(ScriptedLab, "_cache_state", lambda _lab: False)
     solutions = [(first,), *((first, second) for second in SECOND_STEPS)]
     shared = perform_solutions([exercise_of(*steps) for steps in solutions], SEED)
     assert shared == [performed_alone(*steps) for steps in solutions]

@@ -12,6 +12,7 @@ from labctl.i18n.text import ENGLISH, text
 from labctl.lab.monitor import EventMonitor, Hooks, ShowLine, StartPoint, Tails
 from labctl.lab.status import NodeView
 from labctl.runtimes.base import DOWN, UP, NodeRun
+from labctl.runtimes.record_tails import DecodingTail
 from node.events import encode
 from tests.support.event_streams import EventStream, first_quorum
 
@@ -60,7 +61,7 @@ class RecordedRuntime:
 def monitor_of(runtime: RecordedRuntime, show: Callable[[Line], None]) -> EventMonitor:
     state = initial_state((1, 2, 3), ())
     recorded: Any = runtime  # it does what a watch asks of a runtime
-    tails: Tails = {sid: recorded.events(sid) for sid in state.peers}
+    tails: Tails = {sid: DecodingTail(recorded.events(sid)) for sid in state.peers}
     show_line: ShowLine = lambda line, _record: show(line)  # noqa: E731
     return EventMonitor("default", recorded, StartPoint(tails, state), Hooks(show_line))
 
