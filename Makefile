@@ -7,7 +7,8 @@ DEV    = .venv/dev-ready
 # The quick tests never wait, and each worker has to collect them: they get one per core.
 LANES ?= 4
 test: LANES = logical --maxprocesses 4
-PYTEST = $(BIN)/python -m pytest -n $(LANES) --dist worksteal
+PYTEST = $(BIN)/python -m tests.support.in_memory \
+  $(BIN)/python -m pytest -n $(LANES) --dist worksteal
 PATH_HINT = command -v labctl >/dev/null || \
   echo " first    source .venv/bin/activate puts labctl on the PATH"
 # The tests start thousands of processes, which are slow without cached bytecode.
@@ -42,8 +43,8 @@ check: $(DEV) node_modules/ready  ## check style, types and import rules
 	$(BIN)/lint-imports && $(BIN)/python -m pytest -q tests/style
 	npm run --silent check  # the front end: tsc, eslint and its unit tests
 
-test: $(DEV)  ## run the quick tests, with temporary files in memory
-	@$(BIN)/python -m tests.support.in_memory $(PYTEST) --tier quick $(ARGS)
+test: $(DEV)  ## run the quick tests
+	@$(PYTEST) --tier quick $(ARGS)
 
 test-system: $(DEV)  ## run the tests with real servers, Docker, Java and a browser
 	$(PYTEST) --tier system $(ARGS)

@@ -1,6 +1,6 @@
 """Runs `labctl` in a process forked from one that has already imported it.
 
-Importing takes a third of a second, and the tests run about a thousand commands. The
+Importing takes half a second, and the tests run about a thousand commands. The
 documentation tests and background commands use `python -m labctl` instead.
 """
 
@@ -16,14 +16,7 @@ ROOT = Path(__file__).resolve().parents[2]
 _STREAMS = ("stdin", "stdout", "stderr")
 if sys.platform == "linux":
     _context = multiprocessing.get_context("forkserver")
-    _preloaded_modules = (
-        "operations.up",
-        "operations.down",
-        "operations.kill_start",
-        "reports.status",
-    )
-    _modules = [f"labctl.{name}" for name in ("cli.run", *_preloaded_modules)]
-    _context.set_forkserver_preload([__name__, "psutil", *_modules])
+    _context.set_forkserver_preload([__name__, "tools.harness.preloaded"])
 
 
 def labctl(
