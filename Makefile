@@ -37,17 +37,24 @@ site: $(READY)  ## build the browser lab and serve it from this machine
 # ARGS goes to pytest. Markers choose a test's tier: see tests/tiers.py.
 
 check: $(DEV) node_modules/ready  ## check style, types and import rules
-	$(BIN)/ruff check . && $(BIN)/ruff format --check . && $(BIN)/mypy
-	$(BIN)/mypy --platform darwin --cache-dir .mypy_cache/darwin
-	$(BIN)/mypy --platform win32 --cache-dir .mypy_cache/win32
+	@$(MAKE) --no-print-directory -j 2 $(CHECKS)
+
+CHECKS = check-python check-linux check-darwin check-win32 check-frontend
+.PHONY: $(CHECKS)
+check-python:
+	$(BIN)/ruff check . && $(BIN)/ruff format --check .
 	$(BIN)/lint-imports && $(BIN)/python -m pytest -q tests/style
-	npm run --silent check  # the front end: tsc, eslint and its unit tests
+check-linux check-darwin check-win32: check-%:
+	$(BIN)/mypy --platform $* --cache-dir .mypy_cache/$*
+check-frontend:
+	npm run --silent check  # tsc, eslint and the unit tests
 
 test: $(DEV)  ## run the quick tests
 	@$(PYTEST) --tier quick $(ARGS)
 
+# `check` has run tests/style.
 test-system: $(DEV)  ## run the tests with real servers, Docker, Java and a browser
-	$(PYTEST) --tier system $(ARGS)
+	$(PYTEST) --tier system --ignore tests/style $(ARGS)
 
 test-full: $(DEV)  ## run all tiers; ARGS=--long adds the long searches, SHARD=3/12 runs a part
 	$(PYTEST) --tier full $(SHARD:%=--shard %) $(ARGS)

@@ -148,7 +148,7 @@ def perform(
     exercise: Exercise, seed: int, lab_type: type[ScriptedLab] = ScriptedLab
 ) -> list[Record]:
     """Run the reference solution, and return its recording."""
-    with lab_type(seed) as lab:
+    with lab_type(seed, is_trial=lab_type is ScriptedLab) as lab:
         return list(perform_solution(exercise, seed, lab).records)
 
 

@@ -118,6 +118,12 @@ def check_target(folder: Path) -> None:
         raise LabError.of("site.taken", CONFLICT, path=folder / "index.html")
 
 
+def check_runtime(folder: Path | None) -> None:
+    """Refuse a folder that lacks our version of Pyodide, before any long work."""
+    if folder:
+        pyodide.files(folder)
+
+
 def write(files: dict[str, bytes], folder: Path) -> None:
     """Write the files into a folder; a new site replaces the old one's bundle."""
     with reporting_write_errors(folder):
@@ -163,9 +169,9 @@ def course_contents(user_folder: Path | None) -> Contents:
         raise LabError.of("site.exercises", NO_MATCH, path=user_folder)
     with environment(LABCTL_EXERCISES=str(user_folder or "")):
         exercises = [library.find(str(path)) for path in library.files()]
+        if user_folder:
+            _check_readable_in_browser(user_folder, exercises)
         levels = level_map()
-    if user_folder:
-        _check_readable_in_browser(user_folder, exercises)
     course = {lang: list(map(asdict, chapters(lang))) for lang in LANGUAGES}
     course_order = re.findall(r"labctl ex start ([\w-]+)", json.dumps(course[ENGLISH]))
     exercises.sort(

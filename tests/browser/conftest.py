@@ -1,5 +1,6 @@
 """Fixtures: one browser per test file, and one built site for the whole run."""
 
+import shutil
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -10,7 +11,7 @@ from labctl.shipped import SHIPPED
 from tests.docker.own_engine import machine_lock
 from tests.docs.examples import blocks
 from tools.harness.browser.chromium import Page
-from tools.harness.browser.site import serve_site
+from tools.harness.browser.site import Reader, check_page, open_reader, serve_site
 
 
 @pytest.fixture(scope="module")
@@ -50,7 +51,42 @@ def build_site(tmp_path_factory) -> Path:
     return folder
 
 
-@pytest.fixture
+@pytest.fixture(scope="module")
 def url(site):
     with serve_site(site) as address:
         yield address
+
+
+@pytest.fixture(scope="module")
+def still_browser(tmp_path_factory):
+    with open_reader("chromium", tmp_path_factory.mktemp("still")) as reader:
+        yield reader.page
+
+
+@pytest.fixture
+def still_reader(still_browser, url):
+    """A returning reader who prefers reduced motion."""
+    yield returning_reader(still_browser, url)
+    check_page(still_browser)
+
+
+@pytest.fixture
+def animated_reader(browser, url):
+    """A returning reader who sees the animations."""
+    return returning_reader(browser, url)
+
+
+def returning_reader(page, url):
+    """Return a reader without labs or settings, but with Python's cached start.
+
+    A first visit costs half as much again; `open_reader` makes one.
+    """
+    page.reopen()
+    page.ask(
+        "Storage.clearDataForOrigin",
+        origin=url.removesuffix("/lab/"),
+        storageTypes="local_storage,indexeddb",
+    )
+    downloads = page.profile / "downloads"
+    shutil.rmtree(downloads, ignore_errors=True)
+    return Reader(page, downloads)

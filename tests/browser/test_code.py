@@ -9,7 +9,6 @@ from tests.browser.test_small_screens import box_of
 from tests.labctl.assignments.solutions import CORRECT_RULES
 from tests.labctl.classroom.test_code_exercises import COUNTER_SOURCE
 from tools.harness.browser.driver import CONTROL
-from tools.harness.browser.site import Reader
 from tools.harness.waiting import wait_for
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
@@ -17,9 +16,8 @@ SOURCE_ELEMENT_JS = "document.querySelector('#source')"
 
 
 @pytest.fixture
-def reader(browser):
-    browser.open_fresh_tab()
-    return Reader(browser, browser.profile / "downloads")
+def reader(animated_reader):
+    return animated_reader
 
 
 def lesson(reader):

@@ -5,16 +5,14 @@ import pytest
 from tests.browser.course import address, open_chapter, shown_text
 from tests.browser.test_exported_page import VIEWPORT_SIZES
 from tests.browser.test_small_screens import LAPTOP_SIZES, box_of
-from tools.harness.browser.site import open_reader
 
 pytestmark = [pytest.mark.browser, pytest.mark.site, pytest.mark.slow]
 
 
 @pytest.fixture
-def reader(url, tmp_path):
-    with open_reader("chromium", tmp_path) as reader:
-        reader.visit(f"{url}#lab", LAPTOP_SIZES[0])
-        yield reader
+def reader(still_reader, url):
+    still_reader.visit(f"{url}#lab", LAPTOP_SIZES[0])
+    return still_reader
 
 
 def is_inside(reader, selector, container):

@@ -8,7 +8,6 @@ from labctl.classroom.levels.level_map import level_ids
 from labctl.execution.sandbox import Sandbox
 from tests.browser.axe import axe_violations, load_axe
 from tests.browser.levels import click_move, solve_level, wait_until_settled
-from tools.harness.browser.site import Reader, open_reader
 from tools.harness.waiting import wait_for
 
 pytestmark = [pytest.mark.browser, pytest.mark.site, pytest.mark.slow]
@@ -32,9 +31,9 @@ def handed_in_score(reader, level):
 
 
 def test_level_screen_supports_undo_hints_claims_and_challenge_links(
-    browser, url, tmp_path
+    browser, animated_reader, url
 ):
-    reader = Reader(browser, tmp_path)
+    reader = animated_reader
     reader.visit(f"{url}#level=next-leader&beat=3")
     wait_until_settled(reader)
     assert browser.evaluate("document.title") == "The next leader · quorumlab"
@@ -71,9 +70,9 @@ def test_level_screen_supports_undo_hints_claims_and_challenge_links(
 
 @pytest.mark.full
 def test_level_page_shows_exhausted_moves_and_the_reply_to_a_claim(
-    browser, url, tmp_path
+    browser, animated_reader, url
 ):
-    reader = Reader(browser, tmp_path)
+    reader = animated_reader
     reader.visit(f"{url}#level=any-one-crash&beat=1", (1440, 700))
     wait_until_settled(reader)
     assert reader.texts(".levels .count") == ["Moves: 0"]
@@ -118,70 +117,74 @@ def test_level_page_shows_exhausted_moves_and_the_reply_to_a_claim(
     assert reader.texts(".silence") == []
 
 
-def test_attempt_survives_the_map_and_the_solution_costs_the_star(url, tmp_path):
-    with open_reader("chromium", tmp_path) as reader:
-        page = reader.page
-        reader.visit(f"{url}#level=next-leader")
-        page.press("+")
-        click_move(reader, "labctl kill 1")
-        assert page.evaluate("document.activeElement.matches('#stage *')")
-        while not reader.texts("#level-solution"):
-            reader.click("#level-hint")
-            assert page.evaluate("document.activeElement.matches('#panel *')")
-        reader.click("#to-levels")
-        reader.reload()
-        assert page.evaluate("quorumlab.player.pace") == "fast"
-        page.evaluate("quorumlab.app.navigate('level=next-leader')")
-        wait_until_settled(reader)
-        assert reader.texts(".played li") == ["labctl kill 1"]
-        page.evaluate("window.confirm = (warning) => { window.warning = warning; }")
-        reader.click("#level-solution")  # and decline
-        assert "no points" in page.evaluate("window.warning")
-        assert reader.texts(".played li, .forfeited") == ["labctl kill 1"]
-        page.evaluate("window.confirm = () => true")
-        reader.click("#level-solution")
-        page.until("Boolean(document.querySelector('.success'))")
-        assert reader.texts(".success :is(h3, code)") == ["✓ Solved!", "kill 2"]
-        reader.click("#level-again")
-        assert "no points" in reader.texts(".forfeited")[0]
-        click_move(reader, "labctl kill 2")
-        assert handed_in_score(reader, "next-leader") == 0
-        reader.click("#to-levels")
-        assert reader.texts(".tile[data-solved] small") == ["✓ solved"]
-
-
-def test_attempt_of_an_earlier_release_keeps_its_goal_after_the_solution(url, tmp_path):
-    with open_reader("chromium", tmp_path) as reader:
-        reader.visit(f"{url}#levels")
-        reader.page.evaluate("""quorumlab.app.screen.progress.keepAttempt(
-          {id: "next-leader"}, {played: [], claims: [], hints: 1, tried: 0})""")
-        reader.page.evaluate("quorumlab.app.navigate('level=next-leader')")
-        wait_until_settled(reader)
-        reader.click("#level-solution")
-        reader.page.until("Boolean(document.querySelector('.success'))")
-        assert reader.texts(".forfeited") == []
-        assert handed_in_score(reader, "next-leader") == 3.5
-
-
-def test_solved_level_is_handed_in_later_with_its_moves_and_all_hints(url, tmp_path):
-    with open_reader("chromium", tmp_path) as reader:
-        reader.visit(f"{url}#level=two-of-three")
-        assert reader.texts("#level-hint") == ["Hint (costs 0.5)"]
-        assert reader.texts("#level-hand-in") == []
+def test_attempt_survives_the_map_and_the_solution_costs_the_star(still_reader, url):
+    reader = still_reader
+    page = reader.page
+    reader.visit(f"{url}#level=next-leader")
+    page.press("+")
+    click_move(reader, "labctl kill 1")
+    assert page.evaluate("document.activeElement.matches('#stage *')")
+    while not reader.texts("#level-solution"):
         reader.click("#level-hint")
-        solve_level(reader, "two-of-three")
-        reader.click("#level-again")
-        assert len(reader.texts(".levels .hint")) == 1
-        solve_level(reader, "two-of-three")
-        reader.click("#to-levels")
-        reader.reload()
-        reader.click('.tile[href="#level=two-of-three"]')
-        assert reader.texts(".played li") == []
-        assert handed_in_score(reader, "two-of-three") == 4.5
+        assert page.evaluate("document.activeElement.matches('#panel *')")
+    reader.click("#to-levels")
+    reader.reload()
+    assert page.evaluate("quorumlab.player.pace") == "fast"
+    page.evaluate("quorumlab.app.navigate('level=next-leader')")
+    wait_until_settled(reader)
+    assert reader.texts(".played li") == ["labctl kill 1"]
+    page.evaluate("window.confirm = (warning) => { window.warning = warning; }")
+    reader.click("#level-solution")  # and decline
+    assert "no points" in page.evaluate("window.warning")
+    assert reader.texts(".played li, .forfeited") == ["labctl kill 1"]
+    page.evaluate("window.confirm = () => true")
+    reader.click("#level-solution")
+    page.until("Boolean(document.querySelector('.success'))")
+    assert reader.texts(".success :is(h3, code)") == ["✓ Solved!", "kill 2"]
+    reader.click("#level-again")
+    assert "no points" in reader.texts(".forfeited")[0]
+    click_move(reader, "labctl kill 2")
+    assert handed_in_score(reader, "next-leader") == 0
+    reader.click("#to-levels")
+    assert reader.texts(".tile[data-solved] small") == ["✓ solved"]
 
 
-def test_level_says_when_no_move_is_left(browser, url, tmp_path):
-    reader = Reader(browser, tmp_path)
+def test_attempt_of_an_earlier_release_keeps_its_goal_after_the_solution(
+    still_reader, url
+):
+    reader = still_reader
+    reader.visit(f"{url}#levels")
+    reader.page.evaluate("""quorumlab.app.screen.progress.keepAttempt(
+      {id: "next-leader"}, {played: [], claims: [], hints: 1, tried: 0})""")
+    reader.page.evaluate("quorumlab.app.navigate('level=next-leader')")
+    wait_until_settled(reader)
+    reader.click("#level-solution")
+    reader.page.until("Boolean(document.querySelector('.success'))")
+    assert reader.texts(".forfeited") == []
+    assert handed_in_score(reader, "next-leader") == 3.5
+
+
+def test_solved_level_is_handed_in_later_with_its_moves_and_all_hints(
+    still_reader, url
+):
+    reader = still_reader
+    reader.visit(f"{url}#level=two-of-three")
+    assert reader.texts("#level-hint") == ["Hint (costs 0.5)"]
+    assert reader.texts("#level-hand-in") == []
+    reader.click("#level-hint")
+    solve_level(reader, "two-of-three")
+    reader.click("#level-again")
+    assert len(reader.texts(".levels .hint")) == 1
+    solve_level(reader, "two-of-three")
+    reader.click("#to-levels")
+    reader.reload()
+    reader.click('.tile[href="#level=two-of-three"]')
+    assert reader.texts(".played li") == []
+    assert handed_in_score(reader, "two-of-three") == 4.5
+
+
+def test_level_says_when_no_move_is_left(animated_reader, url):
+    reader = animated_reader
     reader.visit(f"{url}#level=grand-coalition")
     wait_until_settled(reader)
     for move in ("kill 4", "start 5", "start 3", "kill 1", "start 1"):
@@ -191,8 +194,10 @@ def test_level_says_when_no_move_is_left(browser, url, tmp_path):
     assert "No move is left" in reader.texts("#notice")[0]
 
 
-def test_last_unsolved_level_ends_the_game_and_leads_into_code(browser, url, tmp_path):
-    reader = Reader(browser, tmp_path)
+def test_last_unsolved_level_ends_the_game_and_leads_into_code(
+    browser, animated_reader, url
+):
+    reader = animated_reader
     reader.visit(f"{url}#story=crash")
     reader.click(".choice")
     browser.until("Boolean(quorumlab.player.caption?.routine)")
@@ -213,18 +218,18 @@ def test_last_unsolved_level_ends_the_game_and_leads_into_code(browser, url, tmp
     assert not browser.evaluate("quorumlab.player.hurries")
 
 
-def test_puzzle_level_solved_in_the_browser_is_submitted_and_graded(url, tmp_path):
-    with open_reader("chromium", tmp_path) as reader:
-        reader.visit(f"{url}#level=two-of-three")
-        reader.click("#level-hint")
-        solve_level(reader, "two-of-three")
-        reader.click("#level-hand-in")
-        reader.fill("#level-student", "Ada")
-        reader.fill("#level-partners", "Bo; Cy")
-        reader.click("#level-submit")
-        file = reader.downloads / "two-of-three-Ada.sub.gz"
-        assert file.name in reader.texts(".hand-in p")[0]
-        wait_for(lambda: file.exists() and file.stat().st_size, "the download")
+def test_puzzle_level_solved_in_the_browser_is_submitted_and_graded(still_reader, url):
+    reader = still_reader
+    reader.visit(f"{url}#level=two-of-three")
+    reader.click("#level-hint")
+    solve_level(reader, "two-of-three")
+    reader.click("#level-hand-in")
+    reader.fill("#level-student", "Ada")
+    reader.fill("#level-partners", "Bo; Cy")
+    reader.click("#level-submit")
+    file = reader.downloads / "two-of-three-Ada.sub.gz"
+    assert file.name in reader.texts(".hand-in p")[0]
+    wait_for(lambda: file.exists() and file.stat().st_size, "the download")
     with Sandbox() as box:
         result = box.run(["grade", str(file), "--format", "json", "--rerun"])
     assert result.code == 0, result
@@ -234,9 +239,9 @@ def test_puzzle_level_solved_in_the_browser_is_submitted_and_graded(url, tmp_pat
 
 
 def test_lost_write_and_diverged_logs_are_visible_in_the_picture(
-    browser, url, tmp_path
+    browser, animated_reader, url
 ):
-    reader = Reader(browser, tmp_path)
+    reader = animated_reader
     reader.visit(f"{url}#level=amnesia")
     solve_level(reader, "amnesia")
     assert reader.texts(".receipt[data-status=lost] > :not(small)") == ["x=B", "✕ lost"]
@@ -259,11 +264,11 @@ def test_lost_write_and_diverged_logs_are_visible_in_the_picture(
     assert reader.texts(".block.missing") == []
 
 
-def test_level_added_by_a_teacher_appears_on_the_level_map(url, tmp_path):
-    with open_reader("chromium", tmp_path) as reader:
-        reader.visit(f"{url}#levels")
-        assert reader.texts(".map h3")[-1] == "From your teacher"
-        reader.click('.tile[href="#level=our-level"]')
-        wait_until_settled(reader)
-        click_move(reader, "labctl kill 2")
-        assert reader.texts(".success h3") == ["★ Solved!"]
+def test_level_added_by_a_teacher_appears_on_the_level_map(still_reader, url):
+    reader = still_reader
+    reader.visit(f"{url}#levels")
+    assert reader.texts(".map h3")[-1] == "From your teacher"
+    reader.click('.tile[href="#level=our-level"]')
+    wait_until_settled(reader)
+    click_move(reader, "labctl kill 2")
+    assert reader.texts(".success h3") == ["★ Solved!"]

@@ -21,6 +21,10 @@ simulated:
   labctl up --election *:
     {after: [], files: {server_election.py: tests/data/elections/right/eager.txt}}
   labctl up*: {after: []}
+  # The transcripts of chapter 13 run these schedules with their faults.
+  labctl sim: {after: [], add: [--faults, none]}
+  labctl sim --nodes 5 --seed 7: {after: [], add: [--faults, none]}
+  labctl sim --seed 7 --export *: {after: [], add: [--faults, kill]}
   labctl down: {add: [--yes]}
   labctl down --yes --lab sim: {after: [up --lab sim]}
   labctl stop: {add: ["3"]}
@@ -66,6 +70,7 @@ simulated:
   labctl ex start my-first.yaml: {after: [ex new my-first]}
   labctl ex lint: {after: [ex new my-first], add: [my-first.yaml]}
   labctl ex lint my-first.yaml: {after: [ex new my-first]}
+  labctl ex lint ID: {after: [], with: {ID: first-quorum}, add: [--seeds, "1"]}
   labctl ex lint FILE: {after: [], with: {FILE: conf/exercises/levels/next-leader.yaml}}
   labctl ex lint follower-dies.yaml:
     {after: [], files: {follower-dies.yaml: docs/reference/exercise-format.md}}

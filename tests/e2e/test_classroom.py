@@ -93,7 +93,7 @@ def solutions() -> list[tuple[str, str]]:
     return found
 
 
-@pytest.mark.full(in_system=["kill-leader-", "stale-read-", "broken-ensemble-"])
+@pytest.mark.full(in_system=["stale-read-", "broken-ensemble-"])
 @pytest.mark.long(in_full=["reconfig-", "trunc-uncommitted-"])
 @pytest.mark.parametrize(("name", "variant"), solutions())
 def test_reference_solution_earns_full_marks_on_real_servers(

@@ -30,6 +30,8 @@ def stepped_client(cli: Cli, sid: int) -> Client:
     A session opened earlier needs one follower's ACK only, and the other's could
     turn up among the messages that a test steps through.
     """
+    while held_messages(cli):  # a ping may have been under way when step mode began
+        cli.ok("step", "1")
     server: Any = SimpleNamespace(ports=SimpleNamespace(client=cli.base_port + sid - 1))
     client = Client.start_handshake(server, timeout_ms=40_000)
     client.link.settimeout(60)

@@ -1,6 +1,7 @@
 """A release sent a write in a new session after an expiry; its stored runs still do."""
 
 import json
+import shutil
 from contextlib import closing
 
 import pytest
@@ -34,8 +35,14 @@ steps:
 
 
 @pytest.fixture
-def home(tmp_path):
+def home(released_home, tmp_path):
+    return shutil.copytree(released_home, tmp_path / "home")
+
+
+@pytest.fixture(scope="module")
+def released_home(tmp_path_factory):
     """The release's home, with an attempt at the exercise and its submission."""
+    tmp_path = tmp_path_factory.mktemp("released")
     (tmp_path / "late.yaml").write_text(EXERCISE)
     old = OldCli("1ccadfda", tmp_path)
     old.environment = {**old.environment, "LABCTL_RUNTIME": "sim"}

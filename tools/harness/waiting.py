@@ -8,7 +8,8 @@ T = TypeVar("T")
 WAIT_LIMIT_S = (
     120.0  # the end of hope on any machine, no measure of how long it may take
 )
-_POLL_INTERVAL_S = 0.02
+_POLL_INTERVAL_S, _POLL_INTERVAL_MAX_S = 0.02, 0.25
+_PAUSE_SHARE = 0.05  # of the time waited so far
 
 
 def wait_for(
@@ -22,12 +23,15 @@ def wait_for(
     On timeout, fail with `description` and the result of `seen`, or else the last
     polled value.
     """
-    end = time.monotonic() + within_s
+    began = time.monotonic()
+    end = began + within_s
     while not (result := probe()):
         if time.monotonic() > end:
             last = seen() if seen else repr(result)
             raise AssertionError(
                 f"not within {within_s:g} s: {description}; seen: {last}"
             )
-        time.sleep(_POLL_INTERVAL_S)
+        # A probe may start a process, so a long wait must not take a whole core.
+        pause_s = (time.monotonic() - began) * _PAUSE_SHARE
+        time.sleep(min(max(pause_s, _POLL_INTERVAL_S), _POLL_INTERVAL_MAX_S))
     return result

@@ -4,7 +4,7 @@ import shlex
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Mapping
 from contextlib import closing
-from typing import Any, NamedTuple, cast
+from typing import Any, NamedTuple
 
 from labctl.assignments.election.properties import Election, decision_in, violation_in
 from labctl.assignments.election.scenarios import AGREE, Scenario
@@ -56,7 +56,7 @@ class RecordingLabs:
         lab = self._labs[key]
         lab.election_loader = Recorder()
         run = _Runner(lab, scenario).play()
-        return run, cast(Recorder, lab.election_loader).tape
+        return run, lab.election_loader.tape  # `up` may have replaced the recorder
 
     def close(self) -> None:
         """Remove the labs."""

@@ -1,6 +1,7 @@
 """`labctl code check` of a student's election, and its grading."""
 
 import json
+from contextlib import closing
 from pathlib import Path
 
 import pytest
@@ -8,8 +9,9 @@ import pytest
 from labctl.assignments.check import check, track_of
 from labctl.assignments.election.properties import decision_in, violation_in
 from labctl.assignments.election.scenarios import SCENARIOS, STAGES, random_scenario
+from labctl.assignments.election.tape import Recorder
 from labctl.assignments.election.track import TRACK
-from labctl.assignments.election.trial import play
+from labctl.assignments.election.trial import RecordingLabs, play
 from labctl.assignments.report import Status
 from labctl.assignments.track import no_progress
 from labctl.classroom.grader.grading import grade
@@ -83,6 +85,18 @@ def test_hint_for_an_outage_follows_the_votes(name, hint):
 def test_right_election_survives_other_random_runs(seed):
     scenario = random_scenario(seed, is_mixed=seed % 2 == 0)
     assert play(Source(EAGER, FILE), StoredElection, scenario).trial.harm is None
+
+
+@pytest.mark.system
+def test_run_on_a_shared_lab_has_the_steps_and_the_tape_of_one_on_its_own():
+    source = Source(EAGER, FILE)
+    scenarios = [item for item in SCENARIOS[2:7] if item.commands[0] == "up"]
+    assert len(scenarios) > 2
+    with closing(RecordingLabs(source, scenarios)) as labs:
+        for scenario in scenarios:
+            recorder = Recorder()
+            alone = play(source, recorder, scenario)
+            assert labs.play(scenario) == (alone, recorder.tape)
 
 
 @pytest.mark.full(in_system=["random run 1"])

@@ -2,6 +2,7 @@
 
 import json
 import shlex
+from functools import cache
 
 import pytest
 
@@ -28,6 +29,11 @@ from tests.labctl.assignments.recipes import (
 pytestmark = pytest.mark.slow
 
 
+@cache
+def report_on(name):
+    return check(source_of(name))
+
+
 @pytest.mark.full(
     in_system=[
         "counter-list",
@@ -51,7 +57,7 @@ def test_correct_recipe_passes(name):
 def test_wrong_recipe_fails_in_a_few_steps(name):
     kind, stages, blamed_code, hint = WRONG_RECIPES[name]
     source = source_of(name)
-    report = check(source)
+    report = report_on(name)
     failure = report.failure
     assert (failure.kind, len(report.stages)) == (kind, stages)
     needs_three_clients = name == "lock-waiter-never-looks"
@@ -77,7 +83,7 @@ def test_simulated_lab_gives_the_replies_of_the_counterexample(name):
     skipped = 1 + any(step.move == LAG for step in story)  # the setup's commands
     results = []
     with Sandbox() as box:
-        for args in check(source).failure.lab_commands(""):
+        for args in report_on(name).failure.lab_commands(""):
             if args[0] == "do":
                 results.append(box.run([*args, "--json"], stored_input=""))
             else:

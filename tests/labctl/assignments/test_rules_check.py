@@ -2,6 +2,7 @@
 
 import json
 from contextlib import closing
+from functools import cache
 from pathlib import Path
 
 import pytest
@@ -41,6 +42,11 @@ def checked(code):
     return check(Source(code, "rules.py"))
 
 
+@cache
+def checked_mistake(name):
+    return checked((WRONG_RULES | SUBTLY_WRONG_RULES)[name])
+
+
 @pytest.mark.slow
 def test_starter_rules_lose_a_write_and_the_failing_lab_stays_available(
     tmp_path, monkeypatch
@@ -66,7 +72,7 @@ def test_starter_rules_lose_a_write_and_the_failing_lab_stays_available(
 @pytest.mark.slow
 def test_step_that_writes_the_lost_znode_names_the_server_without_it():
     source = Source(WRONG_RULES["quorum-half"], "rules.py")
-    shown = [text(line, "en") for line in lines(check(source), source)]
+    shown = [text(line, "en") for line in lines(checked_mistake("quorum-half"), source)]
     (write,) = (line for line in shown if '"create /a 1"' in line)
     assert write.endswith("# saved; n3 serves without /a")
 
@@ -112,7 +118,7 @@ def test_incomplete_recorded_answers_are_refused():
 )
 @pytest.mark.parametrize("name", WRONG_RULES | SUBTLY_WRONG_RULES)
 def test_typical_rules_mistake_fails_both_the_check_and_its_replay(name):
-    report = checked((WRONG_RULES | SUBTLY_WRONG_RULES)[name])
+    report = checked_mistake(name)
     assert report.status is Status.FAILED
     answers = json.loads(json.dumps(dict(report.answers)))
     assert replay(answers, no_progress).failure.kind == report.failure.kind
@@ -150,7 +156,7 @@ def test_printed_text_is_shown_with_an_error(body):
     ],
 )
 def test_each_vote_comparison_mistake_gets_its_own_hint(name, hint):
-    assert hint in text(checked(WRONG_RULES[name]).failure.hint, "en")
+    assert hint in text(checked_mistake(name).failure.hint, "en")
 
 
 @pytest.mark.parametrize(

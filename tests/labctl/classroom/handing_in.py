@@ -1,6 +1,7 @@
 """Builds test submissions: solved in the simulator, then modified as needed."""
 
 from collections.abc import Sequence
+from functools import cache
 from pathlib import Path
 from typing import Any
 
@@ -8,12 +9,14 @@ from labctl import commands as labctl_commands
 from labctl.classroom.attempts import submission
 from labctl.classroom.attempts.scripted_lab import ScriptedLab
 from labctl.classroom.exercises import library
-from labctl.classroom.exercises.exercise import FILE_SCALE, fill, seed_of
+from labctl.classroom.exercises.exercise import FILE_SCALE, Exercise, fill, seed_of
+from labctl.classroom.exercises.load import load_cases
 from labctl.classroom.exercises.origin import Origin
 from labctl.classroom.journal import EXERCISE_EVENTS, StepBegan, with_seal
 from labctl.classroom.lint import perform
 from labctl.classroom.scoring.marking import mark
 from labctl.classroom.scoring.predictions import predicted
+from labctl.classroom.solutions import perform_solutions
 from node.events import Record
 
 labctl_commands.load()  # tests/released/making.py uses this module without pytest
@@ -45,6 +48,14 @@ def _run_solution(
             library.find(*exercise_key), seed
         )
     return _SOLUTION_CACHE[exercise_key, variables]
+
+
+@cache
+def performed_cases(name: str, variant: str) -> list[tuple[Exercise, list[Record]]]:
+    """Return each case of an exercise, with its solution's records under seed 1."""
+    cases = load_cases(library.path_of(name), variant)
+    pairs = zip(cases, perform_solutions(cases, 1), strict=True)
+    return [(case, list(performance.records)) for case, performance in pairs]
 
 
 def with_valid_hash_chain(

@@ -14,7 +14,7 @@ from labctl.classroom.scoring import bounds
 from labctl.classroom.scoring.marking import mark
 from labctl.events.lab_events import LabOpened
 from node.events import EVENTS, Record
-from tests.labctl.classroom.handing_in import solved
+from tests.labctl.classroom.handing_in import performed_cases
 
 NAME = "stale-read"  # judges histories as well
 KINDS = {**EVENTS, **KNOWN_EVENTS}
@@ -120,4 +120,5 @@ def test_normal_recording_is_far_below_the_size_limits(
 ) -> None:
     for name in ("GAPS_MAX", "OPEN_ITEMS_MAX"):
         monkeypatch.setattr(bounds, name, getattr(bounds, name) // 10)
-    bounds.check(solved(path.stem, "ada"))
+    for _, records in performed_cases(path.stem, ""):
+        bounds.check(records)

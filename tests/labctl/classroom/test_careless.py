@@ -5,6 +5,7 @@ from pathlib import Path
 
 import pytest
 
+from labctl.classroom import lint
 from labctl.classroom.attempts import obstacles
 from labctl.classroom.careless.search import can_search, search
 from labctl.classroom.exercises import library, template
@@ -81,12 +82,17 @@ def test_lint_reports_the_released_template_in_a_teachers_words(tmp_path):
         ),
     ],
 )
-def test_a_loosened_template_fails_lint(tmp_path, old, new, kind):
+def test_a_loosened_template_fails_lint(tmp_path, monkeypatch, old, new, kind):
     any_scenario = ("    predict:\n", "    scenario: any\n    predict:\n")
     path = new_exercise(tmp_path, *dict([any_scenario, (old, new)]).items())
-    assert kind in {found_kind for found_kind, _ in findings(load(path))}
+    kinds = []
+    describe = lint._describe
+    monkeypatch.setattr(
+        lint, "_describe", lambda f: kinds.append(f.kind) or describe(f)
+    )
     with Sandbox() as sandbox:
         assert sandbox.run(["ex", "lint", str(path), "--seeds", "1"]).code == 1
+    assert kind in kinds
 
 
 def test_check_that_forbids_a_clean_stop_fails_the_reasonable_student(tmp_path):

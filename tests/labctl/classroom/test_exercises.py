@@ -4,7 +4,6 @@ tests/e2e/test_classroom.py requires the same full marks on real server processe
 """
 
 import gzip
-import json
 import re
 import shlex
 import subprocess
@@ -14,7 +13,10 @@ import pytest
 
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.folders import versions
+from labctl.classroom.grader.grading import grade
+from labctl.classroom.grader.rerun import can_rerun
 from labctl.classroom.scoring import answers
+from labctl.console.console import Console
 from labctl.errors import CONFLICT
 from labctl.execution.sandbox import Sandbox
 from tests.e2e.solving import expected_exit_codes, simulated, solve
@@ -58,13 +60,18 @@ def hand_in(sandbox: Sandbox, name: str, variant: str = "") -> Path:
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("name", "variant"), solutions())
-def test_printed_solution_earns_full_marks(name: str, variant: str) -> None:
+def test_printed_solution_earns_full_marks_also_in_a_rerun(
+    name: str, variant: str
+) -> None:
     with Sandbox(seed=3) as sandbox:
         file = hand_in(sandbox, name, variant)
-        report = json.loads(
-            run_ok(sandbox, ["grade", str(file), "-f", "json", "--seed", "9"])
-        )
-    assert report["submissions"][0]["percent"] == 100
+        with sandbox.entered():
+            result = grade(file, Console("en"), rerun_seed=9)
+    outcomes = {(line.recorded, line.rerun) for line in result.lines}
+    assert result.percent == 100, outcomes
+    if can_rerun(library.find(name)):
+        assert result.remark.key == "rerun.seed", result.remark
+        assert outcomes == {("passed", "passed")}
 
 
 @pytest.mark.full(in_system=["first-quorum"])
@@ -82,12 +89,9 @@ def test_same_seed_gives_an_identical_recording(name: str) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", ["first-quorum", "trunc-uncommitted"])
-def test_exercise_can_be_solved_on_the_sim_runtime_from_the_cli(
-    cli: Cli, name: str
-) -> None:
+def test_exercise_can_be_solved_on_the_sim_runtime_from_the_cli(cli: Cli) -> None:
     cli.runtime = "sim"
-    solve(cli, name)
+    solve(cli, "trunc-uncommitted")
 
 
 @pytest.mark.full

@@ -5,13 +5,13 @@ import re
 import pytest
 
 from labctl.classroom.exercises import library
-from labctl.classroom.exercises.load import load_cases
 from labctl.classroom.lint import perform
 from labctl.classroom.scoring.marking import mark
 from labctl.classroom.scoring.moments import moments
 from labctl.classroom.scoring.predictions import mispredicted, predicted
 from labctl.execution.sandbox import Sandbox
 from node.events import LeaderEstablished
+from tests.labctl.classroom.handing_in import performed_cases
 from tests.labctl.classroom.students import Student, commands
 
 
@@ -33,8 +33,7 @@ def student():
     ],
 )
 def test_predicting_the_first_leader_gets_a_reply(name, step, question):
-    for exercise in load_cases(library.path_of(name)):
-        records = perform(exercise, 1)
+    for exercise, records in performed_cases(name, ""):
         first = next(r.node for r in records if isinstance(r.event, LeaderEstablished))
         variables = mark(exercise, records, 1).variables
         guessed = predicted(exercise, records, variables, (step, question, str(first)))

@@ -1,5 +1,6 @@
 """`ex lint` finds errors in broken exercises, and none in the bundled ones."""
 
+from functools import cache
 from pathlib import Path
 
 import pytest
@@ -12,10 +13,15 @@ from labctl.i18n.text import LANGUAGES, text
 SEED_COUNT = 1  # `labctl ex lint --seeds 20` takes minutes
 
 
+@cache
+def remarks_on(path: Path):
+    return list(lint(path, SEED_COUNT))
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize("path", library.files(), ids=lambda path: path.stem)
 def test_bundled_exercise_passes_lint(path: Path) -> None:
-    remarks = list(lint(path, SEED_COUNT))
+    remarks = remarks_on(path)
     assert [text(remark.what, "en") for remark in remarks if not remark.warning] == []
     assert "lint.doubt.stated" not in [remark.what.key for remark in remarks]
 
@@ -82,7 +88,7 @@ def test_lint_finds_a_planted_mistake_in_an_exercise(
 def test_lint_warns_about_answers_that_no_check_proves(
     name: str, warnings: set[str]
 ) -> None:
-    remarks = list(lint(library.path_of(name), 1, real=False))
+    remarks = remarks_on(library.path_of(name))
     assert {remark.what.key for remark in remarks} == warnings
     assert all(remark.warning for remark in remarks)
 

@@ -41,29 +41,6 @@ def outcomes(graded: Graded) -> dict[str, tuple[str, str]]:
     return {line.id: (line.recorded, line.rerun) for line in graded.lines}
 
 
-def solutions() -> list[tuple[str, str]]:
-    found = []
-    for path in library.files():
-        if rerun.can_rerun(library.find(path.stem)):
-            names = ("", *(variant.id for variant in library.find(path.stem).variants))
-            found += [(path.stem, name) for name in names]
-    return found
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize(("name", "variant"), solutions())
-def test_honest_solution_keeps_full_marks_in_a_rerun(
-    name: str, variant: str, tmp_path: Path
-) -> None:
-    records = solved(name, STUDENT, variant=variant)
-    path = hand_in(tmp_path, name, STUDENT, records, variant)
-    result = grade(path, Console("en"), rerun_seed=RERUN_SEED)
-    assert result.remark is not None
-    assert result.remark.key == "rerun.seed", result.remark
-    assert result.percent == 100, outcomes(result)
-    assert set(outcomes(result).values()) == {("passed", "passed")}
-
-
 @pytest.mark.parametrize("name", ["herd-effect", "strangers-log"])
 def test_unrepeatable_exercise_is_graded_from_the_recording(
     name: str, tmp_path: Path

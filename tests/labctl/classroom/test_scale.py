@@ -9,7 +9,6 @@ import pytest
 from labctl.classroom.attempts import attempt, submission
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import split_commands
-from labctl.classroom.exercises.load import load_cases
 from labctl.classroom.exercises.scale import on_current_scale
 from labctl.classroom.grader import rerun
 from labctl.classroom.lint import perform
@@ -18,7 +17,7 @@ from labctl.classroom.scoring.marking import PREDICTION, mark
 from labctl.classroom.scoring.predictions import predicted, wrong_answer
 from labctl.execution.sandbox import Sandbox
 from labctl.shipped import SHIPPED
-from tests.labctl.classroom.handing_in import hand_in, solved
+from tests.labctl.classroom.handing_in import hand_in, performed_cases, solved
 
 PASTER_PERCENT_MAX = 35
 FIRST_STEP = ("ex start first-quorum", "ex predict 2", "up")
@@ -63,8 +62,7 @@ def copy_as_own(name, folder, monkeypatch):
 @pytest.mark.slow
 @pytest.mark.parametrize(("name", "variant"), SIMULATED)
 def test_pasting_earns_little_and_understanding_earns_all(name, variant):
-    for exercise in load_cases(library.path_of(name), variant):
-        records = perform(exercise, 1)
+    for exercise, records in performed_cases(name, variant):
         pasted = paster_marks(exercise, 1, records)
         predictions = [item for item in pasted.marks if item.kind == PREDICTION]
         assert all(item.predicted and not item.passed for item in predictions)

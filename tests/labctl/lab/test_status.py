@@ -66,7 +66,7 @@ def servers() -> Iterator[Any]:
 
     def serve(kind: type[socketserver.TCPServer], handler: Any) -> int:
         server = kind(("127.0.0.1", 0), handler)
-        threading.Thread(target=server.serve_forever, daemon=True).start()
+        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
         running.append(server)
         return int(server.server_address[1])
 

@@ -51,7 +51,6 @@ def run(folder: Path, name: str) -> str:
     return process.stdout
 
 
-@pytest.mark.smoke
 def test_testing_guide_examples_pass(tmp_path: Path):
     test_source = "def test_five(five):\n    assert five.connection.count(':') == 5\n"
     (tmp_path / "test_five.py").write_text(test_source)

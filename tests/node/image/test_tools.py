@@ -100,6 +100,7 @@ def test_a_closed_session_is_not_resumed(server, monkeypatch):
     assert attempts == []
 
 
+@pytest.mark.system
 def test_idle_zkcli_prints_a_watch_event_and_fails_once_its_server_is_gone(tmp_path):
     with Ensemble(tmp_path, [ours]) as ensemble:
         server = ensemble.start_alone()

@@ -16,7 +16,11 @@ _FLAGS = (
     "--disable-dev-shm-usage",
     "--hide-scrollbars",
     "--disable-component-update",
+    # Renderers for the browser's own toolbar, and a spare one, which no test looks at.
+    "--disable-features=InitialWebUI,PreloadTopChromeWebUI,WebUIOmniboxPopup,"
+    "WebUIOmniboxAimPopup,WebUIReloadButton,SpareRendererForSitePerProcess",
 )
+extra_flags: list[str] = []  # the tests add some that a benchmark must not have
 
 
 def program() -> str:
@@ -44,7 +48,7 @@ class Page(Browser):
 
     def __init__(self, profile: Path, *flags: str) -> None:
         super().__init__(profile)
-        self.flags = [*_FLAGS, *flags, f"--user-data-dir={profile}"]
+        self.flags = [*_FLAGS, *extra_flags, *flags, f"--user-data-dir={profile}"]
 
     def _start(self, stack: ExitStack) -> Any:
         from selenium import webdriver

@@ -69,7 +69,7 @@ def serve_site(folder: Path) -> Iterator[str]:
     """Serve a site as `python -m http.server` would, from a subfolder."""
     handler = partial(_Handler, directory=folder.parent)
     with ThreadingHTTPServer(("127.0.0.1", 0), handler) as server:
-        Thread(target=server.serve_forever).start()
+        Thread(target=server.serve_forever, args=(0.05,)).start()
         try:
             yield f"http://127.0.0.1:{server.server_port}/{folder.name}/"
         finally:
@@ -188,8 +188,13 @@ def open_reader(
         page = Page(profile, colour_flag, *motion_flags)
     with page:
         yield Reader(page, profile / "downloads")
-        assert page.console_errors == [], page.console_errors
-        local_url_prefixes = ("http://127.0.0.1:", "data:", "blob:", "file:")
-        assert [
-            url for url in page.requests if not url.startswith(local_url_prefixes)
-        ] == []
+        check_page(page)
+
+
+def check_page(page: Browser) -> None:
+    """Assert that there were no console errors and no external requests."""
+    assert page.console_errors == [], page.console_errors
+    local_url_prefixes = ("http://127.0.0.1:", "data:", "blob:", "file:")
+    assert [
+        url for url in page.requests if not url.startswith(local_url_prefixes)
+    ] == []

@@ -9,6 +9,8 @@ import pytest
 
 from labctl.execution.declaration import Access, all_commands
 from labctl.execution.sandbox import Sandbox
+from node.events import decode, encode
+from node.shell.eventlog import EventLog
 from tests.labctl.runtimes.contract.table import (
     LabctlRunner,
     Row,
@@ -61,14 +63,27 @@ def assert_contract(scene: str, labctl: LabctlRunner, scratch_dir: Path) -> None
 
 @pytest.mark.parametrize("scene", SCENES)
 def test_commands_give_their_specified_outcomes_in_a_sandbox(
-    scene: str, tmp_path: Path
+    scene: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
+    """Also, each event that the command gets as an object equals its line of JSON."""
+    published = []
+    store = EventLog.store
+
+    def note_and_store(log, record):
+        published.append(record)
+        store(log, record)
+
+    monkeypatch.setattr(EventLog, "store", note_and_store)
+
     def labctl(words: list[str], stdin: str) -> tuple[int, str]:
         result = sandbox.run([*words, "--lang", "en"], stdin=stdin)
         return result.code, result.out + result.err
 
     with Sandbox(seed=7) as sandbox:
         assert_contract(scene, labctl, tmp_path)
+    assert published
+    for record in published:
+        assert repr(decode(encode(record))) == repr(record)
 
 
 @pytest.mark.full(in_system=["*-life", "process-pauses", "process-steps"])
