@@ -16,6 +16,7 @@ from labctl.system import clock
 from labctl.system.atomic import write_atomically
 from labctl.system.processes.local import is_alive, start_time
 from labctl.system.processes.spawn import spawn
+from labctl.system.small_files import read_file
 from node.system.sharing import retry_while_in_use
 
 _EXIT_TIMEOUT_S = 3.0
@@ -106,7 +107,8 @@ def set_stage(path: Path, stage: str, **extra_fields: str) -> None:
 def read_status(path: Path) -> dict[str, Any]:
     """Read a background client's status file; empty if it is gone."""
     with contextlib.suppress(OSError, ValueError, TypeError):
-        return dict(json.loads(retry_while_in_use(path.read_bytes)))
+        read = partial(read_file, path.parent, path.name)
+        return dict(json.loads(retry_while_in_use(read).decode()))
     return {}
 
 

@@ -19,6 +19,7 @@ from typing import NamedTuple
 from labctl.runtimes.sim_script import BUSY_MARKER, Script, loaded_source_ns
 from labctl.system.atomic import load_or_create_secret, naming_errors, write_atomically
 from labctl.system.ownership import contents, remove_files
+from labctl.system.small_files import read_file
 from node import VERSION
 from simulator.lab.machine import Events, VirtualMachine
 
@@ -156,7 +157,7 @@ def _code() -> tuple[str, str, int]:
 def read_files(folder: Path) -> Files:
     """Return the contents of the files that commands and servers have written."""
     return {
-        name: (folder / name).read_bytes()
+        name: read_file(folder, name)
         for name in contents(folder).files
         if _STATE_PATTERN.match(name)
     }
