@@ -3,8 +3,8 @@
 Every lint is a process of its own, and includes the search. The target is 20 s on two
 idle cores; on a busy machine, half of the CPU time is the better estimate.
 
-Steps that versions and variants share run once. On Linux and macOS, each careless run
-starts from a fork of the lab. On Linux the labs are in /dev/shm, unless TMPDIR is set.
+Steps that versions and variants share run once, and each careless run starts from a
+checkpoint. On Linux the labs are in /dev/shm, unless TMPDIR is set.
 """
 
 import argparse
