@@ -8,8 +8,9 @@ abbreviated class names) since then.
 
 from pathlib import Path
 
-from tests.vectors.client import CREATE, Client, create
-from tools.harness.ensemble import FAST_SETTINGS, LONG_TIMEOUT_MS, Ensemble, Launcher
+from tests.interop.silent_session import silent_session
+from tests.vectors.client import CREATE, create
+from tools.harness.ensemble import FAST_SETTINGS, Ensemble, Launcher
 from tools.harness.java import classpath, java
 from tools.harness.kazoos import connected
 
@@ -68,7 +69,7 @@ def _make_follower_lag(servers: Ensemble) -> None:
 
 def _write_on_isolated_leader(servers: Ensemble) -> None:
     leader = servers.leader()
-    session = Client(leader, LONG_TIMEOUT_MS)
+    session = silent_session(leader)
     servers.wait_in_sync()
     others = [server for server in servers.servers if server is not leader]
     for server in others:

@@ -7,8 +7,9 @@ from pathlib import Path
 import pytest
 from kazoo.client import KazooClient
 
+from tests.interop.silent_session import silent_session
 from tests.vectors.client import CREATE, PING, Client, create
-from tools.harness.ensemble import LONG_TIMEOUT_MS, Ensemble, Launcher, Server, ours
+from tools.harness.ensemble import Ensemble, Launcher, Server, ours
 from tools.harness.java import java
 from tools.harness.kazoos import BackgroundWriter, connected, written_numbers
 
@@ -125,7 +126,7 @@ def test_write_logged_only_by_the_dead_leader_is_truncated(
 
 
 def _check_uncommitted_write_is_truncated(mixed: Ensemble) -> None:
-    session = Client(mixed[3], LONG_TIMEOUT_MS)
+    session = silent_session(mixed[3])
     mixed.wait_in_sync()
     mixed[1].pause()
     mixed[2].pause()

@@ -4,9 +4,10 @@ from queue import Queue
 
 import pytest
 
+from tests.interop.silent_session import silent_session
 from tests.interop.test_mixed import dump_tree, last_sync_mode
-from tests.vectors.client import CREATE, Client, create
-from tools.harness.ensemble import LONG_TIMEOUT_MS, Ensemble, ours
+from tests.vectors.client import CREATE, create
+from tools.harness.ensemble import Ensemble, ours
 from tools.harness.java import java
 from tools.harness.kazoos import connected
 
@@ -60,9 +61,8 @@ def move_a_session(follower, leader):
 
 
 def kill_with_uncommitted_write(servers, leader):
-    session = Client(leader, LONG_TIMEOUT_MS)
-    session.ask("create", CREATE, create("/shared", b""))
-    servers.wait_for(lambda: all(s.logged(b"/shared") for s in servers.servers), "logs")
+    session = silent_session(leader, "/shared")
+    servers.wait_in_sync()
     for follower in servers.followers():
         follower.pause()
     session.ask("create", CREATE, create("/lone", b""), wait=False)

@@ -84,7 +84,9 @@ def test_fixture_partition_and_pause_each_cause_a_failover(zookeeper_lab):
 
 
 def test_server_accepts_more_clients_than_the_select_fd_limit():
-    settings = {"maxClientCnxns": 0, "tickTime": 2000}
+    # A server whose voters have changed their minds leads alone until initLimit, which
+    # must end before the lab stops waiting.
+    settings = {"maxClientCnxns": 0, "tickTime": 2000, "initLimit": 10}
     with (
         ZooKeeperLab(runtime="process", settings=settings) as lab,
         ExitStack() as cleanup,
