@@ -89,7 +89,11 @@ def _configure_hypothesis(config: pytest.Config) -> None:
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     """Start with the longest tests, which would leave cores idle if last."""
-    longest = ("tests/simulator/", "tests/systems/test_stand_ins.py")
+    longest = (
+        "tests/browser/test_wandering.py",
+        "tests/simulator/",
+        "tests/systems/test_stand_ins.py",
+    )
     items.sort(key=lambda item: not item.nodeid.startswith(longest))
 
 
