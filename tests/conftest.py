@@ -23,7 +23,7 @@ from tools.harness.browser import chromium, site
 
 load()  # the commands, for every Sandbox
 gc.set_threshold(50_000)  # as in `labctl`: the default collects too often
-# Optimizing Python's WebAssembly takes more CPU time than any test gains from it.
+# Optimizing Python's WebAssembly takes more CPU time than a short test gains from it.
 chromium.extra_flags.append("--js-flags=--liftoff-only")
 
 pytest_plugins = [
