@@ -59,7 +59,8 @@ class Node(NamedTuple):
         if not self.election_path or self.impl == JAVA:
             return ""
         with suppress(OSError):
-            return _as_typed(self.election_path, os.getcwd())  # noqa: PTH109
+            working_dir = os.getcwd()  # noqa: PTH109  (a string is a cheaper cache key)
+            return _as_typed(self.election_path, working_dir)
         return self.election_path
 
     def host_ports(self, runtime: str) -> tuple[int, ...]:

@@ -197,7 +197,7 @@ class Simulation:
         sizes = {}
         for name in (FILE, *node_files(self.folder, "events.jsonl")):
             with suppress(FileNotFoundError):
-                sizes[name] = os.path.getsize(f"{self.folder}/{name}")  # noqa: PTH202
+                sizes[name] = (self.folder / name).stat().st_size
         return sizes
 
     def _recorded_since(self, sizes: Mapping[str, int]) -> bytes:

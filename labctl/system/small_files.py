@@ -29,7 +29,7 @@ def read_file(folder: Path, name: str, offset: int = 0) -> bytes:
 def node_files(folder: Path, name: str) -> list[str]:
     """Return the sorted paths `nN/NAME` that exist in a lab's folder."""
     try:
-        entries = sorted(os.listdir(folder))  # noqa: PTH208
+        entries = sorted(os.listdir(folder))  # noqa: PTH208  (pathlib is slower)
     except OSError:
         return []
     paths = (f"{entry}/{name}" for entry in entries if entry.startswith("n"))

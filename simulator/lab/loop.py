@@ -51,6 +51,7 @@ class Handle:
         if loop.backlog is not None:
             loop.backlog.append(self)
             return
+        # A `Loop` has only a part of asyncio's API, and `cast` would add a call.
         asyncio._set_running_loop(loop)  # type: ignore[arg-type]
         loop.perform(self.callback, self.args)
 
