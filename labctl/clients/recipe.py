@@ -19,7 +19,8 @@ from labctl.events.lab_events import RecipeDone
 from labctl.faults.client_faults import trace_watches
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
-from labctl.system import clock, revision
+from labctl.system import clock
+from labctl.system.revision import Departure
 from node.wire.client import Err
 
 _SESSION_MS = 20_000
@@ -115,7 +116,7 @@ class _LockRound:
 
 def lock(lab: OpenLab, count: int, *, use_queue: bool) -> "LockCost":
     """Run one round of a lock recipe, and measure its cost."""
-    if revision.applies(3):
+    if Departure.RECORDS_RECIPE_WATCHES.applies():
         trace_watches(lab)
     work = _LockRound(lab, count).run(use_queue=use_queue)
     cost = clock.run(

@@ -47,7 +47,8 @@ from labctl.lab.monitor import EventMonitor
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.status import candidates, verdict
 from labctl.runtimes.base import DOWN, UP
-from labctl.system import clock, revision
+from labctl.system import clock
+from labctl.system.revision import Departure
 
 MESSAGE_TYPES = (
     "NOTIFICATION FOLLOWERINFO OBSERVERINFO LEADERINFO ACKEPOCH DIFF TRUNC SNAP"
@@ -134,7 +135,7 @@ def heal_faults(lab: OpenLab, target: str) -> None:
     active = faults(lab)
     names = [fault.id for fault in active]
     spent = {loss.fault for _, loss in _losses(lab)} - {*names}
-    if spent and revision.applies():
+    if spent and Departure.HEALS_LOST_MESSAGES.applies():
         names += sorted(spent)
     if not names:
         lab.console.print(Text("heal.nothing"))
@@ -318,7 +319,7 @@ def _reset_damaged_connections(lab: OpenLab) -> None:
         entry = Ledger(lab.folder).get(loss.fault)
         if entry and not entry.has_expired and (sid, loss.to) in entry.links(()):
             continue
-        if revision.applies():
+        if Departure.HEALS_LOST_MESSAGES.applies():
             lab.admin.send(sid, LINK_FAULTS, {"reset": loss.fault})
 
 

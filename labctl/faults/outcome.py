@@ -29,7 +29,8 @@ from labctl.lab.open_lab import OpenLab
 from labctl.lab.status import verdict
 from labctl.runtimes.base import DOWN, UP
 from labctl.runtimes.exits import exception_hint
-from labctl.system import clock, revision
+from labctl.system import clock
+from labctl.system.revision import Departure
 from node import events
 
 SETTLE_TIMEOUT_S = 40.0
@@ -98,7 +99,8 @@ class Standstill:
             self.was_reached = False
         if now_s >= self.next_check_s:
             self.next_check_s = now_s + _STANDSTILL_S
-            self.was_reached = self._has_lasting_silence() and revision.applies()
+            is_silent = self._has_lasting_silence()
+            self.was_reached = is_silent and Departure.RETURNS_AT_STANDSTILL.applies()
         return self.was_reached
 
     def report(self) -> None:
@@ -132,7 +134,7 @@ class Impasse:
             self.reached_at_s = now_s + _IMPASSE_S
             if Ledger(self.lab.folder).active():  # a timeout may be yet to notice it
                 self.reached_at_s += self.lab.sync_limit_s
-        return now_s >= self.reached_at_s and revision.applies(3)
+        return now_s >= self.reached_at_s and Departure.RETURNS_AT_IMPASSE.applies()
 
 
 def _silences(effect: Effect) -> bool:
@@ -164,7 +166,7 @@ def settle(  # noqa: PLR0913  (the last three are optional keywords)
     unchanged_s = sync_limit_s * 1.2 + 1.0 if is_partial else 0.0
     limit_s = SETTLE_TIMEOUT_S + sync_limit_s + unchanged_s + extra_s
     has_ended = False
-    settled_since_s = math.inf  # when it came to rest
+    settled_since_s = math.inf  # when the lab came to rest
     last_fingerprint: object = None
     is_at_rest = SettledCheck(blocked_links)
 
@@ -209,7 +211,8 @@ def _awaits_backoff(lab: OpenLab, cluster: ClusterState) -> bool:
         return False
     if Ledger(lab.folder).active():  # `cluster` lacks the faults of earlier commands
         return False
-    return isinstance(cluster.verdict().wait, Backoff) and revision.applies(3)
+    is_backing_off = isinstance(cluster.verdict().wait, Backoff)
+    return is_backing_off and Departure.AWAITS_BACKOFF.applies()
 
 
 def _unsettled_error(
@@ -236,7 +239,7 @@ def _wait(
     """Narrate until `done`; only a stored command waits longer than `_WAIT_MAX_S`."""
     if monitor.until(done, min(limit_s, _WAIT_MAX_S), what=Text("long-wait.settle")):
         return True
-    if limit_s <= _WAIT_MAX_S or revision.applies():
+    if limit_s <= _WAIT_MAX_S or Departure.LIMITS_WAITS.applies():
         return False
     return monitor.until(done, limit_s - _WAIT_MAX_S)
 

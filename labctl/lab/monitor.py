@@ -55,7 +55,8 @@ from labctl.narration.student_election import stop_text
 from labctl.runtimes.base import DOWN, PAUSED, UP, Runtime
 from labctl.runtimes.exits import exit_cause
 from labctl.runtimes.record_tails import RecordTail, node_tail
-from labctl.system import clock, revision
+from labctl.system import clock
+from labctl.system.revision import Departure
 from node.events import (
     ElectionStarted,
     LeaderLost,
@@ -374,7 +375,8 @@ class EventMonitor:
         at_start = self.start.cluster.peers.get(sid)
         if not (at_start and at_start.paused and self.cluster.peers[sid].paused):
             return
-        if self.runtime.process_state(sid).condition == UP and revision.applies(3):
+        has_resumed = self.runtime.process_state(sid).condition == UP
+        if has_resumed and Departure.NOTICES_ENDED_PAUSES.applies():
             self.set_paused(sid, paused=False)
 
     def _check_liveness(self) -> None:

@@ -24,15 +24,16 @@ from labctl.faults.stepping import is_step_mode
 from labctl.i18n.text import Text
 from labctl.lab.monitor import EventMonitor
 from labctl.lab.open_lab import OpenLab
-from labctl.lab.status import NodeView, select_sids, verdict
+from labctl.lab.status import NodeView, select_sids
 from labctl.operations.edits import review_edits
 from labctl.operations.moving import leave_silent_hosts
-from labctl.operations.rolling import require_spare, restart_order
+from labctl.operations.rolling import replayable_order, require_spare
 from labctl.operations.start import start_nodes
 from labctl.runtimes import servers
 from labctl.runtimes.base import DOWN, PAUSED, UP
 from labctl.runtimes.together import batches
-from labctl.system import clock, revision
+from labctl.system import clock
+from labctl.system.revision import Departure
 
 STOP_LIMIT_S = 10.0  # then SIGTERM becomes SIGKILL
 
@@ -127,11 +128,7 @@ def restart(lab: OpenLab, targets: Sequence[str], *, rolling: bool = False) -> N
         if rolling:
             sids = lab.select(targets, monitor.before)
             sids = _reachable(sids, monitor.before)
-            order = restart_order(sids, monitor.before)
-            leader = verdict(monitor.before).leader
-            by_id = sorted(sids, key=lambda sid: sid == leader)
-            if order != by_id and not revision.applies():
-                order = by_id
+            order = replayable_order(sids, monitor.before)
             batches = [[str(sid)] for sid in order]
         for args in batches:
             if rolling:
@@ -154,7 +151,7 @@ def stop_for_restart(lab: OpenLab, monitor: EventMonitor, sids: Sequence[int]) -
     try:
         settle(lab, monitor, blocked_links(lab))
     except LabError as error:
-        if error.code != TIMED_OUT or not revision.applies(3):
+        if error.code != TIMED_OUT or not Departure.RESTARTS_UNSETTLED.applies():
             raise
         lab.console.print(Text("restart.unsettled", {"nodes": tuple(sids)}))
 

@@ -11,9 +11,9 @@ from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
 from labctl.operations.progress import waiting_for_engine
 from labctl.runtimes.base import DOWN, wait_until
-from labctl.system import revision
 from labctl.system.home import home
 from labctl.system.ownership import has_server_data, remove_files
+from labctl.system.revision import Departure
 
 _KILL_TIMEOUT_S = 30  # how long a killed process may take to disappear
 
@@ -36,7 +36,7 @@ def rolled_back_on_failure(
         if (
             is_outcome
             and (lab.topology.election_path or not fresh)
-            and revision.applies(3)
+            and Departure.KEEPS_FAILED_UP.applies()
         ):
             raise
         with _ignoring_ctrl_c():

@@ -5,18 +5,29 @@ from collections.abc import Sequence
 from labctl.errors import CONFLICT, LabError
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.status import NodeView, verdict
-from labctl.system import revision
+from labctl.system.revision import Departure
 
 
 def restart_order(sids: Sequence[int], views: Sequence[NodeView]) -> list[int]:
     """Put the voters that the quorum lacks first, and the leader last.
 
-    Those cost nothing to restart, and the leader's restart is the only election.
+    Absent voters cost nothing to restart, and only the leader's restart causes an
+    election.
     """
     status = verdict(views)
     absent = {*status.voters} - {*(status.in_contact or status.running)}
     absent |= {view.node.sid for view in views if not view.up}
     return sorted(sids, key=lambda sid: (sid == status.leader, sid not in absent))
+
+
+def replayable_order(sids: Sequence[int], views: Sequence[NodeView]) -> list[int]:
+    """Return `restart_order`, or the order of a stored command that predates it."""
+    order = restart_order(sids, views)
+    leader = verdict(views).leader
+    by_id = sorted(sids, key=lambda sid: sid == leader)
+    if order == by_id or Departure.RESTARTS_ABSENT_FIRST.applies():
+        return order
+    return by_id
 
 
 def require_spare(lab: OpenLab, sid: int) -> None:
@@ -26,7 +37,8 @@ def require_spare(lab: OpenLab, sid: int) -> None:
     quorum = status.by
     if not status.can_commit or not quorum.agree({*status.voters} - {sid}):
         return  # there is nothing to lose, or no way to keep it
-    if not quorum.agree({*status.in_contact} - {sid}) and revision.applies():
+    is_essential = not quorum.agree({*status.in_contact} - {sid})
+    if is_essential and Departure.KEEPS_QUORUM_IN_RESTART.applies():
         absent = tuple(s for s in status.voters if s not in status.in_contact)
         raise LabError.of(
             "rolling.quorum", CONFLICT, sid=sid, absent=absent, lab=lab.suffix

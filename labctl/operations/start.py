@@ -27,7 +27,8 @@ from labctl.operations.edits import announce_starts, replace_deleted_configs
 from labctl.operations.progress import waiting_for_engine
 from labctl.runtimes.exits import exception_hint, exit_cause
 from labctl.runtimes.together import for_each_node
-from labctl.system import clock, revision
+from labctl.system import clock
+from labctl.system.revision import Departure
 
 STEP_LIMIT_S = 40.0  # initLimit is 20 s; a busy machine may need two tries
 
@@ -63,7 +64,9 @@ def start_nodes(
             timeout = _await_start(lab, monitor, batch, must_settle=True)
         exits += [_exit_error(lab, sid) for sid in batch if sid not in monitor.expected]
         error = timeout or next(iter(exits), None)
-        if error and (is_last or fails_fast or not revision.applies(3)):
+        if error and (is_last or fails_fast):
+            raise error
+        if error and not Departure.STARTS_REMAINING_NODES.applies():
             raise error
     if left_out := _left_out_by_files(lab, monitor.cluster, order):
         hint = Text("start.apart.hint", {"lab": lab.suffix})
@@ -85,7 +88,7 @@ def _stalled_by_bug() -> bool:
 
 
 def _waits_for_outcome(lab: OpenLab) -> bool:
-    return lab.settles and not is_step_mode(lab)  # in it, nothing settles by itself
+    return lab.settles and not is_step_mode(lab)  # steps never settle by themselves
 
 
 def _await_start(

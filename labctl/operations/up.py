@@ -21,9 +21,9 @@ from labctl.operations.rollback import rolled_back_on_failure
 from labctl.operations.runtime_choice import may_use_processes
 from labctl.operations.start import start_nodes
 from labctl.runtimes.base import DOWN, UP
-from labctl.system import revision
 from labctl.system.home import lab_folder
 from labctl.system.lock import locked
+from labctl.system.revision import Departure
 
 
 def up(
@@ -107,7 +107,8 @@ def start_servers(
     is_undone = fresh and not lab.topology.election_path  # if it fails
     with lab.monitor() as monitor:
         start_nodes(lab, monitor, sids, together=together, fails_fast=is_undone)
-        if is_step_mode(lab) and revision.applies(3):  # no election ends by itself
+        # In step mode, no election ends by itself.
+        if is_step_mode(lab) and Departure.UP_RETURNS_IN_STEP_MODE.applies():
             lab.console.print(Text("step.stands", {"lab": lab.suffix}))
             return lab.look()
     views = lab.look()

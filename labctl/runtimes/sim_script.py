@@ -22,12 +22,15 @@ from labctl.system.clock import Clock
 SCRIPT_FILE = "sim/script.json"
 CACHED_STATUS_FILE = "sim/still.json"
 BUSY_MARKER = "sim/busy"  # the folder is ahead of the script
-FORMAT_VERSION = 4
 # In the input of a command that fails if its session has expired.
 EXPIRY_MARKER = "# fails on expiry"
 # The format that each marker needs.
-_MARKER_VERSIONS = {EXPIRY_MARKER: 2, revision.MARKERS[2]: 3, revision.MARKERS[3]: 4}
+_MARKER_VERSIONS = {
+    EXPIRY_MARKER: 2,
+    **{marker: number + 1 for number, marker in revision.MARKERS.items()},
+}
 _ELECTION_VERSION = _OMITTED_SETTINGS_VERSION = 4
+FORMAT_VERSION = max(_MARKER_VERSIONS.values())
 _RELEASES_WITHOUT_SETTINGS = ("0.1.", "0.2.", "0.3.", "0.4.")
 _EVENTS_SETTING = re.compile(
     r"^quorumlab\.events=(.+)[/\\]n\d+[/\\]events\.jsonl", re.MULTILINE

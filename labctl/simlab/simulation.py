@@ -61,6 +61,7 @@ from labctl.system import clock, revision
 from labctl.system.atomic import replacing_file, write_atomically
 from labctl.system.lock import locked
 from labctl.system.ownership import remove_files, remove_if_empty
+from labctl.system.revision import Departure
 from labctl.system.server_source import SourceError, source_error
 from labctl.system.small_files import node_files, read_file
 from labctl.usercode.rules import StudentRules
@@ -91,8 +92,8 @@ class Simulation:
         self.replay = replay
         self.script = Script(0)
         self.machine: VirtualMachine | None = None
-        self.stays_in_memory = False  # it stays in memory between commands
-        self.cache = checkpoint.CheckpointCache()  # and so do its checkpoints then
+        self.stays_in_memory = False  # True: the machine outlives each command
+        self.cache = checkpoint.CheckpointCache()  # only if `stays_in_memory`
         # A trial's lab belongs to this process alone, and nobody reads its node.log.
         # Its script, status and servers' events stay in memory until `write_out`.
         self.is_trial = False
@@ -249,7 +250,10 @@ class Simulation:
         if not script.rules:
             with (
                 with_planted_bug(script.bug or None),
-                newer_election_rules(partial(revision.applies, 3)),
+                newer_election_rules(
+                    counts_own_vote=Departure.COUNTS_OWN_VOTE.applies,
+                    limits_answers=Departure.LIMITS_ANSWERS.applies,
+                ),
             ):
                 yield
         elif self.rules_override is not None:  # its owner handles a CodeError
@@ -383,7 +387,7 @@ class Simulation:
     def _new_machine(self, script: Script) -> VirtualMachine:
         machine = VirtualMachine(script.seed, script.origin_ms)
         machine.writes_logs = not self.is_trial
-        machine.may_hasten_syncs = revision.applies
+        machine.may_hasten_syncs = Departure.HEALS_RUNNING_SYNCS.applies
         machine.election_loader = self.election_loader
         if script.bug or script.rules:
             machine.start_monitor(strict=bool(script.rules))

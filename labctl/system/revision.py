@@ -1,28 +1,67 @@
 """Lets a stored command run as it did, where earlier releases behaved differently.
 
-Simulated labs, links and attempts are rebuilt from their commands. A command that
-departs from an earlier revision is stored with a marker, and a stored command without
-that marker does not depart.
-
-- Before revision 2, a command waited out a patient lab's timeouts, restarted servers in
-  the order of their ids, and let a slow sync or a lost message outlast its fault.
-- Before revision 3, a command waited for servers whose files keep them apart, and left
-  its other servers down after one had failed to start or to settle. A server did not
-  count its own vote together with its peers' decisions, and answered a non-voter any
-  number of times. `recipe` did not have its watches recorded. A command overlooked a
-  server whose pause ended while it waited, and timed out during an election's back-off.
+Simulated labs, links and attempts are rebuilt from their commands. Each change in what
+a command does there is a `Departure`, and those of one release share a revision. A new
+command that meets a departure is stored with its revision's marker. A stored command
+without that marker keeps the earlier behaviour.
 """
 
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
+from enum import Enum, unique
 
-MARKERS = {2: "# revision 2", 3: "# revision 3"}  # in a command's stored input
+
+@unique
+class Departure(Enum):
+    """A behaviour that earlier releases lacked: its revision, and what they did."""
+
+    RETURNS_AT_STANDSTILL = 2, "A command waited out a patient lab's timeouts."
+    LIMITS_WAITS = 2, "A command could wait for more than five minutes."
+    RESTARTS_ABSENT_FIRST = 2, "A rolling restart went by id, with the leader last."
+    KEEPS_QUORUM_IN_RESTART = 2, "A rolling restart could stop an essential voter."
+    HEALS_LOST_MESSAGES = 2, "The damage of a lost message outlasted `heal`."
+    HEALS_RUNNING_SYNCS = 2, "A slow sync that had begun outlasted its fault."
+
+    RETURNS_AT_IMPASSE = 3, "A command waited for servers whose files keep them apart."
+    AWAITS_BACKOFF = 3, "A command timed out during an election's back-off."
+    NOTICES_ENDED_PAUSES = 3, "A command overlooked a pause that ended during its wait."
+    STARTS_REMAINING_NODES = 3, "After one failed start, the other servers stayed down."
+    RESTARTS_UNSETTLED = 3, "`restart` left servers down if the rest did not settle."
+    KEEPS_FAILED_UP = 3, "A failed `up` always stopped the servers that it had started."
+    UP_RETURNS_IN_STEP_MODE = 3, "In step mode, `up` failed for lack of a quorum."
+    RECORDS_RECIPE_WATCHES = 3, "`recipe` did not have its watches recorded."
+    COUNTS_OWN_VOTE = 3, "A server did not add its own vote to its peers' decisions."
+    LIMITS_ANSWERS = 3, "A server answered a non-voter any number of times."
+
+    def __init__(self, revision: int, earlier_behaviour: str) -> None:
+        self.revision = revision
+        self.earlier_behaviour = earlier_behaviour
+
+    def applies(self) -> bool:
+        """Return whether the running command has this behaviour.
+
+        Ask only once the behaviours differ: the call stores the marker, and earlier
+        releases cannot open a lab that has it.
+        """
+        if not _commands:
+            return True
+        command, marker = _commands[-1], MARKERS[self.revision]
+        if command.stored_lines is not None and marker not in command.stored_lines:
+            return False
+        if marker not in command.recorded:
+            command.recorded.add(marker)
+            command.record(marker)
+        return True
+
+
+# By revision: the line in a command's stored input.
+MARKERS = {item.revision: f"# revision {item.revision}" for item in Departure}
 
 
 @dataclass
 class _Command:
-    stored_lines: list[str] | None  # None: it is new
+    stored_lines: list[str] | None  # None: the command is new
     record: Callable[[str], None]
     recorded: set[str] = field(default_factory=set)
 
@@ -32,23 +71,10 @@ _commands: list[_Command] = []  # a replay runs inside another command
 
 @contextmanager
 def running(stored_input: str | None, record: Callable[[str], None]) -> Iterator[None]:
-    """Enclose a command; `stored_input` is None if it is new."""
+    """Enclose a command; `stored_input` is None if the command is new."""
     lines = None if stored_input is None else stored_input.split("\n")
     _commands.append(_Command(lines, record))
     try:
         yield
     finally:
         _commands.pop()
-
-
-def applies(revision: int = 2) -> bool:
-    """Return whether to behave as this revision does; ask only where that differs."""
-    if not _commands:
-        return True
-    command, marker = _commands[-1], MARKERS[revision]
-    if command.stored_lines is not None and marker not in command.stored_lines:
-        return False
-    if marker not in command.recorded:
-        command.recorded.add(marker)
-        command.record(marker)
-    return True

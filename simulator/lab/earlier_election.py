@@ -11,15 +11,15 @@ _has_answered_enough = Election.has_answered_enough
 
 
 def newer_election_rules(
-    is_allowed: Callable[[], bool],
+    *, counts_own_vote: Callable[[], bool], limits_answers: Callable[[], bool]
 ) -> AbstractContextManager[None]:
-    """Apply a rule that 0.5.0 lacked only if `is_allowed` says so when it matters."""
+    """Apply each rule that 0.5.0 lacked only if its callback allows that."""
 
     def has_new_quorum(election: Election) -> bool:
-        return _has_new_quorum(election) and is_allowed()
+        return _has_new_quorum(election) and counts_own_vote()
 
     def has_answered_enough(election: Election, sid: int) -> bool:
-        return _has_answered_enough(election, sid) and is_allowed()
+        return _has_answered_enough(election, sid) and limits_answers()
 
     return patched(
         [

@@ -34,8 +34,10 @@ def _has_input(line: str, event: object) -> bool:
 _MEANINGS: dict[str, Callable[[object], bool]] = {
     "OutsideAction": is_outside,
     "ExpiryMarker": partial(_has_input, EXPIRY_MARKER),
-    "RevisionMarker": partial(_has_input, revision.MARKERS[2]),
-    "Revision3Marker": partial(_has_input, revision.MARKERS[3]),
+    **{
+        f"Revision{number}Marker": partial(_has_input, marker)
+        for number, marker in revision.MARKERS.items()
+    },
 }
 
 
