@@ -2,7 +2,7 @@
 
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Literal, get_args
+from typing import TYPE_CHECKING, Annotated, Literal, NamedTuple, get_args
 
 import typer
 
@@ -30,6 +30,16 @@ PlantedBug = Annotated[
 ]
 
 
+class _RunOptions(NamedTuple):
+    """The options of `up` that decide how the servers run."""
+
+    together: bool
+    seed: int | None
+    bug: str | None
+    rules: Path | None
+    election: str | None
+
+
 @lifecycle_command(
     "labctl up --nodes 3",
     common=1,
@@ -39,7 +49,7 @@ PlantedBug = Annotated[
         or values["rules"]
         or values["election"]
     ),
-    rerun="events",  # it may name the student's files and ports
+    rerun="events",  # the command may name the student's files and ports
 )
 def up(
     ctx: Context,
@@ -59,33 +69,50 @@ def up(
     election: Annotated[str | None, typer.Option(metavar="[NODES=]FILE")] = None,
 ) -> int:
     """Create a lab, or start those of its nodes that are down."""
-    from labctl.config.capabilities import VirtualTime, has
     from labctl.config.topology import PATIENT_SETTINGS, LabSpec
+    from labctl.operations.replay_up import replay_up
+
+    if ctx.caller.replaying:
+        replay_up(ctx.lab, ctx.console, together=bool(together))
+        return DONE
+    spec = LabSpec(
+        nodes=nodes,
+        observers=observers,
+        runtime=None if runtime == "auto" else runtime,
+        base_port=base_port,
+        config=config,
+        dynamic=dynamic,
+        impl=impl,
+        election=election,
+    )
+    if file is not None:
+        spec, together = _with_lab_file(ctx, file, spec, together=together)
+    settings = dict(ctx.caller.settings)
+    if patient:
+        settings.update(PATIENT_SETTINGS)
+    if settings:
+        spec = spec._replace(settings={**(spec.settings or {}), **settings})
+    options = _RunOptions(bool(together), seed, bug, rules, election)
+    return _create_or_start(ctx, spec, options)
+
+
+def _create_or_start(ctx: Context, spec: "LabSpec", options: _RunOptions) -> int:
+    """Check the options against the lab, bring the lab up, and print its status."""
+    from labctl.config.capabilities import VirtualTime, has
     from labctl.execution.simulated import run_in_virtual_time
     from labctl.lab.status import status_of
     from labctl.operations.ended_lab import retire_ended_lab
-    from labctl.operations.replay_up import replay_up
     from labctl.operations.up import up
 
     console = ctx.console
-    if ctx.caller.replaying:
-        replay_up(ctx.lab, console, together=bool(together))
-        return DONE
-    chosen = None if runtime == "auto" else runtime
-    spec = LabSpec(nodes, observers, chosen, base_port, config, dynamic)
-    spec = spec._replace(impl=impl, election=election)
-    if file is not None:
-        spec, together = _with_lab_file(ctx, file, spec, together=together)
-    if settings := {**ctx.caller.settings, **(PATIENT_SETTINGS if patient else {})}:
-        spec = spec._replace(settings={**(spec.settings or {}), **settings})
+    together, seed, bug, rules, election = options
     retire_ended_lab(ctx.lab, console)
     is_new = not ctx.has_lab
     if ctx.caller.sandbox or (is_new and spec.runtime is None):
         spec = spec._replace(runtime=_default_runtime())
 
     def bring_up() -> int:
-        confirmed = ctx.options.yes
-        lab, views = up(ctx.lab, spec, console, together=bool(together), sure=confirmed)
+        lab, views = up(ctx.lab, spec, console, together=together, sure=ctx.options.yes)
         return ctx.render(status_of(lab.topology, views))
 
     is_new_simulation = is_new and has(spec.runtime, VirtualTime)
@@ -107,7 +134,7 @@ def _with_lab_file(
     ctx: Context, file: Path, spec: "LabSpec", *, together: bool | None
 ) -> tuple["LabSpec", bool | None]:
     """Fill in from a lab file the options that were not typed."""
-    from labctl.config.lab_file import read_lab_file  # it imports YAML
+    from labctl.config.lab_file import read_lab_file  # this module loads YAML
 
     spec, together_in_file = read_lab_file(file, spec)
     if together_in_file and together is None:
@@ -168,7 +195,7 @@ def down(ctx: Context) -> None:
     """Stop a lab and delete it with its data."""
     from labctl.operations.down import down
 
-    if not ctx.caller.replaying:  # a script that holds it was tampered with
+    if not ctx.caller.replaying:  # a script that holds `down` was tampered with
         down(ctx.lab, ctx.console, sure=ctx.options.yes)
 
 
