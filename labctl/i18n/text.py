@@ -1,12 +1,13 @@
 """Translatable text: a catalog key and its parameters, rendered when it is shown.
 
-All user-facing output is a `Text`, so code and tests need no language.
+All user-facing output is a `Text`, so code and tests need no language. Only this
+package looks at a text's key; logic uses the value that the text was chosen from.
 """
 
 import re
-from collections.abc import Mapping
+from collections.abc import Hashable, Mapping
 from functools import cache
-from typing import NamedTuple
+from typing import NamedTuple, Self
 
 from labctl.i18n.catalog import Catalog, key_location
 
@@ -35,6 +36,29 @@ class Text(NamedTuple):
 
     key: str
     params: Mapping[str, object] = _NO_PARAMS
+
+    def with_params(self, **params: object) -> Self:
+        """Return this text with parameters added or replaced."""
+        return self._replace(params={**self.params, **params})
+
+    def variant(self, pattern: str) -> "Text | None":
+        """Return a related text, such as `short.{}`; None if the catalog lacks it."""
+        key = pattern.format(self.key)
+        return Text(key, self.params) if key in CATALOG else None
+
+    def fingerprint(self, *names: str) -> Hashable:
+        """Return a value for finding repeats; only the named parameters count."""
+        return self.key, repr([self.params.get(name) for name in names])
+
+
+class TextFilter:
+    """Leaves out the catalog's texts that are of no use in one front end."""
+
+    hidden_keys: frozenset[str] = frozenset()
+
+    def hides(self, message: Text) -> bool:
+        """Return whether a text is left out."""
+        return message.key in self.hidden_keys
 
 
 def text_or_literal(
@@ -90,7 +114,7 @@ def _template(key: str, lang: str) -> str:
 
 def _quoted_params(params: Mapping[str, object]) -> dict[str, str]:
     """Return the parameters shell-quoted; a tuple gives one argument per item."""
-    from labctl.i18n.quoting import join_command  # few texts need it
+    from labctl.i18n.quoting import join_command  # few texts need quoting
 
     return {
         f"typed {name}": join_command(value if isinstance(value, tuple) else (value,))
