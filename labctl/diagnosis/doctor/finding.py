@@ -26,7 +26,7 @@ class Finding(NamedTuple):
     where: str = ""  # file:line, or ""
     params: Mapping[str, object] = {}
     notation: Notation = Notation()
-    other_repair: Text | None = None  # replaces the usual one
+    other_repair: Text | None = None  # replaces the usual repair
 
     @property
     def what(self) -> Text:
@@ -34,7 +34,7 @@ class Finding(NamedTuple):
         return Text(f"doctor.{self.key}", self._printable_params)
 
     def why(self, lang: str) -> str | None:
-        """Return why it matters; None if that is obvious."""
+        """Return why the finding matters; None if that is obvious."""
         return self._text("why", lang)
 
     def repair(self, lang: str) -> str | None:
@@ -43,8 +43,8 @@ class Finding(NamedTuple):
             return escape_controls(text(self.other_repair, lang))
         advice = self._text("repair", lang)
         if advice and self.notation.place and settings_in(advice):
-            key, params = self.notation.place
-            return escape_controls(text(Text(key, {**params, "advice": advice}), lang))
+            placed = self.notation.place.with_params(advice=advice)
+            return escape_controls(text(placed, lang))
         return advice and self.notation.rewrite(advice)
 
     def brief(self, lang: str) -> str:
@@ -87,7 +87,9 @@ def quoted(content: str) -> str | Text:
 
 def _printable(value: object) -> object:
     if isinstance(value, Text):
-        return Text(value.key, {k: _printable(v) for k, v in value.params.items()})
+        return value._replace(
+            params={k: _printable(v) for k, v in value.params.items()}
+        )
     if isinstance(value, tuple):
         return tuple(map(_printable, value))
     if isinstance(value, str | Path):

@@ -167,7 +167,7 @@ def _file_system(folder: Path) -> str:
 def _check_file_limit() -> Iterator[Finding]:
     if (limits := file_limits()) is None:
         return
-    _, ceiling = limits  # a server raises its limit to this one, ours as well as Java's
+    _, ceiling = limits  # our servers and Java's raise the soft limit to the ceiling
     severity, key = (
         (CONSIDER, "few-files") if 0 <= ceiling < _OPEN_FILES_MIN else (FINE, "files")
     )
@@ -183,5 +183,6 @@ def _check_leftovers() -> Iterator[Finding]:
     )
     for (owner, kind, lab), count in sorted(totals.items()):
         params = {"n": count, "kind": Text(f"kind.{kind}"), "lab": lab}
+        params["resource"] = kind
         key = "left-over" if owner == LEFT_OVER else "elsewhere"
         yield Finding(CONSIDER if owner == LEFT_OVER else FINE, key, "", params)

@@ -42,8 +42,8 @@ _SHARED_BY_CONTAINERS = ("c-port-twice", "c-volume-twice")
 _UNKNOWN_LINES_MAX = 3  # for one file; more would bury the faults
 _LEGACY_KEYS = {  # by today's key and, for what is left over, its kind
     ("ports-ephemeral", ""): "ports-lent",
-    ("left-over", "kind.process"): "orphan-process",
-    ("left-over", "kind.container"): "orphan-containers",
+    ("left-over", "process"): "orphan-process",
+    ("left-over", "container"): "orphan-containers",
 }
 
 
@@ -249,7 +249,7 @@ def _show_finding(finding: Finding, console: Console) -> None:
 def _legacy_rows(findings: Sequence[Finding], lang: str) -> Iterator[dict[str, object]]:
     """Duplicate findings under their legacy keys, for backward compatibility."""
     for finding in findings:
-        kind = getattr(finding.params.get("kind"), "key", "")
+        kind = str(finding.params.get("resource", ""))
         if older_key := _LEGACY_KEYS.get((finding.key, kind)):
             yield _row(finding, lang) | {"key": older_key, "alias_of": finding.key}
 

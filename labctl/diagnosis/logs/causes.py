@@ -1,9 +1,11 @@
 """Find the cause that a log line or its stack trace names, using causes.txt."""
 
 import re
+from collections.abc import Mapping
+from enum import Enum, auto
 from functools import cache, lru_cache
 from pathlib import Path
-from typing import NamedTuple
+from typing import NamedTuple, Self
 
 from labctl.diagnosis.logs.layout import LogLine
 from labctl.i18n.text import Text
@@ -13,11 +15,28 @@ OWN_ADDRESS = re.compile(r"QuorumPeer\[myid=\d+\]\S*")  # in the name of a threa
 NO_ADDRESS = Text("cause.address-not-said")
 
 
+class Basis(Enum):
+    """The evidence that a verdict rests on."""
+
+    NONE = auto()  # the line is not understood
+    TEMPLATE = auto()  # the usual meaning of such a line
+    CAUSE = auto()  # the line or its stack trace names a known cause
+    CLIENT = auto()  # a client's attempts to connect
+    PEER = auto()  # whether a peer responds later
+
+
 class LogVerdict(NamedTuple):
     """A log line's classification, with its cause or advice."""
 
     kind: str  # expected | act | depends
-    how: Text  # cause.KEY, if the line or its stack trace names a known cause
+    how: Text
+    basis: Basis = Basis.TEMPLATE
+    cause: str = ""  # the known cause's id, which its finding gets too
+
+    @classmethod
+    def of_cause(cls, kind: str, cause: str, params: Mapping[str, object]) -> Self:
+        """Return the verdict on a line that names a known cause."""
+        return cls(kind, Text(f"cause.{cause}", params), Basis.CAUSE, cause)
 
     def phrase(self) -> Text:
         """Return the classification and its reason as one text."""
@@ -27,7 +46,7 @@ class LogVerdict(NamedTuple):
 _CATALOG_FOLDER = Path(__file__).parents[1] / "i18n"
 _LAG_MAX = 100  # transactions that a healthy follower may be behind
 _DEFAULTS = dict.fromkeys(("path", "sid", "key", "host", "value"), "?")
-_TEXT_CHARS_MAX = 20_000  # characters of a line and what is below it
+_TEXT_CHARS_MAX = 20_000  # characters of a line and its stack trace
 _LENGTH_ERROR = re.compile(
     r"(?:advertised length of|(?:Len error|Packet len|Unreasonable length"
     r"|Unreasonable buffer length|Invalid message length|Missing signature\. Got)"
@@ -116,7 +135,7 @@ def _cause(key: str, kind: str, params: dict[str, str], caller: str) -> LogVerdi
     # Java reads the first line of an empty myid file as null.
     if shown["value"] == "" or (key == "my-id-text" and shown["value"] == "null"):
         shown["value"] = Text("doctor.empty-value")
-    return LogVerdict(kind, Text(f"cause.{key}", shown))
+    return LogVerdict.of_cause(kind, key, shown)
 
 
 def length_cause(number: int, trace: str = "") -> LogVerdict:
@@ -125,13 +144,13 @@ def length_cause(number: int, trace: str = "") -> LogVerdict:
     caller = caller_in(trace) or NO_ADDRESS
     params = {"number": number, "text": _as_text(number), "size": size, "who": caller}
     if protocol := _guess_protocol(number):
-        return LogVerdict(NEEDS_ACTION, Text(f"cause.length.{protocol}", params))
+        return LogVerdict.of_cause(NEEDS_ACTION, f"length.{protocol}", params)
     if _SNAPSHOT_ERROR.search(trace):
-        return LogVerdict(NEEDS_ACTION, Text("cause.length.disk", params))
+        return LogVerdict.of_cause(NEEDS_ACTION, "length.disk", params)
     kind = "large" if 0 <= number < _PACKET_MAX else "odd"
     if kind == "large" and "Packet len" in trace:
-        return LogVerdict(NEEDS_ACTION, Text("cause.length.answer", params))
-    return LogVerdict(MAY_NEED_ACTION, Text(f"cause.length.{kind}", params))
+        return LogVerdict.of_cause(NEEDS_ACTION, "length.answer", params)
+    return LogVerdict.of_cause(MAY_NEED_ACTION, f"length.{kind}", params)
 
 
 def _guess_protocol(length: int) -> str:

@@ -35,9 +35,9 @@ def repeated_chroots(entries: Log) -> Iterator[LogFinding]:
     for entry in entries:
         if entry.key != LineKey.CLIENT_STARTED:
             continue
-        cause = cause_of(entry.line)  # an INFO line has no verdict to look at
-        if cause is not None and cause.how.key == f"cause.{Cause.CHROOT_REPEATED}":
-            yield finding_of(Cause.CHROOT_REPEATED, entry, cause.how.params)
+        verdict = cause_of(entry.line)  # an INFO line has not been judged
+        if verdict is not None and verdict.cause == Cause.CHROOT_REPEATED:
+            yield finding_of(Cause.CHROOT_REPEATED, entry, verdict.how.params)
 
 
 def adjusted_timeouts(entries: Log) -> Iterator[LogFinding]:
@@ -51,7 +51,7 @@ def adjusted_timeouts(entries: Log) -> Iterator[LogFinding]:
             if granted_ms != requested_ms:
                 params = {"asked": requested_ms, "got": granted_ms}
                 yield finding_of(Cause.TIMEOUT_ADJUSTED, entry, params, act=False)
-            requested_ms = ""  # a reconnection would only report it again
+            requested_ms = ""  # a reconnection would only repeat the finding
 
 
 def lost_sessions(entries: Log) -> Iterator[LogFinding]:

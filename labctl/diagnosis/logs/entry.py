@@ -20,7 +20,7 @@ WriterId = tuple[int | None, str]  # a server's id, and its host if the id is no
 class LogEntry:
     """A log line; `merge.py` says who wrote it, and `explain.py` what it means."""
 
-    node: int | None  # None if it is unknown
+    node: int | None  # None if the writer is unknown
     line: LogLine
     file: str = ""
     host: str = ""  # set where several hosts use one id
@@ -29,6 +29,7 @@ class LogEntry:
     why: Text | None = None  # the cause, if the line is a transition
     verdict: LogVerdict | None = None  # for WARN and ERROR
     failure: Failure | None = None  # on the first line of a client's failure
+    follows_start: bool = False  # a LOOKING line that a server's start has caused
 
     @property
     def writer(self) -> WriterId:
@@ -41,6 +42,11 @@ class LogEntry:
         if self.key.startswith(CLIENT_PREFIX):
             return CLIENT
         return self.host or (f"n{self.node}" if self.node is not None else "")
+
+    @property
+    def cause(self) -> str:
+        """The known cause that the line's verdict names, or ""."""
+        return self.verdict.cause if self.verdict else ""
 
     @property
     def is_transition(self) -> bool:

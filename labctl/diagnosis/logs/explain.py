@@ -4,7 +4,7 @@ from collections import defaultdict
 from collections.abc import Mapping
 from typing import NamedTuple
 
-from labctl.diagnosis.logs.causes import LogVerdict
+from labctl.diagnosis.logs.causes import Basis, LogVerdict
 from labctl.diagnosis.logs.connections import failures
 from labctl.diagnosis.logs.entry import STATES, SYNC_MODES, LogEntry, WriterId
 from labctl.diagnosis.logs.failure import plain_address
@@ -18,10 +18,9 @@ _RUNNING_KEYS = (
     "ending goodbye goodbye.sid lost-after fsync session expires closes".split()
 )
 _QUOTED_CHARS_MAX = 300
-_SPECIFIC_CAUSES = tuple(  # causes that say more than "cannot connect"
-    f"cause.{key}" for key in "chroot tls sasl java open-files no-memory".split()
-)
-_PAUSE_EFFECT_MS = 5000  # from the end of a pause to what it caused
+# Causes that say more than "cannot connect".
+_SPECIFIC_CAUSES = ("chroot", "tls", "sasl", "java", "open-files", "no-memory")
+_PAUSE_EFFECT_MS = 5000  # from the end of a pause to the pause's effect
 _LIFECYCLE_KEYS = frozenset({*_START_KEYS, *_RUNNING_KEYS})
 _STATE_CHANGING_KEYS = _LIFECYCLE_KEYS.union(
     STATES,
@@ -39,18 +38,29 @@ class LoggedVote(NamedTuple):
     leader: int
 
 
+class _ElectionCause(NamedTuple):
+    """The reason for a node's next election."""
+
+    text: Text
+    is_start: bool = False
+    is_refusal: bool = False  # the leader refused the connection
+
+
+_UNKNOWN_CAUSE = _ElectionCause(Text("logwhy.unsaid"))
+
+
 class _NodeState:
     """One node's state, as far as its log has been read."""
 
     def __init__(self) -> None:
         self.state = ""
         self.start_logged = False
-        self.cause = Text("logwhy.start")
+        self.cause = _ElectionCause(Text("logwhy.start"), is_start=True)
         self.votes: set[LoggedVote] = set()
         self.leader: int | None = None
         self.established_leaders: set[int] = set()  # they vote as LEADING
         self.paused_at_ms: float | None = None
-        self.zxid = ""  # where its history ends, while the log tells it
+        self.zxid = ""  # the end of the node's history, if the log shows that
         self.reached_leader = False  # since its last change of state
         self.round = 0
 
@@ -75,9 +85,9 @@ def explain_log(entries: list[LogEntry]) -> list[LogEntry]:
         if not entry.key.startswith("cl.") or entry.key == "cl.suspended":
             entry.key = "cl.unconnected"
             entry.params = {"text": entry.line.message[:_QUOTED_CHARS_MAX]}
-        if not (entry.verdict and entry.verdict.how.key.startswith(_SPECIFIC_CAUSES)):
+        if not entry.cause.startswith(_SPECIFIC_CAUSES):
             detail = failure.what if failure else Text("read.unconnected")
-            entry.verdict = LogVerdict("act", detail)
+            entry.verdict = LogVerdict("act", detail, Basis.CLIENT)
             entry.failure = failure
     return entries
 
@@ -92,11 +102,15 @@ def _advance_node(node: _NodeState, entry: LogEntry) -> Text | None:
     elif key == "vote":
         _record_vote(node, entry.node, params)
     elif key in ("lost", "retry", "no-leader"):
-        node.cause = Text(f"logwhy.{_loss_reason(node, entry.line, key)}")
+        loss = _loss_reason(node, entry.line, key)
+        node.cause = _ElectionCause(
+            Text(f"logwhy.{loss}"), is_refusal=loss == "refused"
+        )
     elif key == "jvm.pause":
         node.paused_at_ms = entry.line.at_ms
     elif key == "gave-up":
-        node.cause = _step_down_reason(entry.line, params["reason"]) or node.cause
+        reason = _step_down_reason(entry.line, params["reason"])
+        node.cause = _ElectionCause(reason) if reason else node.cause
     elif key in ("connected", "newleader"):
         node.reached_leader = True
     elif key in SYNC_MODES:
@@ -109,8 +123,9 @@ def _advance_node(node: _NodeState, entry: LogEntry) -> Text | None:
             node.established_leaders = set()
             node.leader = None
             cause = node.cause
-            node.cause = Text("logwhy.unsaid")
-            return cause
+            node.cause = _UNKNOWN_CAUSE
+            entry.follows_start = cause.is_start
+            return cause.text
         if key == "observing":
             return Text("logwhy.observer")
         return _election_reason(node, entry.node if key == "leading" else node.leader)
@@ -123,18 +138,18 @@ def _track_lifecycle(node: _NodeState, key: str) -> None:
         node.start_logged = True
         if node.state:
             node.state = ""
-            node.cause = Text("logwhy.restart")
+            node.cause = _ElectionCause(Text("logwhy.restart"), is_start=True)
             node.votes = set()
             node.round = 0
     elif not node.state and not node.start_logged:
-        node.cause = Text("logwhy.unsaid")  # the server was already running
+        node.cause = _UNKNOWN_CAUSE  # the server was already running
 
 
 def _loss_reason(node: _NodeState, line: LogLine, key: str) -> str:
     cause = leader_loss_kind(line, key)
     if cause in ("eof", "reset") and _follows_pause(node.paused_at_ms, line.at_ms):
         return "own-pause"
-    was_refused = not node.reached_leader and node.cause.key == "logwhy.refused"
+    was_refused = not node.reached_leader and node.cause.is_refusal
     if cause == "reset" and was_refused:
         return "refused"  # the end of trying in vain
     return cause

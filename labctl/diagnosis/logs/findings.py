@@ -16,7 +16,7 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 
 from labctl.diagnosis.logs import client_checks, probes, server_checks
-from labctl.diagnosis.logs.causes import NEEDS_ACTION
+from labctl.diagnosis.logs.causes import NEEDS_ACTION, Basis
 from labctl.diagnosis.logs.entry import CLIENT, LogEntry
 from labctl.diagnosis.logs.failure import Failure, evidence_in, host_and_port
 from labctl.diagnosis.logs.finding import Log, LogFinding, finding_of
@@ -31,14 +31,12 @@ from labctl.diagnosis.logs.keys import (
     LineKey,
     Phase,
 )
-from labctl.diagnosis.logs.peers import VAGUE_CAUSE_KEYS, peer_failures
+from labctl.diagnosis.logs.peers import VAGUE_CAUSES, peer_failures
 from labctl.diagnosis.logs.verdicts import STALLS
 from labctl.i18n.text import CATALOG, Text
 
 _CHECKED_KEYS = server_checks.LINE_KEYS | client_checks.LINE_KEYS | probes.LINE_KEYS
 _PEER_KEYS = (LineKey.PEER_UNREACHABLE, LineKey.PEER_DISCONNECTED)
-# `_named_causes` and peers.py report the lines that have these verdicts.
-_REPORTED_VERDICTS = ("cause.", "failure.", "read.unconnected", "read.open.")
 _HANDSHAKE_KINDS: dict[str, FailureKind] = {
     Cause.SASL_LOGIN: FailureKind.SASL,
     Cause.TLS_MISMATCH: FailureKind.TLS,
@@ -115,14 +113,12 @@ def _client_name(entry: LogEntry) -> str:
 
 
 def _cause_on_line(entry: LogEntry) -> LogFinding | None:
-    if entry.verdict is None or not entry.verdict.how.key.startswith("cause."):
+    if entry.verdict is None or not entry.cause:
         return None
-    cause = entry.verdict.how
-    if entry.key in _PEER_KEYS and cause.key in VAGUE_CAUSE_KEYS:
-        return None  # peers.py reports it, and names the peer
+    if entry.key in _PEER_KEYS and entry.cause in VAGUE_CAUSES:
+        return None  # peers.py reports the failure, and names the peer
     needs_action = entry.verdict.kind == NEEDS_ACTION
-    key = cause.key.removeprefix("cause.")
-    return finding_of(key, entry, cause.params, act=needs_action)
+    return finding_of(entry.cause, entry, entry.verdict.how.params, act=needs_action)
 
 
 def _subject(finding: LogFinding) -> str:
@@ -186,8 +182,8 @@ def _other_action_lines(findings: list[LogFinding], entries: Log) -> list[LogFin
         verdict = entry.verdict
         if verdict is None or verdict.kind != NEEDS_ACTION:
             continue
-        if entry.key in STALLS or verdict.how.key.startswith(_REPORTED_VERDICTS):
-            continue
+        if entry.key in STALLS or verdict.basis is not Basis.TEMPLATE:
+            continue  # another check reports this line
         finding = finding_of(f"log.{entry.key}", entry, entry.params)
         finding = finding._replace(advice=verdict.how)
         first_findings.setdefault((entry.who, entry.key), finding)
@@ -233,7 +229,7 @@ def _root_cause(finding: LogFinding, roots: Sequence[LogFinding]) -> LogFinding 
         return None
     for root in roots:
         if not finding.at_ms or not root.at_ms:
-            return root  # without times, nothing rules it out
+            return root  # without times, nothing rules this cause out
         delay_ms = finding.at_ms - root.at_ms
         # A cause may be logged after its effect: a stall is reported when it ends.
         came_too_late = delay_ms <= -server_checks.IMPACT_MS

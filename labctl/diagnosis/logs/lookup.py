@@ -222,12 +222,12 @@ def _explain_log_line(query: str) -> Answer | None:
     completions = (line._replace(message=line.message + end) for end in ("", " ", ": "))
     recognized = next(filter(None, map(recognise, completions)), None)
     cause = cause_of(line)
-    title = Text("ask.cause", {"what": first[:200]})
-    if recognized is not None and recognized.key != "exception":
-        title = Text("ask.line")
-    if cause is not None and not (line.level == "INFO" and title.key == "ask.line"):
+    if recognized is not None and recognized.key == "exception":
+        recognized = None
+    title = Text("ask.line") if recognized else Text("ask.cause", {"what": first[:200]})
+    if cause is not None and not (line.level == "INFO" and recognized):
         return _cause_answer(cause.how, title, Text("ask.template"))
-    if recognized is None or recognized.key == "exception":
+    if recognized is None:
         return None
     advice = [f"{kind}.{recognized.key}" for kind in ("act", "depends", "expected")]
     verdict = next((key for key in advice if key in CATALOG), "")
@@ -260,9 +260,8 @@ def _explain_length(query: str) -> Answer | None:
 
 
 def _cause_answer(cause: Text, title: Text, because: Text) -> Answer:
-    key, params = cause
-    keep = Text(f"{key}.keep", params) if f"{key}.keep" in CATALOG else None
-    return Answer(title, cause, because, keep, Text(f"{key}.repair", params))
+    keep, repair = cause.variant("{}.keep"), cause.variant("{}.repair")
+    return Answer(title, cause, because, keep, repair)
 
 
 _BY_NAME = (_explain_error, _explain_keeper_error, _explain_key, _explain_variable)

@@ -5,6 +5,7 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from itertools import takewhile
 
+from labctl.diagnosis.logs.causes import Basis
 from labctl.diagnosis.logs.entry import LogEntry
 from labctl.diagnosis.logs.failure import (
     UNKNOWN,
@@ -14,13 +15,13 @@ from labctl.diagnosis.logs.failure import (
     host_and_port,
     reason,
 )
-from labctl.diagnosis.logs.keys import LineKey
+from labctl.diagnosis.logs.keys import Cause, LineKey
 from labctl.diagnosis.logs.verdicts import leader_loss_kind
 from labctl.i18n.text import Text
 
 SERVING_KEYS = ("following", "leading", "observing")
 _SYNCED_KEYS = ("uptodate", "newleader", "first-proposal", "snapshot", "leading")
-VAGUE_CAUSE_KEYS = ("cause.name-unknown", "cause.tls-common", "cause.sasl-login")
+VAGUE_CAUSES = (Cause.NAME_UNKNOWN, Cause.TLS_MISMATCH, Cause.SASL_LOGIN)
 _CAUSE_KEYS = {"refused": "peer-down", UNKNOWN: "peer-down", "no-name": "name-unknown"}
 _LARGER_SID = re.compile(r"(?:\(|sid:)(\d{1,18})[,)]")  # (2, 1) or (myId:1 --> sid:2)
 _SEND_FAILED = re.compile(r"Exception when using channel: for id (\d{1,18})")
@@ -64,7 +65,7 @@ def _election_failures(
             failures.pop(awaited, None)
         elif entry.key in (*SERVING_KEYS, "looking"):
             has_served = entry.key in SERVING_KEYS
-        elif entry.verdict and entry.verdict.how.key == "cause.name-unknown":
+        elif entry.verdict and entry.cause == Cause.NAME_UNKNOWN:
             unresolved_hosts.add(entry.verdict.how.params["host"])
     for sid, tries in failures.items():
         last = tries[-1]
@@ -134,7 +135,7 @@ def _join_failure(entries: Sequence[LogEntry]) -> Iterator[PeerFailure]:
     if leader_loss_kind(last.line, "lost") == "sync":
         cause = Text("logwhy.sync")
     description = Text("failure.join", {"why": cause})
-    evidence = evidence_in(last.line.text) | {"peer-up"}  # it was elected a moment ago
+    evidence = evidence_in(last.line.text) | {"peer-up"}  # the peer was just elected
     failure = Failure(f"{phase}-{kind}", phase, kind, address, evidence, description)
     yield failures[0], failure, True
 
@@ -143,5 +144,6 @@ def _is_unexplained(entry: LogEntry) -> bool:
     """Return whether a failure neither resolved later nor has a specific cause."""
     if entry.verdict is None or entry.verdict.kind == "expected":
         return False
-    key = entry.verdict.how.key
-    return key in VAGUE_CAUSE_KEYS or not key.startswith(("cause.", "read.look"))
+    if entry.cause:
+        return entry.cause in VAGUE_CAUSES
+    return entry.verdict.basis is not Basis.NONE

@@ -25,7 +25,7 @@ LINE_KEYS = frozenset(
     }
 )
 _SELF_EXPLAINING_KEYS = (LineKey.FOUR_LETTER_WORD, LineKey.HANDSHAKE_FAILED)
-_REFUSAL_PREFIXES = ("cause.not-", "cause.length")
+_REFUSAL_PREFIXES = ("not-", "length")
 _NO_SESSION = re.compile(
     r"no session established|session(?:id| =) 0x0\b|writing challenge"
 )
@@ -58,14 +58,13 @@ def _sessionless_connections(entries: Log) -> Iterator[tuple[str, list[LogEntry]
     latest_callers: dict[str, str] = {}  # by server
     for entry in filter(_may_concern_caller, entries):
         text = "\n".join((entry.line.message, *entry.line.more[:1]))
-        # Some lines omit the address; they follow the line that has it.
+        # Some lines omit the address; they follow a line with that address.
         caller = caller_in(text) or latest_callers.get(entry.who, "")
         latest_callers[entry.who] = caller
-        cause = entry.verdict.how if entry.verdict else None
         is_word = entry.key == LineKey.FOUR_LETTER_WORD
-        if cause and cause.key.startswith(_REFUSAL_PREFIXES):
-            # The server closed it, so it may have been a client after all.
-            client_addresses |= {caller, str(cause.params.get("who"))}
+        if entry.verdict and entry.cause.startswith(_REFUSAL_PREFIXES):
+            # The server closed the connection, so the caller may have been a client.
+            client_addresses |= {caller, str(entry.verdict.how.params.get("who"))}
         elif _SESSION_REQUEST.search(text):
             client_addresses.add(caller)
         elif caller and (is_word or _NO_SESSION.search(text)):

@@ -7,13 +7,12 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from functools import lru_cache
 from itertools import groupby, islice
-from operator import attrgetter
 from typing import Any, NamedTuple
 
 from labctl.console.console import Console
 from labctl.console.line import STORY
 from labctl.console.results import Json, Result
-from labctl.diagnosis.logs.causes import OWN_ADDRESS
+from labctl.diagnosis.logs.causes import OWN_ADDRESS, Basis
 from labctl.diagnosis.logs.entry import LogEntry
 from labctl.diagnosis.logs.explain import explain_log
 from labctl.diagnosis.logs.finding import LogFinding
@@ -50,7 +49,7 @@ _CONFIG_LINE = re.compile(  # or an answer to mntr
     r"(?:dataDir|clientPort|tickTime|server\.\d+|ZOO\w+) *=|zk_\w+\s"
     r"|(?:services|apiVersion|replicaCount):"
 )
-_KNOWN_SHARE_MIN = 0.1  # of the lines: with fewer known ones there is no verdict
+_KNOWN_SHARE_MIN = 0.1  # of the lines: with fewer known lines there is no verdict
 
 
 class LineFilter(NamedTuple):
@@ -234,14 +233,14 @@ def _unclear_entries(
     unsure_lines = {item.line for item in findings if item.act and item.unsure}
     for entry in entries:
         line = entry.line
-        text_key = entry.verdict.how.key if entry.verdict else "read.look"
-        if not entry.key and text_key == "read.look":
+        basis = entry.verdict.basis if entry.verdict else Basis.NONE
+        if not entry.key and basis is Basis.NONE:
             is_raw = not line.level and (line.more or _ERROR_LIKE.search(line.message))
             is_unclear = bool(entry.verdict or is_raw) or has_second_entry(line)
-        elif entry.verdict and text_key == "read.look":
+        elif entry.verdict and basis is Basis.NONE:
             is_unclear = True
-        else:  # a known line can come with an exception that is not
-            is_known = text_key.startswith(("cause.", "failure.", "read.unconnected"))
+        else:  # a known line can come with an unknown exception
+            is_known = basis in (Basis.CAUSE, Basis.CLIENT)
             is_unclear = bool(line.more) and not (is_known or is_understood(line))
         if is_unclear or (entry.verdict and line.number in unsure_lines):
             unclear.append(entry)
@@ -257,9 +256,9 @@ def _distinct(entries: list[LogEntry]) -> list[LogEntry]:
 
 
 def _narration_lines(console: Console, entries: list[LogEntry]) -> Iterator[str]:
-    """Yield a narration line per log entry, collapsing runs of unimportant ones."""
+    """Yield a narration line per log entry, collapsing runs of unimportant lines."""
     should_collapse = console.level == STORY
-    for (_, _, key), group in groupby(entries, attrgetter("node", "host", "key")):
+    for (_, key), group in groupby(entries, key=lambda e: (e.writer, e.key)):
         lines = list(group)
         if should_collapse and key in COLLAPSED_KEYS and len(lines) > 1:
             description = Text(f"log.{key}", lines[0].params)
@@ -365,7 +364,7 @@ def _format_entry(console: Console, entry: LogEntry) -> str:
 
 def _entry_json(console: Console, entry: LogEntry) -> dict[str, Any]:
     return {
-        "node": entry.node or 0,  # 0 also if it is unknown
+        "node": entry.node or 0,  # 0 also if the writer is unknown
         "host": entry.host or None,
         "number": entry.line.number,
         "time": format_time(entry.line.at_ms),

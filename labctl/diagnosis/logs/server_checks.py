@@ -125,11 +125,11 @@ def isolated_servers(entries: Log) -> Iterator[LogFinding]:
             awaited_sids[entry.node].add(peer)
         elif entry.key in SERVING_KEYS or _is_vote_of_peer(entry):
             answered_sids.add(entry.node)
-    # One failed connection is normal at a start; a timeout shows that it has waited.
+    # One failed connection is normal at a start; a timeout shows a lasting failure.
     waiting_sids = {e.node for e in entries if e.key == LineKey.VOTE_TIMED_OUT}
     isolated_sids = waiting_sids - answered_sids
     for sid, entry in first_requests.items():
-        is_identified = sid is not None and not entry.host  # else it may be several
+        is_identified = sid is not None and not entry.host  # else maybe several hosts
         if sid not in isolated_sids or not is_identified:
             continue
         if larger_sids := awaited_sids.get(sid):
@@ -186,7 +186,7 @@ def frequent_elections(entries: Log) -> Iterator[LogFinding]:
             looking_lines[entry.node].append(entry)
     for sid, lines in looking_lines.items():
         # Every start begins with an election, which is no sign of trouble.
-        forced = [e for e in lines if e.why and not e.why.key.endswith("start")]
+        forced = [e for e in lines if not e.follows_start]
         if len(forced) >= _ELECTIONS_MIN:
             params = {"who": _shown_id(sid), "count": len(forced)}
             yield finding_of(Cause.FREQUENT_ELECTIONS, forced[0], params, act=False)

@@ -9,9 +9,16 @@ from bisect import bisect_right
 from collections import Counter
 from collections.abc import Sequence
 
-from labctl.diagnosis.logs.causes import NO_ADDRESS, LogVerdict, caller_in, cause_of
+from labctl.diagnosis.logs.causes import (
+    NO_ADDRESS,
+    Basis,
+    LogVerdict,
+    caller_in,
+    cause_of,
+)
 from labctl.diagnosis.logs.entry import LogEntry, WriterId
 from labctl.diagnosis.logs.failure import UNKNOWN, failure_kind, reason
+from labctl.diagnosis.logs.keys import Cause
 from labctl.diagnosis.logs.layout import LogLine, format_time
 from labctl.diagnosis.logs.routine_errors import is_harmless, is_understood
 from labctl.i18n.text import CATALOG, Text
@@ -24,17 +31,15 @@ _PEER_KEYS = ("open", "broken")
 _TRANSIENT_KEYS = ("fsync", "snap.busy", "jvm.pause", "sync.slow", "nio.accept")
 _LOSS_KEYS = ("lost", "retry", "no-leader", "handler")  # judged by what follows them
 _CAUSES_OF_LOSS = frozenset(  # causes that matter more than the lost connection
-    f"cause.{key}"
-    for key in """
+    """
     no-space disk-io read-only-disk no-memory open-files permission epoch-leader
     length.large length.disk name-unknown tls-expired tls-trust tls-ours
     peer-unread peer-protocol peer-same-id cannot-truncate
     """.split()
 )
-_NOT_HEALED_BY_RETURN = ("cause.peer-unread", "cause.peer-protocol")
+_NOT_HEALED_BY_RETURN = ("peer-unread", "peer-protocol")
 _CLIENT_CAUSES = tuple(  # causes that other programs' lines name, too
-    f"cause.{prefix}"
-    for prefix in """
+    """
     client- session-over length.answer xid-order chroot- other- ephemeral-taken
     """.split()
 )
@@ -49,6 +54,7 @@ _LEVEL_PATTERN = re.compile(r"\b(?:DEBUG|INFO|WARN|ERROR|FATAL)")
 _NO_SESSION = re.compile(r"additional data from client.*session(?:id| =) 0x0\b")
 _ALWAYS_JUDGED_KEYS = ("client.newer", "jvm.pause")  # logged as INFO, and yet a cause
 _CURATOR_NOTICE = "Authentication failed"  # also when SASL was only skipped
+_UNCLEAR = LogVerdict("depends", Text("read.look"), Basis.NONE)
 STALLS = {"fsync": "disk-slow", "jvm.pause": "long-pause"}
 STALL_MIN_MS = 2000  # the usual tick
 _FIRST_EXPECTED_ZXID = "0x1"  # what a learner expects before its first proposal
@@ -58,7 +64,7 @@ def leader_loss_kind(line: LogLine, key: str) -> str:
     """Return how a leader was lost: eof, silent, sync, refused or reset."""
     trace = " ".join((line.message, *line.more))
     if "timed out" in trace and re.search("(?:sync|register)WithLeader", trace):
-        return "sync"  # until it is in sync, initLimit applies
+        return "sync"  # until the learner is in sync, initLimit applies
     if re.search("connectToLeader|Failed connect|[Cc]onnect timed out", trace):
         return "refused"
     default_kind = "reset" if key == "lost" else "refused"
@@ -82,14 +88,14 @@ def _needs_verdict(line: LogLine, key: str) -> bool:
     return f"depends.{key}" in CATALOG or key == "lost"
 
 
-def _confirm_harmless(verdict: LogVerdict, line: LogLine) -> LogVerdict:
+def _confirm_harmless(verdict: LogVerdict, entry: LogEntry) -> LogVerdict:
     """Drop a "harmless" classification unless the line's exceptions support it."""
-    by_template = verdict.how.key.startswith(("expected.", "read.sessionless"))
-    by_template &= verdict.how.key != "expected.retry"  # that one did succeed later
-    is_confirmed = is_harmless(line) if by_template else is_understood(line)
+    by_template = verdict.kind == "expected" and verdict.basis is Basis.TEMPLATE
+    by_template &= entry.key != "retry"  # an expected retry did succeed later
+    is_confirmed = is_harmless(entry.line) if by_template else is_understood(entry.line)
     if is_confirmed or verdict.kind == "act":
         return verdict
-    return LogVerdict("depends", Text("read.look"))
+    return _UNCLEAR
 
 
 class LogJudge:
@@ -136,30 +142,30 @@ class LogJudge:
         is_bare_trace = key and line.more and not line.level
         if not (is_serious or key in _PEER_KEYS or is_bare_trace):
             return None
-        cause = cause_of(line)
-        if cause and not key and not cause.how.key.startswith(_CLIENT_CAUSES):
-            cause = None  # another program's line: the words mean something else there
-        verdict = cause and LogVerdict(cause.kind, self._with_caller(i, cause.how))
+        verdict = cause_of(line)
+        if verdict and not key and not verdict.cause.startswith(_CLIENT_CAUSES):
+            verdict = None  # in another program's line, the words mean something else
+        verdict = verdict and verdict._replace(how=self._with_caller(i, verdict.how))
         if not key:
-            return verdict or LogVerdict("depends", Text("read.look"))
+            return verdict or _UNCLEAR
         is_auth_notice = key == "cl.app-auth" or line.message.endswith(_CURATOR_NOTICE)
         if is_auth_notice and (entry.file, line.source) in self.without_sasl:
-            return LogVerdict("depends", Text("cause.sasl-skipped"))
+            return LogVerdict.of_cause("depends", "sasl-skipped", {})
         sid = int(entry.params["sid"]) if key in _PEER_KEYS else None
-        if sid is None and cause and cause.how.key == "cause.name-unknown":
-            sid = self.peers.get(str(cause.how.params["host"]))  # a pod not yet up?
+        if sid is None and verdict and verdict.cause == Cause.NAME_UNKNOWN:
+            sid = self.peers.get(str(verdict.how.params["host"]))  # a pod not yet up?
         if sid is not None:
-            if verdict and verdict.how.key in _NOT_HEALED_BY_RETURN:
+            if verdict and verdict.cause in _NOT_HEALED_BY_RETURN:
                 return verdict
-            peer = self._judge_peer(i, entry, sid)
+            peer = self._judge_peer(i, entry, sid)._replace(basis=Basis.PEER)
             if peer.kind == "act":
                 return verdict or peer
-            return _confirm_harmless(peer, line)
-        if verdict and (key not in _LOSS_KEYS or verdict.how.key in _CAUSES_OF_LOSS):
+            return _confirm_harmless(peer, entry)
+        if verdict and (key not in _LOSS_KEYS or verdict.cause in _CAUSES_OF_LOSS):
             return verdict
         if not is_serious:
             return None
-        return _confirm_harmless(self._judge_by_template(i, entry), line)
+        return _confirm_harmless(self._judge_by_template(i, entry), entry)
 
     def _with_caller(self, i: int, how: Text) -> Text:
         """Add the remote address, from the line that closed or accepted the socket."""
@@ -169,7 +175,7 @@ class LogJudge:
             for entry in self.entries[index : index + 1]:
                 message = entry.line.message
                 if re.search(word, message) and (caller := caller_in(message)):
-                    return Text(how.key, {**how.params, "who": caller})
+                    return how.with_params(who=caller)
         return how
 
     def _judge_by_template(self, i: int, entry: LogEntry) -> LogVerdict:
@@ -194,7 +200,7 @@ class LogJudge:
         for advice in (f"expected.{key}", f"act.{key}", f"depends.{key}"):
             if advice in CATALOG:
                 return LogVerdict(advice.partition(".")[0], Text(advice))
-        return LogVerdict("depends", Text("read.look"))
+        return _UNCLEAR
 
     def _judge_peer(self, i: int, entry: LogEntry, sid: int) -> LogVerdict:
         """Classify a lost or unreachable peer by whether it responds later."""
@@ -202,7 +208,7 @@ class LogJudge:
         position = bisect_right(contacts, (i, "\U0010ffff"))
         params: dict[str, object] = {"sid": sid}
         elections = [seen for seen in self.elections.get((sid, ""), ()) if seen[0] > i]
-        if position == len(contacts) and elections:  # its own log is here, too
+        if position == len(contacts) and elections:  # the peer's log is here, too
             params["when"] = elections[0][1] or f"+{elections[0][0] - i}"
             return LogVerdict("expected", Text("read.open.itself", params))
         if position == len(contacts):

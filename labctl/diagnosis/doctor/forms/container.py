@@ -113,7 +113,7 @@ def configure(server: Server, init_script: str = "") -> Server:
 
 def set_config(server: Server, config: Config) -> None:
     """Set a server's configuration, leaving out unfilled placeholders."""
-    settings = []
+    settings: list[Setting] = []
     knows_members = not _SERVER_LIST_ENTRY.search(server.script)
     for setting in config.settings:
         placeholders = PLACEHOLDER.findall(f"{setting.key} {setting.value}")
