@@ -22,6 +22,7 @@ from labctl.classroom.exercises.load import load, load_cases
 from labctl.classroom.exercises.validation import validate_file
 from labctl.classroom.journal import StepBegan
 from labctl.classroom.levels.lint import level_problems, search_level, solution_records
+from labctl.classroom.lint_warnings import Doubt, Note
 from labctl.classroom.near_misses import near_misses
 from labctl.classroom.paster import paster_marks
 from labctl.classroom.scoring import answers
@@ -56,8 +57,8 @@ class Problem(NamedTuple):
 
     @property
     def warning(self) -> bool:
-        """Whether this is only a note, or a warning that lint could not verify it."""
-        return self.what.key.startswith(("lint.doubt.", "lint.note."))
+        """Whether the exercise passes in spite of this problem."""
+        return isinstance(self.what, Note | Doubt)
 
 
 class _RunKey(NamedTuple):
@@ -73,7 +74,7 @@ class _CheckedRun(NamedTuple):
     """The problems that one run shows."""
 
     problems: list[Text]
-    performance: Performance | None  # kept if the search can start from it
+    performance: Performance | None  # kept if the search can start from this run
 
 
 _Runs = Mapping[_RunKey, _CheckedRun]
@@ -104,10 +105,9 @@ def _problems(path: Path, runs: _Runs, *, real: bool) -> Iterator[Problem]:
                     yield problem
 
 
-def _fault_of(problem: Text) -> str:
+def _fault_of(problem: Text) -> object:
     """Return what a problem has in common with its repeats in other seeds and cases."""
-    names = ("name", "names", "failed", "step", "event", "what")
-    return repr([problem.key, *map(problem.params.get, names)])
+    return problem.fingerprint("name", "names", "failed", "step", "event", "what")
 
 
 def _variants(base: Exercise) -> list[str]:
@@ -116,7 +116,7 @@ def _variants(base: Exercise) -> list[str]:
 
 def _simulate(seeds_by_path: Mapping[Path, int], progress: Progress) -> _Runs:
     """Run and check the solutions of these versions of one exercise, on all cores."""
-    # Those that begin with the same command share a lab.
+    # Solutions that begin with the same command share a lab.
     groups: dict[tuple[int, str], dict[_RunKey, Exercise]] = defaultdict(dict)
     for path, seeds in seeds_by_path.items():
         for variant in _variants(load(path)):
@@ -169,7 +169,7 @@ def _solution_problems(
     exercise: Exercise, simulated: Sequence[Text], *, real: bool
 ) -> Iterator[Text]:
     if stated_answers := tuple(_stated_answers(exercise)):
-        yield Text("lint.doubt.stated", {"names": stated_answers})
+        yield Doubt("lint.doubt.stated", {"names": stated_answers})
     if exercise.puzzle:
         problems = list(level_problems(exercise))
         if exercise.steps[0].questions and not problems:
@@ -178,17 +178,17 @@ def _solution_problems(
         yield from problems
         return
     if exercise.tracks:
-        yield Text("lint.doubt.code")
+        yield Doubt("lint.doubt.code")
         return
     if exercise.files:
-        yield Text("lint.doubt.files")
+        yield Doubt("lint.doubt.files")
         return
     yield from simulated
     if not exercise.can_be_simulated and not real:
-        yield Text("lint.doubt.unperformed")
+        yield Doubt("lint.doubt.unperformed")
     if real:
         for description in _run_problems(exercise, 0, ScriptedProcessLab):
-            if description.key.startswith("lint.note."):
+            if isinstance(description, Note):
                 yield description
             else:
                 yield Text("lint.real", {"what": description})
@@ -240,7 +240,7 @@ def _election_race_warnings(records: Sequence[Record]) -> Iterator[Text]:
             case LeaderEstablished() if record.node in starting_sids:
                 others = {*starting_sids, *(peer.sid for peer in cluster.alive())}
                 if cluster.agree(sorted(others & {*cluster.voters} - {record.node})):
-                    yield Text("lint.doubt.race", {"step": step, "sid": record.node})
+                    yield Doubt("lint.doubt.race", {"step": step, "sid": record.node})
 
 
 def scores(exercise: Exercise, records: Sequence[Record], seed: int) -> Iterator[Text]:

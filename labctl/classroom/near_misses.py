@@ -5,6 +5,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from labctl.classroom.exercises.exercise import Exercise, Variables
+from labctl.classroom.lint_warnings import Note
 from labctl.classroom.scoring.marking import Marks, split
 from labctl.classroom.scoring.matching import (
     Pattern,
@@ -39,7 +40,7 @@ def near_misses(
         for name, condition in (*conditions, *failed):
             for pattern in _required_patterns(condition):
                 if miss := _miss(pattern, window.records, marks.variables):
-                    yield Text(miss.key, {**miss.params, "name": f"{step.id}/{name}"})
+                    yield miss.with_params(name=f"{step.id}/{name}")
 
 
 def _required_patterns(condition: Any) -> Iterator[Pattern]:
@@ -62,11 +63,11 @@ def _miss(
     try:
         expected = {name: resolved(value, variables) for name, value in pattern.items()}
     except UnresolvedVariable:
-        return None  # the capture that it waits for is reported
+        return None  # the capture that the pattern waits for is reported
     kind = expected.pop("event")
     candidates = [record for record in records if type(record.event).__name__ == kind]
     if not candidates:
-        return Text("lint.note.no-event", {"event": kind})
+        return Note("lint.note.no-event", {"event": kind})
 
     def mismatches(record: Record) -> dict[str, Any]:
         actual = {name: field(record, name) for name in expected}
@@ -76,12 +77,12 @@ def _miss(
             if not value_matches(expected[name], value)
         }
 
-    # Of equally near events, one on the server that the pattern names tells more.
+    # Of equally near events, prefer an event on the server that the pattern names.
     nearest = min(map(mismatches, candidates), key=lambda x: (len(x), "node" in x))
     if not nearest:
         return None
     params = {"event": kind, "pattern": _as_yaml(expected), "what": _as_yaml(nearest)}
-    return Text("lint.note.nearest", params)
+    return Note("lint.note.nearest", params)
 
 
 def _as_yaml(fields: Mapping[str, Any]) -> str:

@@ -92,7 +92,7 @@ def grade_all(paths: Sequence[Path], options: GradeOptions, console: Console) ->
         all_graded = all_graded and book.has_every_score
     else:
         _write_report(graded, downloads, options, console)
-    for message in unknown_copies.differences(graded):
+    for message in unknown_copies.differences(graded, regrade=options.regrade):
         report(message)
     return DONE if all_graded else INCONCLUSIVE
 
@@ -144,9 +144,8 @@ def _write_feedback(graded: Sequence[Graded], folder: Path, console: Console) ->
 
 def _archived_regrades(graded: Sequence[Graded]) -> Iterator[Text]:
     """Name each archived file that `--regrade` used; it may lack the correction."""
-    remarks = (remark for result in graded for remark in result.version_remarks)
-    older = [remark for remark in remarks if remark.key == "conduct.regraded.older"]
-    yield from {remark.params["path"]: remark for remark in older}.values()
+    for path in dict.fromkeys(result.archived for result in graded if result.archived):
+        yield Text("conduct.regraded.older", {"path": path})
 
 
 def _check_file_count(count: int, paths: Sequence[Path], file_format: str) -> None:
@@ -246,9 +245,10 @@ def _scoring_rules(graded: Sequence[Graded]) -> Iterator[Text]:
             continue
         exercise = result.marks.exercise
         if any(step.questions for step in exercise.steps):
-            ids_by_rule[exercise.scoring_rule.key].add(exercise.id)
-    for rule, ids in sorted(ids_by_rule.items()):
-        yield Text("grade.scoring", {"ids": tuple(sorted(ids)), "rule": Text(rule)})
+            ids_by_rule[exercise.scoring].add(exercise.id)
+    for scoring, ids in sorted(ids_by_rule.items()):
+        rule = Text(f"scoring.{scoring}")
+        yield Text("grade.scoring", {"ids": tuple(sorted(ids)), "rule": rule})
 
 
 def _print_all(

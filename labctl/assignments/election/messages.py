@@ -42,12 +42,14 @@ def messages_of(election: Election) -> Iterator[Messages]:
     start = election[0].event
     if not isinstance(start, ElectionStarted):
         return
-    lines = _lines(election) or [Text("election.silence")]
-    keys = [line.key for line in lines]
-    split = (
-        keys.index("election.decided") + 1 if "election.decided" in keys else len(keys)
+    decisions = (
+        number
+        for number, record in enumerate(election, 1)
+        if isinstance(record.event, ElectionDecided)
     )
-    lines = _last(lines[:split], _LINES_MAX) + _last(lines[split:], _LATER_LINES_MAX)
+    split = next(decisions, len(election))
+    lines = _last(_lines(election[:split]), _LINES_MAX) or [Text("election.silence")]
+    lines += _last(_lines(election[split:]), _LATER_LINES_MAX)
     params = {"sid": start.leader, "epoch": start.peer_epoch, "zxid": show(start.zxid)}
     heading = Text("election.yours" if start.code else "election.ours", params)
     yield Messages(heading, tuple(lines))

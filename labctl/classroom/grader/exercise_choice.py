@@ -27,6 +27,7 @@ class Choice(NamedTuple):
 
     exercise: Exercise
     remark: Text | None = None
+    archived: Path | None = None  # the file, if a regrade used an archived version
 
 
 class Declined(Refused):
@@ -56,7 +57,8 @@ def choose_exercise(submission: Submission, *, regrade: bool) -> Choice:
         if corrected.version != max(versions(path)):
             archived = versions(path)[corrected.version]
             remark = Text("conduct.regraded.older", {"path": archived})
-        elif is_same:
+            return Choice(corrected, remark, archived)
+        if is_same:
             return Choice(corrected)
         return Choice(corrected, remark)
     if exercise:

@@ -40,7 +40,7 @@ _MALFORMED_ERRORS = (
     AttributeError,
 )
 _COPIES_SHOWN_MAX = 10
-CPU_LIMIT_S = 20.0  # per submission; a normal one takes far less than a second
+CPU_LIMIT_S = 20.0  # per submission; normal grading takes far less than a second
 
 
 class Graded(NamedTuple):
@@ -50,7 +50,7 @@ class Graded(NamedTuple):
     student: str
     exercise: str
     marks: Marks | None
-    why: Text | None  # it was refused, or changed afterwards
+    why: Text | None  # the submission was refused, or changed afterwards
     evidence: Mapping[str, Evidence] = {}
     moments: Mapping[str, Moment] = {}  # of lost marks, by the mark's id
     remark: Text | None = None  # the outcome of a rerun
@@ -64,10 +64,12 @@ class Graded(NamedTuple):
     partners: tuple[str, ...] = ()
     scale_remark: Text | None = None  # a new attempt would be marked otherwise
     version_remarks: tuple[Text, ...] = ()  # on the exercise's version, and the release
-    unknown_copy: UnknownCopy | None = None  # for which it was declined
+    unknown_copy: UnknownCopy | None = None  # for which the submission was declined
     release: str = ""
     lang: str = ""  # the student's
     student_evidence: Mapping[str, Evidence] = {}  # in that language
+    archived: Path | None = None  # the file, if a regrade used an archived version
+    is_fully_rerun: bool = False
 
     @property
     def score(self) -> float:
@@ -228,8 +230,11 @@ def _score(
     marks = mark(choice.exercise, records, submission.seed)
     reason = None if submission.intact else Text("sub.changed")
     remark = None
+    is_fully_rerun = False
     if rerun_seed is not None and submission.intact:
-        marks, remark = verify_marks(marks, records, submission.seed, rerun_seed)
+        marks, remark, is_fully_rerun = verify_marks(
+            marks, records, submission.seed, rerun_seed
+        )
     evidence = evidence_of(marks.marks, records, numbers(records), console)
     lang = submission.lang if submission.lang in LANGUAGES else console.page_lang
     student_evidence = evidence
@@ -255,6 +260,8 @@ def _score(
         release=submission.release,
         lang=lang,
         student_evidence=student_evidence,
+        archived=choice.archived,
+        is_fully_rerun=is_fully_rerun,
     )
 
 
@@ -278,7 +285,7 @@ def _scale_remark(
     origin = submission.origin
     if origin.scale == scale_of_new_attempt(exercise):
         return None
-    if origin.scale != FILE_SCALE:  # the teacher's file replaces a bundled one
+    if origin.scale != FILE_SCALE:  # the teacher's file replaces a bundled file
         return Text("conduct.own-scale")
     current = on_current_scale(exercise, saw_solution=origin.earlier_solutions > 0)
     rescaled = mark(current, records, submission.seed)

@@ -43,7 +43,7 @@ from node.events import NodeStarted, Record
 COMMANDS_MAX = 200
 GAP_MS_MAX = 60_000  # of virtual time between two commands
 TOTAL_MS_MAX = 600_000  # of virtual time in all of these together
-_TYPING_MS = int(TYPING_S * 1000)  # that `wait` takes beyond what it is asked for
+_TYPING_MS = int(TYPING_S * 1000)  # that `wait` takes beyond the requested time
 _NODE_PATTERN = re.compile(r"(?<![\w:.#])(n?)(\d+)(?![\w.])")
 
 
@@ -52,9 +52,11 @@ class ReplayEntry(NamedTuple):
 
     at_ms: float
     words: tuple[str, ...]  # () if the student did not act on the lab
-    cluster: ClusterState  # as it was recorded then
+    cluster: ClusterState  # the recorded state at that time
     event: Any = None  # of the exercise
-    stdin: str | None = None  # of a command recorded as given; None if it was decoded
+    stdin: str | None = (
+        None  # of a command recorded as given; None for a decoded command
+    )
 
 
 class Rerun(NamedTuple):
@@ -66,8 +68,8 @@ class Rerun(NamedTuple):
 
 def verify_marks(
     marks: Marks, records: Sequence[Record], seed: int, rerun_seed: int
-) -> tuple[Marks, Text]:
-    """Return the scores that a rerun confirms, and a remark on how it went."""
+) -> tuple[Marks, Text, bool]:
+    """Return the confirmed scores, a remark, and whether the rerun was complete."""
     exercise = marks.exercise
     if exercise.puzzle:
         rerun_seed = LEVEL_SEED
@@ -75,10 +77,10 @@ def verify_marks(
     elif can_rerun(exercise):
         rerun_mark = rerun(exercise, records, seed, rerun_seed)
     else:
-        return marks, Text("rerun.unrepeatable")
+        return marks, Text("rerun.unrepeatable"), False
     key = "rerun.stopped" if rerun_mark.stopped else "rerun.seed"
     params = {"seed": rerun_seed, "why": rerun_mark.stopped or Text("nothing")}
-    return confirmed(marks, rerun_mark.marks), Text(key, params)
+    return confirmed(marks, rerun_mark.marks), Text(key, params), not rerun_mark.stopped
 
 
 def can_rerun(exercise: Exercise) -> bool:

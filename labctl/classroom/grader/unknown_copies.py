@@ -9,7 +9,7 @@ from labctl.classroom.grader.grading import Graded
 from labctl.errors import NO_MATCH, LabError
 from labctl.i18n.text import Text
 
-_SHOWN_MAX = 5  # the most common ones; a whole class has only a few
+_SHOWN_MAX = 5  # the most common copies; a whole class has only a few
 
 
 def accept(
@@ -27,7 +27,7 @@ def accept(
             report(Text("grade.accepted", {"path": copies[name].archive()}))
 
 
-def differences(graded: Sequence[Graded]) -> Iterator[Text]:
+def differences(graded: Sequence[Graded], *, regrade: bool) -> Iterator[Text]:
     """Yield how each unknown copy differs from the teacher's file, and what to do."""
     counts = Counter(result.unknown_copy for result in graded if result.unknown_copy)
     for copy, count in counts.most_common(_SHOWN_MAX):
@@ -39,5 +39,5 @@ def differences(graded: Sequence[Graded]) -> Iterator[Text]:
         yield Text("grade.copy.accept", params)
     if len(counts) > _SHOWN_MAX:
         yield Text("grade.copy.more", {"count": len(counts) - _SHOWN_MAX})
-    if any(result.why and result.why.key == "sub.other-exercise" for result in graded):
+    if counts and not regrade:
         yield Text("grade.copy.regrade")

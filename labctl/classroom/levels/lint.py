@@ -10,6 +10,7 @@ from labctl.classroom.levels.marks import CLAIM_ID
 from labctl.classroom.levels.moves import are_legal
 from labctl.classroom.levels.simulate import play, record_play
 from labctl.classroom.levels.solver import Progress, Search, solve
+from labctl.classroom.lint_warnings import Doubt, Note
 from labctl.classroom.scoring.marking import mark
 from labctl.errors import LabError
 from labctl.i18n.text import Text
@@ -65,7 +66,7 @@ def _findings(level: Exercise, search: Search) -> Iterator[Text]:
     puzzle = level.puzzle
     assert puzzle is not None
     key = "lint.note.searched-all" if search.is_exhaustive else "lint.note.searched"
-    yield Text(key, {"depth": search.depth, "positions": search.positions})
+    yield Note(key, {"depth": search.depth, "positions": search.positions})
     shortest = search.solutions[0] if search.solutions else None
     if shortest and puzzle.impossible:
         yield Text("level.lint.possible", {"moves": _listed(shortest)})
@@ -74,10 +75,10 @@ def _findings(level: Exercise, search: Search) -> Iterator[Text]:
         yield Text("level.lint.shorter", params)
     elif not puzzle.impossible:
         if search.depth < puzzle.par - 1 and not search.is_exhaustive:
-            yield Text("lint.doubt.par", {"par": puzzle.par})
+            yield Doubt("lint.doubt.par", {"par": puzzle.par})
         others = [moves for moves in search.solutions if moves != _moves_of(step.solve)]
         for moves in others[:_LISTED_SOLUTIONS_MAX]:
-            yield Text("lint.note.solution", {"moves": _listed(moves)})
+            yield Note("lint.note.solution", {"moves": _listed(moves)})
 
 
 def reaches_goal(level: Exercise, moves: Moves) -> bool:

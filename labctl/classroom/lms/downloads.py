@@ -49,7 +49,7 @@ class Uploader(NamedTuple):
     """The student who uploaded a file, according to its name in the LMS."""
 
     lms: str  # moodle | canvas
-    name: str  # Canvas writes it in lower case and without spaces
+    name: str  # Canvas writes names in lower case and without spaces
     id: str  # Moodle's participant number, or Canvas's user id
     late: bool = False
 
@@ -62,8 +62,8 @@ class Uploader(NamedTuple):
 class SubmissionFile(NamedTuple):
     """A file that should be a submission."""
 
-    name: str  # as reports show it
-    path: str  # as commands name it, once an archive has been unpacked
+    name: str  # shown in reports
+    path: str  # for use in commands, once an archive has been unpacked
     read: Callable[[], bytes]
 
 
@@ -72,6 +72,7 @@ class Skipped(NamedTuple):
 
     name: str
     why: Text
+    is_hidden: bool = False
 
 
 def file_on_disk(name: str, path: Path) -> SubmissionFile:
@@ -109,7 +110,7 @@ class Downloads(AbstractContextManager["Downloads"]):
         self.sources: list[Path] = []  # the submissions and archives on disk
         self._paths_label = ", ".join(map(str, paths))
         self._inner_bytes = 0
-        with ExitStack() as archives:  # it closes them if this fails
+        with ExitStack() as archives:  # closes the archives after an error
             self._archives = archives
             for path in dict.fromkeys(paths):
                 self._add_path(path, is_only_path=len(paths) == 1)
@@ -149,7 +150,7 @@ class Downloads(AbstractContextManager["Downloads"]):
         for path in paths:
             name = prefix + _printable_name(path.name)
             if _is_hidden(path.name):
-                self._skip(name, Text("skip.hidden"))
+                self._skip(name, Text("skip.hidden"), is_hidden=True)
             elif is_submission_file(path):
                 self._add_file(name, path)
             elif path.is_symlink():
@@ -178,7 +179,7 @@ class Downloads(AbstractContextManager["Downloads"]):
             parts = PurePosixPath(inner).parts or ("",)
             read = partial(_read_member, archive, member)
             if any(map(_is_hidden, parts)):
-                self._skip(display_name, Text("skip.hidden"))
+                self._skip(display_name, Text("skip.hidden"), is_hidden=True)
             elif has_submission_name(parts[-1]) or _is_submission(archive, member):
                 self.found.append(SubmissionFile(display_name, display_name, read))
             elif inner.lower().endswith(".zip"):
@@ -200,8 +201,8 @@ class Downloads(AbstractContextManager["Downloads"]):
         self._inner_bytes += len(content)
         self._add_archive(io.BytesIO(content), name, f"{name}/", depth + 1)
 
-    def _skip(self, name: str, why: Text) -> None:
-        self.skipped.append(Skipped(name, why))
+    def _skip(self, name: str, why: Text, *, is_hidden: bool = False) -> None:
+        self.skipped.append(Skipped(name, why, is_hidden))
         if len(self.skipped) > ENTRIES_MAX:
             raise LabError.of(
                 "grade.crowded", USAGE, path=self._paths_label, limit=ENTRIES_MAX

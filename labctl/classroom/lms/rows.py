@@ -20,7 +20,7 @@ class Row(NamedTuple):
 
     student: Student
     files: dict[str, list[Graded]]  # by exercise; only those that have marks
-    shared: dict[str, list[Graded]]  # other students' files that name this one
+    shared: dict[str, list[Graded]]  # other students' files that name this student
     remarks: list[Text]
     damaged: list[Graded]  # files that could not be graded
 
@@ -55,7 +55,7 @@ class CreditedFiles:
             self._assign_to_row(result)
         for file in skipped:
             owners = index.candidates(index.uploader_of(file.name), "")
-            if len(owners) == 1 and file.why.key != "skip.hidden":
+            if len(owners) == 1 and not file.is_hidden:
                 params = {"file": file.name, "why": file.why}
                 self._rows[owners[0].line].remarks.append(Text("book.ungraded", params))
         for row in self.rows:
@@ -138,7 +138,9 @@ class CreditedFiles:
     def file_remarks(self, result: Graded) -> list[Text]:
         """Return what the teacher should know about a graded file."""
         assert result.marks is not None
-        remarks = [remark for remark in result.remarks() if remark.key != "rerun.seed"]
+        remarks = result.remarks()
+        if result.remark and result.is_fully_rerun:  # only a failed rerun is news
+            remarks.remove(result.remark)
         if not result.why and (steps := result.marks.unfinished_steps()):
             counts = {"left": len(steps), "steps": len(result.marks.exercise.steps)}
             remarks.insert(0, Text("book.unfinished", counts))
