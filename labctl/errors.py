@@ -13,7 +13,7 @@ ASKED_FALSE = 1  # the question's answer is no; a node ended by itself
 USAGE = 2
 ENVIRONMENT = 3  # no engine, a port is taken, permission, disk
 NO_MATCH = 4  # nothing matches the target, or there is no such lab
-CONFLICT = 5  # the lab that exists is another one, or somebody works on it
+CONFLICT = 5  # the existing lab differs from the request, or is locked
 TIMED_OUT = 6
 PARTLY = 7
 BROKEN = 8  # the simulator saw a promise of the protocol broken
@@ -100,6 +100,10 @@ class AdminUnheard(LabError):
 
 class NotSettled(LabError):
     """The ensemble did not agree on one leader in time."""
+
+
+class SlowStart(NotSettled):
+    """Servers did not settle for an unknown reason; the hint points to their logs."""
 
 
 class StartFailed(LabError):

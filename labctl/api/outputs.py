@@ -6,20 +6,24 @@ unpickles them without importing `node`.
 
 from collections.abc import Sequence
 
-from labctl.console.line import STORY, Line
+from labctl.console.line import STORY, Action, Line
 from labctl.console.results import Status
 from labctl.console.values import Change, Event, Explanation, Output
-from labctl.events.lab_events import LAB_EVENTS
 from labctl.i18n.text import text
 from labctl.reports.why import WhyReport
 from node.events import Record
 
 NarratedLine = tuple[Line, Record | None]  # the lab narrates its own actions directly
 
-_KIND_BY_TEXT_KEY = {
-    "fault.set": "FaultSet",
-    "fault.over": "FaultHealed",
-    "heal.done": "FaultHealed",
+_KIND_BY_ACTION: dict[object, str] = {  # the event that the lab records for an action
+    Action.KILL: "NodeEnded",
+    Action.STOP: "NodeEnded",
+    Action.MARK_DOWN: "NodeEnded",
+    Action.PAUSE: "NodePaused",
+    Action.RESUME: "NodeResumed",
+    Action.ADD: "NodeAdded",
+    Action.SET_FAULT: "FaultSet",
+    Action.HEAL_FAULT: "FaultHealed",
 }
 
 
@@ -72,19 +76,15 @@ def _without_label(row: str) -> str:
 
 
 def _event_of(line: Line, record: Record | None, lang: str) -> Event:
+    if record:
+        kind = type(record.event).__name__
+    else:
+        kind = _KIND_BY_ACTION.get(line.event, "Note")
     return Event(
-        kind=type(record.event).__name__ if record else _action_kind(line),
+        kind=kind,
         node=line.node,
         at_ms=line.at_ms,
         what=text(line.what, lang),
         why=text(line.why, lang) if line.why else None,
         data=record.event._asdict() if record else {},
     )
-
-
-def _action_kind(line: Line) -> str:
-    """Return the event that the lab records for an action, given its narration."""
-    name = line.what.key.partition(".")[0]  # as in "NodeEnded.killed"
-    if name in LAB_EVENTS:
-        return name
-    return _KIND_BY_TEXT_KEY.get(line.what.key, "Note")

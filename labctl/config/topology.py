@@ -18,7 +18,7 @@ from labctl.system.ports import LOOPBACK, is_port_in_use
 # Increase this whenever `lab.json` changes. Older files get defaults for the fields
 # that they lack; newer files are refused.
 # 1: the earliest files lack the fields after `sync_limit_s`.
-# 2: Java servers.  A lab that never had one is still written as 1.
+# 2: Java servers.  A lab that never had a Java server is still written as 1.
 # 3: the namespace and image of a Kubernetes lab.  Other labs keep their format.
 # 4: a student's election.  Other labs keep their format.
 FORMAT_VERSION = 4
@@ -219,7 +219,7 @@ def _sync_timeout_s(settings: Mapping[str, str]) -> float:
     try:
         tick_ms = int(settings.get("tickTime", TICK_MS))
         return tick_ms * int(settings.get("syncLimit", SYNC_LIMIT)) / 1000
-    except ValueError:  # the server's own parser will refuse it, and say why
+    except ValueError:  # the server's own parser will refuse the file, and say why
         return _sync_timeout_s({})
 
 
@@ -255,7 +255,25 @@ def _first_ports(base_port: int, count: int) -> tuple[int, ...]:
     return first_ports
 
 
-def differences(spec: LabSpec, existing: Topology) -> list[Text]:
+class Difference(NamedTuple):
+    """A flag of `up` that contradicts an existing lab."""
+
+    flag: str
+    has: object
+    wants: object
+
+    @property
+    def is_set(self) -> bool:
+        """Whether the lab has a value for this flag; zero observers are a value."""
+        return bool(self.has) or self.flag == "observers"
+
+    @property
+    def text(self) -> Text:
+        """The sentence that gives both values."""
+        return Text("diff" if self.is_set else "diff.unset", self._asdict())
+
+
+def differences(spec: LabSpec, existing: Topology) -> list[Difference]:
     """Return how the spec differs from an existing lab, ignoring omitted flags."""
     requested = {
         "nodes": (spec.nodes, len(existing.voters)),
@@ -267,10 +285,7 @@ def differences(spec: LabSpec, existing: Topology) -> list[Text]:
         "settings": (spec.settings, existing.settings),
     }
     return [
-        Text(
-            "diff" if old or flag == "observers" else "diff.unset",
-            {"flag": flag, "has": old, "wants": new},
-        )
+        Difference(flag, old, new)
         for flag, (new, old) in requested.items()
         if new is not None and new != old
     ]

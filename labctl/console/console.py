@@ -24,7 +24,7 @@ from labctl.console.streams import can_encode
 from labctl.console.typed import yes_or_no
 from labctl.console.wrap import fold, fold_addresses
 from labctl.errors import PIPE_ERRNOS, STDOUT, LabError
-from labctl.i18n.text import CHINESE, ENGLISH, Text, text
+from labctl.i18n.text import CHINESE, ENGLISH, Text, TextFilter, text
 from node.wording.line import RELEASES, Release, logger_name
 
 if TYPE_CHECKING:
@@ -106,7 +106,7 @@ class _Result(Protocol):
     def document(self, console: "Console") -> Mapping[str, Any]: ...
 
 
-class Console:
+class Console(TextFilter):
     """Prints texts, narration and JSON documents in one language."""
 
     is_mute = False  # a command may then skip the work of finding what to print
@@ -137,7 +137,6 @@ class Console:
         self.suppressed_lines: list[str] = []  # the text that was withheld
         # Gets each line that a change narrates, with its record, before any summary.
         self.on_event: Callable[[Line, Any], None] | None = None
-        self.hidden_keys: frozenset[str] = frozenset()  # texts that are not printed
         self._remarks: list[Text] = []
         self.origin_ms = 0.0  # t+0 of the narration
         self.release: Release | None = None  # whose log lines accompany the narration
@@ -147,7 +146,7 @@ class Console:
 
     @cached_property
     def out(self) -> RichConsole:
-        """The renderer of standard output; a mute console seldom needs one."""
+        """The renderer of standard output, which a mute console seldom needs."""
         out = RichConsole(
             file=cast(TextIO, self.pipe),
             highlight=False,
@@ -214,7 +213,7 @@ class Console:
 
     def print(self, message: Text, *, wrap: bool = True) -> None:
         """Print one sentence; a command to be copied needs `wrap=False`."""
-        if message.key in self.hidden_keys:
+        if self.hides(message):
             return
         if self.prints_json:
             self.suppressed_lines += self.text(message).splitlines()
@@ -346,7 +345,7 @@ class Console:
 
     def table(self, *columns: str, **style: Any) -> "Table":
         """Return an empty table; `column.NAME` is the text of each heading."""
-        from rich.table import Table  # most commands print none
+        from rich.table import Table  # most commands print no table
 
         table = Table(box=None, pad_edge=False, padding=(0, 1))
         for column in columns:
@@ -365,7 +364,7 @@ class Console:
     def fail(self, error: LabError) -> None:
         """Print an error's message and its suggested remedy."""
         self._print_error(self.fit("✕ "), "bold red", self.text(error.message))
-        if error.hint is not None and error.hint.key not in self.hidden_keys:
+        if error.hint is not None and not self.hides(error.hint):
             self._print_error(self.fit("  → "), "", self.text(error.hint))
 
     def remark(self, message: Text, *, wrap: bool = True) -> None:

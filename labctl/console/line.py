@@ -1,5 +1,6 @@
 """One line of narration: when, who, what happened, and why."""
 
+from enum import Enum, auto
 from typing import NamedTuple
 
 from labctl.i18n.text import Text
@@ -9,7 +10,22 @@ BRIEF = "brief"
 STORY = "story"
 PROTOCOL = "protocol"
 WIRE = "wire"
-LEVELS = (BRIEF, STORY, PROTOCOL, WIRE)  # each shows all that those before it show
+LEVELS = (BRIEF, STORY, PROTOCOL, WIRE)  # each level includes the levels before it
+
+
+class Action(Enum):
+    """A step that a command narrates itself, without waiting for a record."""
+
+    KILL = auto()
+    STOP = auto()
+    MARK_DOWN = auto()  # without a signal: the server has exited, or is out of reach
+    PAUSE = auto()
+    RESUME = auto()
+    ADD = auto()
+    SKIP = auto()  # the server is in the requested state already
+    SET_FAULT = auto()
+    HEAL_FAULT = auto()
+    HEAL_LINKS = auto()
 
 
 class Line(NamedTuple):
@@ -24,6 +40,8 @@ class Line(NamedTuple):
     bare: bool = False  # show only the Java log lines
     below: tuple[str, ...] = ()
     turning: bool = False
+    routine: bool = False  # the summary gives this step no row
+    event: object = None  # the recorded event or the `Action` that is narrated
 
     @property
     def who(self) -> str:

@@ -5,24 +5,23 @@ from typing import cast
 
 from labctl.console.console import Console
 from labctl.console.line import PROTOCOL, WIRE
+from labctl.i18n.progress import BuildDetail, ProgressUpdate
 from labctl.i18n.text import Text
 
-_UPDATES = ("pull.connecting", "pull.progress", "docker.progress")
-_DETAILS = ("docker.step", "docker.built")
 _LOG_INTERVAL_S = 5
 
 
 def print_progress(steps: Iterable[Text], console: Console) -> None:
     """Print each step; those of the Dockerfile only with `-v`.
 
-    On a terminal an update overwrites the last one; a pipe gets one now and then.
+    On a terminal an update overwrites the last; a pipe gets an update now and then.
     """
     is_verbose = console.level in (PROTOCOL, WIRE)
     logged_s = 0
     has_drawn = False  # else the line may hold the progress bar of `sim`
     try:
         for step in steps:
-            if step.key in _UPDATES:
+            if isinstance(step, ProgressUpdate):
                 console.progress(step)
                 has_drawn = True
                 seconds = cast(int, step.params["seconds"])
@@ -30,7 +29,7 @@ def print_progress(steps: Iterable[Text], console: Console) -> None:
                 if console.shows_progress or seconds < logged_s + _LOG_INTERVAL_S:
                     continue
                 logged_s = seconds
-            elif step.key in _DETAILS and not is_verbose:
+            elif isinstance(step, BuildDetail) and not is_verbose:
                 continue
             console.progress(None)
             console.print(step)

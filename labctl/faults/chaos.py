@@ -10,6 +10,7 @@ from typing import NamedTuple
 
 from labctl.config.capabilities import ContainerControl, has
 from labctl.console.console import Console
+from labctl.console.line import Action
 from labctl.console.results import Json, Result
 from labctl.errors import USAGE, LabError
 from labctl.events.cluster_state import ClusterState
@@ -236,7 +237,7 @@ def _begin_step(lab: OpenLab, monitor: EventMonitor, step: ChaosStep) -> None:
     if step.kind == "kill":
         for sid in running_sids:
             monitor.expect_exit(sid)
-            with monitor.noting(sid, Text("NodeEnded.killed")):
+            with monitor.noting(sid, Text("NodeEnded.killed"), action=Action.KILL):
                 end_processes(lab, [sid], graceful=False)
             _await_exit(lab, monitor, sid)
     elif step.kind == "crash":
@@ -245,7 +246,7 @@ def _begin_step(lab: OpenLab, monitor: EventMonitor, step: ChaosStep) -> None:
     elif step.kind == "pause":
         pause_nodes(lab, running_sids, step.for_ms)
         for sid in running_sids:
-            monitor.note(sid, Text("NodePaused"), Text("NodePaused.why"))
+            monitor.note(sid, Text("NodePaused"), Text("NodePaused.why"), Action.PAUSE)
             monitor.set_paused(sid, paused=True)
     elif running_sids or step.kind not in ("disk", "clock"):
         fault = _inject_fault(lab, step, running_sids)
@@ -273,7 +274,9 @@ def _end_step(lab: OpenLab, monitor: EventMonitor, step: ChaosStep) -> None:
     if step.kind == "pause":
         if monitor.until(lambda _cluster: lab.condition(sid) != PAUSED, 2.0):
             monitor.set_paused(sid, paused=False)
-            monitor.note(sid, Text("NodeResumed"), Text("NodeResumed.alone"))
+            monitor.note(
+                sid, Text("NodeResumed"), Text("NodeResumed.alone"), Action.RESUME
+            )
     elif lab.startable([sid]):
         _restart(lab, monitor, sid)
 

@@ -10,6 +10,7 @@ from typing import Any
 
 from labctl.config.capabilities import Containers, has
 from labctl.config.fault_ledger import TRACING_MARKER, WATCHES_MARKER
+from labctl.console.line import Action
 from labctl.errors import NO_MATCH, TIMED_OUT, USAGE, LabError
 from labctl.events.fault_kinds import ALL_CLIENTS, CLIENT_FAULTS, ClientFault
 from labctl.events.lab_events import FaultSet
@@ -59,8 +60,8 @@ def set_client_fault(lab: OpenLab, spec: ClientFault, for_ms: int) -> str:
         what = Text("fault.set", {"fault": fault, "what": description})
         commands = {sid: [command] for sid in lab.topology.sids}
         send = partial(inject, lab, event, CLIENT_FAULTS, commands)
-        with monitor.noting(None, what, cause):
-            lab.record_action(event, send)  # it may fire before the last node has it
+        with monitor.noting(None, what, cause, Action.SET_FAULT):
+            lab.record_action(event, send)  # the fault may fire while being sent
         _narrate_so_far(monitor)
     print_overlaps(lab, fault)
     if spec.action == "lose":
@@ -129,7 +130,7 @@ def trace_watches(lab: OpenLab) -> None:
     """Make the nodes publish every client's watches from now on, for the picture."""
     for sid in lab.nodes(UP):
         if sid not in lab.topology.java:
-            # An older server lacks the command, and so does one that takes no faults.
+            # Older servers lack the command, as do servers that take no faults.
             with suppress(LabError):
                 lab.admin.send(sid, "watch-trace", {"on": True})
                 (lab.folder / WATCHES_MARKER).touch()

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 
 from labctl.config.fault_ledger import Ledger
 from labctl.config.selectors import SelectableNode, select
+from labctl.console.line import Action
 from labctl.errors import NO_MATCH, USAGE, LabError
 from labctl.events.fault_kinds import (
     CLIENT_FAULTS,
@@ -124,7 +125,7 @@ def delay(
     links = grammar.parse_links(link, _selectable_nodes(lab))
     spec = LinkFaultSpec(latency, links, for_ms, real=real)
     params = {"links": _format_arrows(links), "late": latency.detail}
-    silent_ms = min(latency.ms, for_ms or latency.ms)  # everything arrives when it ends
+    silent_ms = min(latency.ms, for_ms or latency.ms)  # all arrives when the fault ends
     within_limit = silent_ms < lab.sync_limit_s * 1000
     reason = Text("delay.why" if within_limit else "delay.too-long")
     _announce(lab, spec, Text("delay.set", params), reason)
@@ -198,7 +199,7 @@ def _disrupt(lab: OpenLab, spec: LinkFaultSpec, what: Text, why: Text) -> None:
         end = clock.monotonic() + (spec.for_ms / 1000 or math.inf)
 
         def expired() -> bool:
-            entry = Ledger(lab.folder).get(fault)  # another command may heal it
+            entry = Ledger(lab.folder).get(fault)  # another command may heal the fault
             return entry is None or (
                 clock.monotonic() > end and not entry.needs_lifting
             )
@@ -206,12 +207,12 @@ def _disrupt(lab: OpenLab, spec: LinkFaultSpec, what: Text, why: Text) -> None:
         if not skips_settling(lab, monitor):
             links = blocked_links(lab)
             if not settle(lab, monitor, links, fault_ended=expired) and expired():
-                key = (
-                    "fault.over"
-                    if clock.monotonic() > end
-                    else "fault.healed-elsewhere"
-                )
-                monitor.note(None, Text(key, {"fault": fault}))
+                params = {"fault": fault}
+                if clock.monotonic() > end:
+                    over = Text("fault.over", params)
+                    monitor.note(None, over, action=Action.HEAL_FAULT)
+                else:
+                    monitor.note(None, Text("fault.healed-elsewhere", params))
                 links = blocked_links(lab)
                 settle(lab, monitor, links, stable_s=CLOSE_GRACE_S)
             print_detections(lab, monitor)
@@ -243,7 +244,9 @@ def _inject(
     spec = adapt_to_java(lab, spec)  # what is refused is not recorded
     lab.record_command(*_command_line(spec), spec.endpoints)
     fault = set_links(lab, spec)
-    monitor.note(None, Text("fault.set", {"fault": fault, "what": what}), why)
+    monitor.note(
+        None, Text("fault.set", {"fault": fault, "what": what}), why, Action.SET_FAULT
+    )
     return fault
 
 
@@ -274,7 +277,9 @@ def _heal(
         if paused:
             recall_paused_roles(lab, monitor)
         lab.record_command("heal", [_format_argument(links)] if links else names, ())
-        with monitor.noting(None, what, Text("heal.why") if reopens_links else None):
+        why = Text("heal.why") if reopens_links else None
+        action = Action.HEAL_LINKS if links else Action.HEAL_FAULT
+        with monitor.noting(None, what, why, action):
             if links:
                 heal_links(lab, links)
             else:

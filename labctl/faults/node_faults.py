@@ -58,7 +58,7 @@ def cut_power(
     paused = [sid for sid in sids if conditions[sid] == PAUSED]
     for sid in sids:
         if sid not in running:
-            monitor.note(sid, lab.skip_note(sid))
+            lab.note_skipped(monitor, sid)
     for batch in batches(lab.runtime, paused):  # they lose power the moment they resume
         note = monitor.begin_note(Text("crash.resumed"), Text("crash.resumed.why"))
         resume_nodes(lab, batch, note)

@@ -23,6 +23,7 @@ from labctl.narration.peer_message import Message, content
 from labctl.runtimes.base import UP
 from labctl.system import clock
 from node.events import Record
+from node.fault_events import MessageDelivered
 
 QUIET_PERIOD_S = 0.35  # a node publishes its writes within a fifth of a second
 QUIET_TIMEOUT_S = 3.0
@@ -185,7 +186,7 @@ def _message_monitor(lab: OpenLab) -> Iterator[EventMonitor]:
     """Narrate individual messages, as step mode requires."""
 
     def show(line: Line, _record: Record | None) -> None:
-        if line.what.key != "MessageDelivered":  # this command has said so itself
+        if not isinstance(line.event, MessageDelivered):  # `step` reports deliveries
             lab.console.narrate(line)
 
     level = lab.console.level

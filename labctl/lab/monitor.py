@@ -25,7 +25,7 @@ from typing import NamedTuple
 
 from labctl.config.server_config import STANDALONE_ROLE
 from labctl.config.topology import Topology
-from labctl.console.line import STORY, Line
+from labctl.console.line import STORY, Action, Line
 from labctl.errors import CONFLICT, TIMED_OUT, LabError, StartFailed
 from labctl.events.cluster_state import (
     ClusterState,
@@ -76,7 +76,7 @@ _REORDER_WINDOW_MS = 60.0  # a slower stream may still deliver earlier events
 _POLL_S = 0.02
 _LONG_WAIT_S = 4.0  # then a wait says what it is for
 _LIVENESS_CHECK_S = 0.25
-_CAUSE_WAIT_MS = 3000.0  # an engine reports an exit later than the peers notice it
+_CAUSE_WAIT_MS = 3000.0  # an engine reports an exit later than the peers do
 _DISKS_WAIT_MS = 250.0  # a server flushes its events about writes every 200 ms
 
 Tails = dict[int, RecordTail]  # of each node
@@ -89,7 +89,7 @@ class StartPoint(NamedTuple):
     tails: Tails
     cluster: ClusterState
     views: Sequence[NodeView] = ()  # the nodes' answers, if the state is made of them
-    known: Collection[str] = ()  # the records' ids, if it is made of those
+    known: Collection[str] = ()  # the ids of the records that the state is made of
     lab_tail: RecordTail | None = None  # of the lab's own events
 
     def includes(self, record: Record) -> bool:
@@ -119,7 +119,7 @@ class Hooks(NamedTuple):
     pending_since_ms: Callable[[], float] = lambda: float("inf")
     java: JavaLog | None = None
     tap: Wiretap | None = None
-    on_time: Callable[[float], None] = lambda _ms: None  # all before it is narrated
+    on_time: Callable[[float], None] = lambda _ms: None  # narrated up to this time
     on_long_wait: Callable[[Text], None] = lambda _message: None
 
 
@@ -157,32 +157,49 @@ class EventMonitor:
 
         self.hooks = self.hooks._replace(show=show_and_pass_on)
 
-    def note(self, sid: int | None, what: Text, why: Text | None = None) -> None:
+    def note(
+        self,
+        sid: int | None,
+        what: Text,
+        why: Text | None = None,
+        action: Action | None = None,
+    ) -> None:
         """Narrate an action of this command, after all earlier events."""
-        with self.noting(sid, what, why):
+        with self.noting(sid, what, why, action):
             pass
 
     @contextmanager
     def noting(
-        self, sid: int | None, what: Text, why: Text | None = None
+        self,
+        sid: int | None,
+        what: Text,
+        why: Text | None = None,
+        action: Action | None = None,
     ) -> Iterator[None]:
         """Narrate the enclosed action ahead of its effects, unless it fails."""
-        note = self.begin_note(what, why)
+        note = self.begin_note(what, why, action)
         yield
         note(sid)
 
     def begin_note(
-        self, what: Text, why: Text | None = None
+        self, what: Text, why: Text | None = None, action: Action | None = None
     ) -> Callable[[int | None], None]:
         """Begin an action; return the function that narrates it for one node."""
         self._read()
         self._release_records(float("inf"))
         self.noted_ms = clock.now_ms()
-        return lambda sid: self.add_to_note(sid, what, why)
+        return lambda sid: self.add_to_note(sid, what, why, action)
 
-    def add_to_note(self, sid: int | None, what: Text, why: Text | None) -> None:
+    def add_to_note(
+        self,
+        sid: int | None,
+        what: Text,
+        why: Text | None,
+        action: Action | None = None,
+    ) -> None:
         """Narrate something that was true at the time of the latest action."""
-        self.hooks.show(Line(self.noted_ms, sid, STORY, what, why, turning=True), None)
+        line = Line(self.noted_ms, sid, STORY, what, why, turning=True, event=action)
+        self.hooks.show(line, None)
 
     def until(
         self,
@@ -394,7 +411,7 @@ class EventMonitor:
         ]
         for sid in sorted(down_sids):
             why = Text("NodeEnded.unasked.why", {"why": exit_cause(self.runtime, sid)})
-            note = self.begin_note(Text("NodeEnded.unasked"), why)
+            note = self.begin_note(Text("NodeEnded.unasked"), why, Action.MARK_DOWN)
             if not self.cluster.peers[sid].reported_failure:
                 note(sid)
             self.hooks.on_exit(sid)
@@ -428,7 +445,7 @@ def eventless_peers(
 def state_from_views(topology: Topology, views: Sequence[NodeView]) -> ClusterState:
     """Build a cluster state from the status that the nodes report."""
     peers = dict(initial_state(topology.voters, topology.observers).peers)
-    # In discovery a learner has chosen its leader, but may never have reached it.
+    # In discovery a learner may never have reached the leader of its choice.
     leader_of = {
         view.node.sid: view.answer.leader
         for view in views

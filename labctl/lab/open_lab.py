@@ -19,7 +19,7 @@ from labctl.config.selectors import select
 from labctl.config.starts import started_configs
 from labctl.config.topology import Topology, load, save
 from labctl.console.console import Console
-from labctl.console.line import STORY, WIRE
+from labctl.console.line import STORY, WIRE, Action
 from labctl.errors import NO_MATCH, LabError
 from labctl.events.fault_kinds import EVERY_MESSAGE, Effect
 from labctl.events.lab_events import LabOpened, QuorumRuleChanged, network_fault
@@ -69,7 +69,7 @@ class OpenLab:
         self.console = console
         self.detector = ChangeDetector(runtime)
         self.down_marker = folder / "ending"  # `down` has begun
-        self.unlock: Callable[[], None] = lambda: None  # lets other commands change it
+        self.unlock: Callable[[], None] = lambda: None  # releases the lab's lock
         self.command_id = ""  # of the latest command
         self.settles = True  # False: a change returns without waiting for its outcome
         self.suffix = lab_option(folder.name)
@@ -108,11 +108,12 @@ class OpenLab:
         ).items():
             self.console.remark_once(Text("host.silent", {"host": host, "nodes": sids}))
 
-    def skip_note(self, sid: int) -> Text:
+    def note_skipped(self, monitor: "EventMonitor", sid: int) -> None:
         """Say why a command leaves one of its nodes as it is."""
         if host := servers.silent_host(self.runtime, sid):
-            return Text("host.skipped", {"host": host})
-        return Text("already", {"sid": sid})
+            monitor.note(sid, Text("host.skipped", {"host": host}))
+        else:
+            monitor.note(sid, Text("already", {"sid": sid}), action=Action.SKIP)
 
     def update_code(self) -> None:
         """Make the nodes that start next run the current source."""
@@ -153,7 +154,7 @@ class OpenLab:
     def _follow_ports(self) -> None:
         """Use the ports that the servers have opened; the runtime keeps the plan."""
         self.topology = servers.running_topology(self.runtime)
-        vars(self).pop("admin", None)  # it knows where they listened
+        vars(self).pop("admin", None)  # `admin` caches the old addresses
 
     @property
     def sync_limit_s(self) -> float:
@@ -207,7 +208,7 @@ class OpenLab:
 
         servers.check_command(
             self.runtime, command, nodes
-        )  # a refused one causes nothing
+        )  # a refused command causes nothing
         event = VerbGiven(command, tuple(args), tuple(nodes))
         self.command_id = self.recorder.record(event)
 
@@ -325,7 +326,7 @@ class OpenLab:
         """Return the servers' quorum rule, if a planted bug has changed it."""
         if not has(self.topology.runtime, VirtualTime):
             return None
-        from labctl.events.quorum_rule import recorded_rule  # it loads all events
+        from labctl.events.quorum_rule import recorded_rule  # loads all events
 
         return recorded_rule(self.folder)
 
@@ -340,7 +341,7 @@ class OpenLab:
         """Print the quorum status and a next step."""
         if self.console.is_mute:
             return
-        self.name_silent_hosts()  # one may have fallen silent during the command
+        self.name_silent_hosts()  # a host may have fallen silent during the command
         views = self.look()
         status = verdict(views, self.changed_rule())
         self.console.print(headline(status))
@@ -373,7 +374,7 @@ class OpenLab:
         if not has(self.topology.runtime, HostProcesses):
             return None
         not_serving = [view for view in views if not view.serving]
-        for view in sorted(not_serving, key=lambda view: view.up):  # exited ones first
+        for view in sorted(not_serving, key=lambda view: view.up):  # down nodes first
             folder = Path(view.node.data_dir)
             if folder.exists() and (free := disk_usage(folder).free) < LOG_FILE_BYTES:
                 params = {"folder": folder, "free": f"{free >> 10} KiB"}

@@ -10,6 +10,10 @@ from node import events
 T = TypeVar("T")  # a phrase, or its key
 
 
+class FollowerCount(Text):
+    """A leader's plain count of the servers that remain; a later count replaces it."""
+
+
 def count_text(cluster: ClusterState, count_text: T, sids: Collection[int]) -> T | Text:
     """Return `count_text`, or the count by groups if the ensemble has groups."""
     groups = cluster.quorum.groups

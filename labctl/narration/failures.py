@@ -15,11 +15,17 @@ _PEER_PORTS = ("election", "quorum")
 _ROUTINE_REASONS = ("closed", "reset", "silent", "refused", "replaced")
 
 
+def refused_epochs(why: str) -> dict[str, str]:
+    """Return both epochs if a learner refused its leader's older epoch; else {}."""
+    match = _OLD_EPOCH_RE.fullmatch(why.partition(": ")[2])
+    return {"epoch": match[1], "accepted": match[2]} if match else {}
+
+
 def failure_reason(why: str) -> Text:
     """Describe the `why` field of a connection event."""
     kind, _, detail = why.partition(": ")
-    if match := _OLD_EPOCH_RE.fullmatch(detail):
-        return Text("lost.older-epoch", {"epoch": match[1], "accepted": match[2]})
+    if epochs := refused_epochs(why):
+        return Text("lost.older-epoch", epochs)
     match kind:
         case "unreachable":
             return failure_reason(detail)

@@ -8,11 +8,13 @@ more election, they are shown after all.
 from collections import Counter
 from collections.abc import Callable
 
+from labctl.console.line import Action
+from labctl.events.lab_events import NodeEnded, NodePaused, NodeResumed
 from labctl.i18n.text import Text
 from labctl.narration.row import Row
+from node.events import ElectionStarted
 
-_ELECTION = "ElectionStarted"
-_ACTIONS = ("NodeEnded", "NodePaused", "NodeResumed")  # what follows is a new story
+_ACTIONS = (Action.KILL, Action.STOP, Action.MARK_DOWN, Action.PAUSE, Action.RESUME)
 _SUBJECTS = ("leader", "new_leader", "sid")  # epochs and rounds rise with each turn
 _HOLD_MAX_MS = 30_000  # then an endless loop is counted, and the count starts again
 
@@ -24,11 +26,11 @@ class LoopFilter:
         self.show_row = show_row
         self.seen: set[object] = set()
         self.held: list[Row] = []
-        self.looping: set[int] = set()  # their loops have been counted before
+        self.looping: set[int] = set()  # servers whose loops were counted before
 
     def add(self, row: Row) -> None:
         """Show a row, or hold it back if it may be part of a loop."""
-        if not row.nodes or _kind(row).startswith(_ACTIONS):
+        if _begins_new_story(row):
             self.flush()
             self.seen.clear()
             self.looping.clear()
@@ -36,7 +38,7 @@ class LoopFilter:
         is_repeat = bool(steps) and steps <= self.seen
         self.seen |= steps
         is_in_loop = bool(self.held) or not self.looping.isdisjoint(row.nodes)
-        if is_repeat and (is_in_loop or _kind(row) == _ELECTION):
+        if is_repeat and (is_in_loop or isinstance(row.event, ElectionStarted)):
             self.held.append(row)
             if row.at_ms - self.held[0].at_ms > _HOLD_MAX_MS:
                 self.flush()
@@ -47,7 +49,7 @@ class LoopFilter:
     def flush(self) -> None:
         """Show the rows that are held back, or the number of their turns."""
         rows, self.held = self.held, []
-        elections = (row for row in rows if _kind(row) == _ELECTION)
+        elections = (row for row in rows if isinstance(row.event, ElectionStarted))
         turns = Counter(sid for row in elections for sid in row.nodes)
         looping = [sid for sid, n in turns.items() if n > 1 or sid in self.looping]
         if not looping:
@@ -59,10 +61,10 @@ class LoopFilter:
             self.show_row(Row(rows[-1].at_ms, (sid,), Text("short.loop"), count))
 
 
-def _kind(row: Row) -> str:
-    return row.what.key.removeprefix("short.")
+def _begins_new_story(row: Row) -> bool:
+    is_recorded_action = isinstance(row.event, NodeEnded | NodePaused | NodeResumed)
+    return not row.nodes or is_recorded_action or row.event in _ACTIONS
 
 
 def _step(row: Row, sid: int) -> object:
-    subjects = tuple(row.what.params.get(name) for name in _SUBJECTS)
-    return sid, row.what.key, row.why and row.why.key, subjects
+    return sid, row.what.fingerprint(*_SUBJECTS), row.why and row.why.fingerprint()

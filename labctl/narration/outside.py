@@ -31,17 +31,23 @@ def outside_actions(records: Sequence[Record], sids: Iterable[int]) -> list[Text
     sentences = []
     for sid in sids:
         latest = _latest(records, sid)
-        earlier = [event for event in _outages(records, sid) if event not in latest]
-        sentences += [_sentence(sid, event) for event in (*earlier, *latest)]
+        earlier = [
+            event for event in lasting_outages(records, sid) if event not in latest
+        ]
+        sentences += [outside_text(sid, event) for event in (*earlier, *latest)]
     return sentences
 
 
 def outside_outages(records: Sequence[Record], sids: Iterable[int]) -> list[Text]:
     """Name only the changes that still keep a server from working."""
-    return [_sentence(sid, event) for sid in sids for event in _outages(records, sid)]
+    return [
+        outside_text(sid, event)
+        for sid in sids
+        for event in lasting_outages(records, sid)
+    ]
 
 
-def _outages(records: Sequence[Record], sid: int) -> list[object]:
+def lasting_outages(records: Sequence[Record], sid: int) -> list[object]:
     """Return a disconnection, and then a pause or an end, as far as they last."""
     disconnection: object = None
     halt: object = None
@@ -79,7 +85,8 @@ def _latest(records: Sequence[Record], sid: int) -> list[object]:
     return list(filter(is_outside, latest))
 
 
-def _sentence(sid: int, event: object) -> Text:
+def outside_text(sid: int, event: object) -> Text:
+    """Say what was done to a server outside labctl."""
     if host := silent_host_of(event):
         return Text("outside.silent-host", {"sid": sid, "host": host})
     name = event.outside if isinstance(event, NodeEnded) else type(event).__name__

@@ -3,7 +3,7 @@
 from typing import NamedTuple
 
 from labctl.console.line import STORY, Line
-from labctl.i18n.text import CATALOG, Text
+from labctl.i18n.text import Text
 
 
 class Row(NamedTuple):
@@ -13,17 +13,13 @@ class Row(NamedTuple):
     nodes: tuple[int, ...]  # empty: the lab
     what: Text
     why: Text | None
+    event: object = None  # as in `Line`; of the first server, if there are several
 
     @property
     def line(self) -> Line:
         """The row as a narration line, in the plural if it has several servers."""
         what, why = self.what, self.why
         if len(self.nodes) > 1:
-            what = variant(what, f"{what.key}.many")
-            why = why and variant(why, f"{why.key}.many")
+            what = what.variant("{}.many") or what
+            why = why and (why.variant("{}.many") or why)
         return Line(self.at_ms, None, STORY, what, why)
-
-
-def variant(message: Text, key: str) -> Text:
-    """Return a text under another key, if the catalog has that."""
-    return Text(key, message.params) if key in CATALOG else message

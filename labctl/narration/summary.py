@@ -6,45 +6,25 @@ thing at the same moment share a row. Any other line is shown as it is, so that 
 unusual event is never lost.
 """
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Sequence
 from math import inf
-from typing import Any
 
-from labctl.console.line import STORY, Line
-from labctl.events.ballots import Ballot
-from labctl.events.cluster_state import ClusterState
+from labctl.console.line import STORY, Action, Line
+from labctl.events.ballots import Ballot, reason_for
+from labctl.events.cluster_state import ClusterState, NodeState
+from labctl.events.lab_events import NodeEnded, NodePaused
+from labctl.events.states import FOLLOWING, LEADING
 from labctl.i18n.text import CATALOG, ENGLISH, Text, text
+from labctl.narration.counting import FollowerCount
 from labctl.narration.loops import LoopFilter
-from labctl.narration.row import Row, variant
+from labctl.narration.row import Row
+from node import events
 from node.zxid import counter_of, show
 
 # Shorter than an election's final wait of 200 ms, so votes and their result stay apart.
 MOMENT_MS = 120.0
 
-# The reasons of steps that change no state, when all goes as usual.
-_ROUTINE_REASONS = frozenset(
-    """
-    NodeStarted.voter NodeStarted.observer NodeStarted.standalone
-    NodeStopped.asked PeerUnreachable.why
-    RoundJoined.why RoundJoined.back VoteChanged.observer.why EpochProposed.why
-    SyncPlanned.same UpToDate.why UpToDate.observer.why
-    """.split()
-)
-_OBVIOUS_REASONS = ("heal.why", "SessionOpened.resumed.why")
-_COMPARISONS = (
-    "VoteChanged.newer-epoch",
-    "VoteChanged.newer-zxid",
-    "VoteChanged.higher-id",
-)
-_SNAP_REASONS = ("SyncPlanned.too-far-behind", "SyncPlanned.other-epoch")
-_SIGNALS = {  # their reasons give the role that the server had
-    "NodeEnded.killed": "short.killed.why",
-    "NodeEnded.terminating": "short.stopped.why",
-    "NodeEnded.terminated": "short.stopped.why",
-    "NodePaused": "short.paused.why",
-}
-_LOST_FOLLOWER_KEY = "short.LearnerLost.count"
-_VOTE_KEY = "short.VoteChanged"
+_COMPARISONS = ("newer epoch", "newer zxid", "higher id")  # as `reason_for` names them
 
 
 class Summary:
@@ -57,7 +37,7 @@ class Summary:
         self.causes: dict[int | None, Text] = {}  # why a server is about to vote
 
     def add(self, line: Line, cluster: ClusterState) -> None:
-        """Add a line of the story; `cluster` is the state just after it."""
+        """Add a line of the story; `cluster` is the state just after the line."""
         if not line.is_shown_at(STORY):
             return
         row = self._row_for(line, cluster)
@@ -90,25 +70,25 @@ class Summary:
 
     def _row_for(self, line: Line, cluster: ClusterState) -> Row | None:
         """Return a line's row; None if it is routine, or part of a later row."""
-        reason_key = line.why.key if line.why else ""
-        if line.what.key == "NodeStarted":
+        event = line.event
+        if isinstance(event, events.NodeStarted):
             self.causes[line.node] = Text("short.cause.started")
-        if reason_key == "LeaderLost.why" and _how(line) == "lost.silent":
+        if isinstance(event, events.LeaderLost) and line.routine:
             self.causes[line.node] = Text("short.cause.silent", line.what.params)
-            return None
-        if reason_key in _ROUTINE_REASONS or _is_outdated_vote(line, cluster):
+        if line.routine or _is_outdated_vote(event, cluster):
             return None
         what, why = shorten(line.what), _short_reason(line, cluster)
-        if why and line.what.key == "ElectionStarted" and line.node in self.causes:
-            params = {**why.params, "cause": self.causes.pop(line.node), "why": why}
-            key = f"{why.key}.after"
-            why = Text(key if key in CATALOG else "short.after", params)
-        return Row(line.at_ms, () if line.node is None else (line.node,), what, why)
+        is_election = isinstance(event, events.ElectionStarted)
+        if why and is_election and line.node in self.causes:
+            why = why.with_params(cause=self.causes.pop(line.node), why=why)
+            why = why.variant("{}.after") or Text("short.after", why.params)
+        nodes = () if line.node is None else (line.node,)
+        return Row(line.at_ms, nodes, what, why, event)
 
 
 def shorten(message: Text) -> Text:
     """Return a text in the summary's words, if it has any."""
-    return variant(message, f"short.{message.key}")
+    return message.variant("short.{}") or message
 
 
 def comparison(winner: Ballot, loser: Ballot) -> Text:
@@ -124,35 +104,49 @@ def comparison(winner: Ballot, loser: Ballot) -> Text:
     return Text(f"VoteChanged.{rule}", params)
 
 
-def _how(line: Line) -> str:
-    """Return the key of the text that says how a connection ended."""
-    how = line.what.params.get("how")
-    return how.key if isinstance(how, Text) else ""
-
-
-def _is_outdated_vote(line: Line, cluster: ClusterState) -> bool:
+def _is_outdated_vote(event: object, cluster: ClusterState) -> bool:
     """Return whether a server adopts a vote left over from a finished election.
 
     Such a vote arrives when a link heals. It describes its candidate as it was then.
     """
-    if line.what.key != "VoteChanged":
+    if not isinstance(event, events.VoteChanged):
         return False
-    vote: Mapping[str, Any] = line.what.params
-    candidate = cluster.peers.get(vote["new_leader"])
-    return bool(candidate and candidate.serving and candidate.epoch > vote["new_epoch"])
+    candidate = cluster.peers.get(event.new_leader)
+    return bool(candidate and candidate.serving and candidate.epoch > event.new_epoch)
+
+
+def _action_reason(line: Line, peer: NodeState) -> Text | None:
+    """Return the state in which a signal, or a command without effect, met a server."""
+    match line.event:
+        case Action.SKIP:
+            return Text(f"is.{peer.status}", {"sid": peer.sid})
+        case NodeEnded() if line.why:  # no signal of the lab's has ended the server
+            return None
+        case Action.KILL | NodeEnded(how="killed"):
+            key = "short.killed.why"
+        case Action.STOP | NodeEnded(how="terminated"):
+            key = "short.stopped.why"
+        case Action.PAUSE | NodePaused(outside=""):
+            key = "short.paused.why"
+        case _:
+            return None
+    is_known = f"short.was.{peer.status}" in CATALOG
+    role = Text(f"short.was.{peer.status}" if is_known else "nothing")
+    return Text(key, {"role": role})
 
 
 def _short_reason(line: Line, cluster: ClusterState) -> Text | None:
+    event = line.event
     peer = None if line.node is None else cluster.peers.get(line.node)
-    if peer and line.what.key in _SIGNALS:
-        is_known = f"short.was.{peer.status}" in CATALOG
-        role = Text(f"short.was.{peer.status}" if is_known else "nothing")
-        return Text(_SIGNALS[line.what.key], {"role": role})
-    if peer and line.what.key == "already":
-        return Text(f"is.{peer.status}", {"sid": peer.sid})
-    if line.why is None or line.why.key in _OBVIOUS_REASONS:
+    if peer and (reason := _action_reason(line, peer)):
+        return reason
+    if line.why is None:
         return None
-    if peer and line.why.key in _COMPARISONS:
+    if (
+        peer
+        and isinstance(event, events.VoteChanged)
+        and reason_for(event) in _COMPARISONS
+    ):
         # A server's earlier votes may be left out, so compare with its own data.
         ballots = peer.ballots
         own_vote = ballots.changes[0].vote
@@ -160,18 +154,27 @@ def _short_reason(line: Line, cluster: ClusterState) -> Text | None:
         if is_own and ballots.vote and ballots.vote.advantage_over(own_vote):
             return shorten(comparison(ballots.vote, own_vote))
         return line.why
-    params = dict(line.why.params)
-    if isinstance(how := params.get("how"), Text):
-        params["how"] = shorten(how)
-    if line.why.key in ("LearnerLost.enough", "LearnerLost.few"):
-        return Text(_LOST_FOLLOWER_KEY, params)
-    if line.why.key == "Recovered.why" and params["last_zxid"] == show(0):
-        return Text("short.Recovered.no-writes")
-    if line.why.key in _SNAP_REASONS:
-        last_zxid = int(str(params["learner_last"]), 16)
-        if counter_of(last_zxid) == 0:  # an epoch's first zxid numbers no write
-            return Text(f"short.SyncPlanned.{'no-write' if last_zxid else 'empty'}")
-    return shorten(Text(line.why.key, params))
+    return _reworded(line.why, event)
+
+
+def _reworded(why: Text, event: object) -> Text | None:
+    """Return an event's reason in the summary's words; None if it is obvious."""
+    if isinstance(how := why.params.get("how"), Text):
+        why = why.with_params(how=shorten(how))
+    if isinstance(why, FollowerCount):
+        return FollowerCount("short.LearnerLost.count", why.params)
+    match event:
+        case Action.HEAL_FAULT | Action.HEAL_LINKS | events.SessionOpened():
+            return None
+        case events.Recovered(last_zxid=0) if not event.torn:
+            return Text("short.Recovered.no-writes")
+        case events.SyncPlanned(because="too-far-behind" | "other-epoch") if (
+            counter_of(event.learner_last) == 0  # an epoch's first zxid is no write
+        ):
+            history = "no-write" if event.learner_last else "empty"
+            return Text(f"short.SyncPlanned.{history}")
+        case _:
+            return shorten(why)
 
 
 def _drop_superseded(rows: Sequence[Row]) -> list[Row]:
@@ -179,7 +182,7 @@ def _drop_superseded(rows: Sequence[Row]) -> list[Row]:
     kept: list[Row] = []
     for row in rows:
         previous = next((r for r in reversed(kept) if r.nodes == row.nodes), None)
-        if previous and previous.what.key == row.what.key == _VOTE_KEY:
+        if previous and type(previous.event) is type(row.event) is events.VoteChanged:
             kept.remove(previous)
         elif previous and _is_same_loss(previous, row):
             kept.remove(previous)
@@ -192,11 +195,11 @@ def _drop_superseded(rows: Sequence[Row]) -> list[Row]:
 
 def _is_same_loss(first: Row, second: Row) -> bool:
     """Return whether both rows report followers that were lost in the same way."""
-    if first.why is None or second.why is None:
-        return False
-    if not first.why.key == second.why.key == _LOST_FOLLOWER_KEY:
-        return False
-    return first.why.params["how"] == second.why.params["how"]
+    return (
+        isinstance(first.why, FollowerCount)
+        and isinstance(second.why, FollowerCount)
+        and first.why.params["how"] == second.why.params["how"]
+    )
 
 
 def _lost_followers(row: Row) -> frozenset[object]:
@@ -223,18 +226,25 @@ def _merge(rows: Sequence[Row]) -> list[Row]:
 
 
 def _leader_first(rows: list[Row]) -> list[Row]:
-    """Put a new leader before those that chose it in the same moment."""
+    """Put a new leader before the servers that chose it in the same moment."""
     for index in range(1, len(rows)):
         row = rows[index]
-        if row.what.key != "short.ElectionDecided.leads":
+        if (
+            not isinstance(row.event, events.ElectionDecided)
+            or row.event.state != LEADING
+        ):
             continue
         place = index
-        while place and rows[place - 1].what.key == "short.ElectionDecided.follows":
-            if rows[place - 1].what.params["leader"] not in row.nodes:
-                break
+        while place and _followed_leader(rows[place - 1].event) in row.nodes:
             place -= 1
         rows.insert(place, rows.pop(index))
     return rows
+
+
+def _followed_leader(event: object) -> int | None:
+    if isinstance(event, events.ElectionDecided) and event.state == FOLLOWING:
+        return event.leader
+    return None
 
 
 def _wording(row: Row) -> tuple[str, str]:

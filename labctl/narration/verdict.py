@@ -38,7 +38,7 @@ def headline(verdict: Verdict) -> Text:
         key = "verdict.stalled"
     elif verdict.quorum and verdict.can_commit:
         key = "verdict.yes"
-        if not verdict.rule:  # else another leader may be the one that commits
+        if not verdict.rule:  # else another leader may be committing
             params["have"] = len(verdict.in_contact)
     elif verdict.rule:
         key = "verdict.no.changed-rule"
@@ -96,7 +96,9 @@ def _joined(first: Text, second: Text) -> Text:
     return Text("waiting.both", {"first": first, "second": second})
 
 
-def repair_text(verdict: Verdict, start: Text | None = None) -> Text | None:
+def repair_text(
+    verdict: Verdict, start: Text | None = None, *, joins_fail: bool = False
+) -> Text | None:
     """Return advice that restores the service; None if there is nothing to advise."""
     repair = verdict.repair
     if isinstance(verdict.wait, Undecided):
@@ -115,7 +117,7 @@ def repair_text(verdict: Verdict, start: Text | None = None) -> Text | None:
         return Text("why.repair.files")
     if verdict.faults:
         return Text("why.repair.heal", {"faults": verdict.faults})
-    return Text("why.repair.wait")
+    return Text("why.repair.connection") if joins_fail else Text("why.repair.wait")
 
 
 def repair_commands(verdict: Verdict, start: Text | None = None) -> Text:

@@ -6,10 +6,10 @@ from typing import NamedTuple
 from labctl.console.glyphs import state_label
 from labctl.console.line import STORY, Line
 from labctl.events.ballots import Ballot
-from labctl.events.cluster_state import ClusterState
+from labctl.events.cluster_state import ClusterState, NodeState
 from labctl.events.lab_events import FaultSet, NodeEnded, NodePaused, reporter_of
 from labctl.events.participants import participants
-from labctl.events.states import LEADING, LOOKING, STANDALONE
+from labctl.events.states import FOLLOWING, LEADING, LOOKING, STANDALONE
 from labctl.events.verdict import Backoff, Misconfigured, Undecided
 from labctl.i18n.text import Text
 from labctl.narration.counting import count_text
@@ -22,6 +22,7 @@ from labctl.narration.verdict import explanation, repair_text, wait_text
 from node import events
 from node.events import Record
 
+_WITHOUT_ROLE = ("DOWN", "PAUSED", LOOKING, "STARTING")
 _LEADER_LOSS_EVENTS = (
     events.LeadershipLost,
     events.PortUnavailable,
@@ -68,6 +69,15 @@ class ChainStep(NamedTuple):
     line: Line
 
 
+class Grounds(NamedTuple):
+    """The rules and facts behind a server's vote or role."""
+
+    remarks: tuple[Text, ...] = ()
+    wins: tuple[tuple[int, Text], ...] = ()  # each rival, and why that rival lost
+    has_joined: bool = False  # a leader was there already, so no votes were compared
+    by_code: bool = False  # a student's election: the remarks are facts, not rules
+
+
 class Reason(NamedTuple):
     """The explanation of one node's state, or of one event."""
 
@@ -76,11 +86,22 @@ class Reason(NamedTuple):
     state: Text
     votes: tuple[CastVote, ...] = ()
     tally: Text | None = None
-    rules: tuple[Text, ...] = ()
+    grounds: Grounds = Grounds()
     chain: tuple[ChainStep, ...] = ()
     repair: Text | None = None  # what would restore a lost quorum
     failures: tuple[Text, ...] = ()  # faults and failed connections in a node's way
     waiting: Text | None = None  # what the ensemble waits for
+    election: events.ElectionDecided | None = None  # if a plain majority decided
+    headline: Text | None = None  # the state and that majority, in one sentence
+
+    @property
+    def rules(self) -> tuple[Text, ...]:
+        """The grounds as sentences, the comparisons first."""
+        wins = (
+            Text("why.against", {"loser": loser, "reason": reason})
+            for loser, reason in self.grounds.wins
+        )
+        return (*wins, *self.grounds.remarks)
 
 
 def explain_node(timeline: Timeline, sid: int) -> Reason:
@@ -95,13 +116,48 @@ def explain_node(timeline: Timeline, sid: int) -> Reason:
     reason = explain_event(timeline, number, sid)
     chain = (*reason.chain, *_consequences(timeline, sid, number))
     if _is_handover(timeline.recording.records[number - 1].event):
-        reason = reason._replace(rules=_handover_rules(timeline, sid, number))
+        reason = reason._replace(
+            grounds=Grounds(_handover_rules(timeline, sid, number))
+        )
     if cluster.peers[sid].status == LOOKING and reason.votes:  # its election goes on
         reason = reason._replace(
-            votes=received_votes(cluster, sid), rules=vote_comparisons(cluster, sid)
+            votes=received_votes(cluster, sid), grounds=vote_comparisons(cluster, sid)
         )
-    reason = _with_verdict(reason._replace(state=state, chain=chain), cluster)
-    return _with_reach(reason, cluster.seen_by(sid), sid)
+    headline = _node_headline(reason.election, cluster.peers[sid])
+    reason = reason._replace(state=state, chain=chain, headline=headline)
+    return _with_reach(_with_verdict(reason, cluster), cluster.seen_by(sid), sid)
+
+
+def _is_ordinary_election(cluster: ClusterState, record: Record) -> bool:
+    event = record.event
+    return (
+        isinstance(event, events.ElectionDecided)
+        and event.how == "vote"
+        and len(event.votes) >= event.need
+        and cluster.quorum.groups is None
+        and not deviation(cluster, record.node, event)
+    )
+
+
+def _node_headline(
+    election: events.ElectionDecided | None, peer: NodeState
+) -> Text | None:
+    """Return one sentence for a server that serves after an ordinary election."""
+    if election is None or peer.status in _WITHOUT_ROLE or not peer.serving:
+        return None
+    if peer.state == LEADING:
+        return _headline("short.why.leads", election, peer.leader, peer.leader)
+    if election.state == FOLLOWING:
+        return _headline("short.why.follows", election, peer.sid, peer.leader)
+    return None
+
+
+def _headline(
+    key: str, election: events.ElectionDecided, sid: int | None, leader: int | None
+) -> Text:
+    # A vote names an id, which after an edit of myid may be another node's.
+    params = {"have": len(election.votes), "sid": sid, "leader": leader}
+    return Text(key, election._asdict() | params)
 
 
 def _with_verdict(reason: Reason, cluster: ClusterState) -> Reason:
@@ -124,7 +180,7 @@ def _with_reach(reason: Reason, cluster: ClusterState, sid: int) -> Reason:
         return reason
     failures = obstacles(cluster, sid)
     if status == LOOKING and (minority := minority_text(cluster, sid)):
-        reason = reason._replace(rules=(minority,))
+        reason = reason._replace(grounds=Grounds((minority,)))
         failures += absent_voters(cluster)
     return reason._replace(failures=tuple(failures))
 
@@ -145,8 +201,9 @@ def explain_event(timeline: Timeline, number: int, sid: int | None = None) -> Re
         state=description,
         votes=received_votes(cluster, record.node) if is_election else (),
         tally=_describe_tally(cluster, record),
-        rules=vote_comparisons(cluster, record.node) if is_election else (),
+        grounds=vote_comparisons(cluster, record.node) if is_election else Grounds(),
         chain=tuple(steps),
+        election=event if _is_ordinary_election(cluster, record) else None,
     )
 
 
@@ -163,8 +220,16 @@ def explain_lab(timeline: Timeline) -> Reason:
     if isinstance(verdict.wait, Undecided):
         waiting = [cluster.peers[sid] for sid in verdict.wait.servers]
         accounts = (account_of(p.sid, p.ballots) for p in waiting if p.ballots.changes)
-        reason = reason._replace(rules=tuple(itertools.chain(*accounts)))
-    return _with_verdict(reason._replace(sid=None, state=explanation(verdict)), cluster)
+        facts = tuple(itertools.chain(*accounts))
+        reason = reason._replace(grounds=Grounds(facts, by_code=True))
+    is_healthy = verdict.quorum and verdict.can_commit and not verdict.is_stalled
+    is_unusual = verdict.rule or len(verdict.leaders) > 1
+    headline = None
+    if reason.election and is_healthy and not is_unusual:
+        leader = verdict.leader
+        headline = _headline("short.why.leads", reason.election, leader, leader)
+    reason = reason._replace(sid=None, state=explanation(verdict), headline=headline)
+    return _with_verdict(reason, cluster)
 
 
 def _outage_event(timeline: Timeline) -> int:
@@ -173,7 +238,7 @@ def _outage_event(timeline: Timeline) -> int:
         event = timeline.recording.records[number - 1].event
         if isinstance(event, _LEADER_LOSS_EVENTS):
             return number
-        # No server reports a silent fault, and any loss before it was repaired.
+        # No server reports a silent fault, and any loss before that fault was repaired.
         is_silent = isinstance(event, NodePaused | FaultSet)
         if is_silent and timeline.at(number - 1).verdict().can_commit:
             return number
@@ -190,7 +255,7 @@ def describe_state(cluster: ClusterState, sid: int) -> Text:
         "leader": peer.leader,
         "phase": peer.phase,
     }
-    if peer.status in ("DOWN", "PAUSED", LOOKING, "STARTING"):
+    if peer.status in _WITHOUT_ROLE:
         return Text("why.is", params)
     if peer.status == STANDALONE:
         return Text("why.standalone", params)
@@ -214,22 +279,23 @@ def received_votes(cluster: ClusterState, sid: int) -> tuple[CastVote, ...]:
     return tuple(rows[peer] for peer in cluster.voters if peer in rows)
 
 
-def vote_comparisons(cluster: ClusterState, sid: int) -> tuple[Text, ...]:
+def vote_comparisons(cluster: ClusterState, sid: int) -> Grounds:
     """Explain why this node's vote beats each rival, and list the missing votes."""
     election = cluster.peers[sid].ballots
     if election.code:
-        return account_of(sid, election)
+        return Grounds(account_of(sid, election), by_code=True)
     decision = election.decided
     if decision is not None and decision.how == "join" and decision.leader != sid:
         params = {"leader": decision.leader, "have": len(decision.votes)}
-        return (Text("why.joined", {**params, "need": decision.need}),)
+        joined = Text("why.joined", {**params, "need": decision.need})
+        return Grounds((joined,), has_joined=True)
     best = election.vote
     if best is None or best.leader not in cluster.peers:
-        return ()
+        return Grounds()
     heard_sids = {sid} | {
         s for s, vote in election.received.items() if vote.round == best.round
     }
-    reasons = []
+    wins = []
     unheard_sids = []
     for peer in participants(cluster, sid).values():
         initial_vote = peer.ballots.changes[0].vote  # each began with a vote for itself
@@ -238,16 +304,11 @@ def vote_comparisons(cluster: ClusterState, sid: int) -> tuple[Text, ...]:
         if peer.sid not in heard_sids:
             unheard_sids.append(peer.sid)
         elif best.advantage_over(initial_vote):
-            reasons.append(_why_vote_wins(best, initial_vote))
-    if unheard_sids:
-        unheard_params = {"sid": sid, "nodes": tuple(unheard_sids), "round": best.round}
-        reasons.append(Text("why.not-compared", unheard_params))
-    return tuple(reasons)
-
-
-def _why_vote_wins(best: Ballot, other: Ballot) -> Text:
-    reason = comparison(best, other)
-    return Text("why.against", {"loser": other.leader, "reason": reason})
+            wins.append((peer.sid, comparison(best, initial_vote)))
+    if not unheard_sids:
+        return Grounds(wins=tuple(wins))
+    unheard_params = {"sid": sid, "nodes": tuple(unheard_sids), "round": best.round}
+    return Grounds((Text("why.not-compared", unheard_params),), tuple(wins))
 
 
 def _describe_tally(cluster: ClusterState, record: Record) -> Text | None:

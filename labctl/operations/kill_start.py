@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 
 from labctl.config.fault_ledger import Entry, Ledger
+from labctl.console.line import Action
 from labctl.errors import PARTLY, TIMED_OUT, LabError
 from labctl.events.settled import connected_groups
 from labctl.faults.active import blocked_links
@@ -70,8 +71,10 @@ def pause(lab: OpenLab, targets: Sequence[str], for_ms: int = 0) -> None:
         running = lab.nodes(UP, among=target_sids)
         for sid in target_sids:
             if sid not in running:
-                monitor.note(sid, lab.skip_note(sid))
-        note = monitor.begin_note(Text("NodePaused"), Text("NodePaused.why"))
+                lab.note_skipped(monitor, sid)
+        note = monitor.begin_note(
+            Text("NodePaused"), Text("NodePaused.why"), Action.PAUSE
+        )
         fault = pause_nodes(lab, running, for_ms, note)
         for sid in running:
             monitor.set_paused(sid, paused=True)
@@ -86,9 +89,11 @@ def resume(lab: OpenLab, targets: Sequence[str]) -> None:
         paused = lab.nodes(PAUSED, among=target_sids)
         for sid in target_sids:
             if sid not in paused:
-                monitor.note(sid, lab.skip_note(sid))
+                lab.note_skipped(monitor, sid)
         for batch in batches(lab.runtime, paused):
-            note = monitor.begin_note(Text("NodeResumed"), Text("NodeResumed.why"))
+            note = monitor.begin_note(
+                Text("NodeResumed"), Text("NodeResumed.why"), Action.RESUME
+            )
             resume_nodes(lab, batch, note)
         for sid in paused:
             monitor.set_paused(sid, paused=False)
@@ -196,7 +201,7 @@ def _start_stopped_nodes(
     down_sids = lab.startable(target_sids)
     for sid in target_sids:
         if sid not in down_sids:
-            monitor.note(sid, lab.skip_note(sid))
+            lab.note_skipped(monitor, sid)
     start_nodes(lab, monitor, down_sids, together=together)
     if not down_sids or not lab.settles or is_step_mode(lab):
         return
@@ -213,13 +218,15 @@ def stop_nodes(
     paused = [view.node.sid for view in monitor.before if view.run.condition == PAUSED]
     for sid in target_sids:
         if sid not in running:
-            monitor.note(sid, lab.skip_note(sid))
+            lab.note_skipped(monitor, sid)
     what = Text("NodeEnded.terminating" if graceful else "NodeEnded.killed")
+    action = Action.STOP if graceful else Action.KILL
     for sid in running:
         monitor.expect_exit(sid)
     try:
         for batch in batches(lab.runtime, running):
-            end_processes(lab, batch, monitor.begin_note(what), graceful=graceful)
+            note = monitor.begin_note(what, action=action)
+            end_processes(lab, batch, note, graceful=graceful)
     except LabError:
         forget_pauses(lab, lab.nodes(UP, DOWN, among=paused))
         raise
@@ -267,7 +274,7 @@ def _settle_and_report(
     if pause and not has_settled and resumed():
         why = "NodeResumed.alone" if pause.has_expired else "NodeResumed.elsewhere"
         for sid in pause.paused:
-            monitor.note(sid, Text("NodeResumed"), Text(why))
+            monitor.note(sid, Text("NodeResumed"), Text(why), Action.RESUME)
             monitor.set_paused(sid, paused=False)
         refresh_resumed_nodes(lab, monitor, pause.paused)
         links = blocked_links(lab)

@@ -18,6 +18,7 @@ from labctl.config.topology import (
     Topology,
     with_roles,
 )
+from labctl.console.line import Action
 from labctl.errors import ASKED_FALSE, CONFLICT, USAGE, LabError
 from labctl.events.lab_events import NodeAdded
 from labctl.events.quorum import Quorum
@@ -52,7 +53,7 @@ def add(lab: OpenLab, args: Sequence[str], *, observer: bool) -> None:
     new_sids = [sid for sid in joining if sid not in current]
     check_ports_free(target, new_sids)
     interim_roles = {**current, **dict.fromkeys(new_sids, OBSERVER)}
-    # An earlier `add` may have failed before it started them.
+    # An earlier `add` may have failed before starting these servers.
     unstarted_sids = [
         sid
         for sid in joining
@@ -63,7 +64,7 @@ def add(lab: OpenLab, args: Sequence[str], *, observer: bool) -> None:
     lab.set_topology(with_roles(target, interim_roles, lab.folder))
     with lab.monitor() as monitor:
         for sid in new_sids:
-            monitor.note(sid, Text("NodeAdded"), Text("NodeAdded.why"))
+            monitor.note(sid, Text("NodeAdded"), Text("NodeAdded.why"), Action.ADD)
         start_nodes(lab, monitor, unstarted_sids, together=False)
         _reconfigure(lab, monitor, target)
         lab.set_topology(target)

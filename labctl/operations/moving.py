@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from labctl.config.capabilities import MovableServers
+from labctl.console.line import Action
 from labctl.errors import CONFLICT, LabError
 from labctl.events.lab_events import NodeEnded
 from labctl.i18n.text import Text
@@ -38,12 +39,11 @@ def _leave(lab: OpenLab, monitor: EventMonitor, sid: int, *, sure: bool) -> None
         raise LabError.of(
             "host.stuck", CONFLICT, "host.pinned.hint", why=obstacle, **params
         )
-    if run.exit_code is not None:  # it had ended before its host fell silent
+    if run.exit_code is not None:  # the server ended before its host fell silent
         runtime.abandon(sid)
         return
     if not (sure or lab.console.confirm(Text("host.move.sure", params))):
         raise LabError.of("host.move.unconfirmed", CONFLICT, **params)
-    with monitor.noting(
-        sid, Text("NodeEnded.abandoned"), Text("NodeEnded.abandoned.why", params)
-    ):
+    why = Text("NodeEnded.abandoned.why", params)
+    with monitor.noting(sid, Text("NodeEnded.abandoned"), why, Action.MARK_DOWN):
         lab.record_action(NodeEnded(sid, "killed"), lambda: runtime.abandon(sid))

@@ -64,14 +64,14 @@ def _plan_from_files(name: str, spec: LabSpec, glob: str, console: Console) -> T
     """Return the topology that the user's own zoo.cfg files describe."""
     if has(spec.runtime, Containers):
         raise LabError.of("config.docker", USAGE)
-    from labctl.diagnosis.doctor.report import require_valid_config  # it loads YAML
+    from labctl.diagnosis.doctor.report import require_valid_config  # loads YAML
 
     require_valid_config(console, matches(glob))
     topology = adopt(spec, name, lab_folder(name))
     if conflicts := plans.differences(spec, topology):
-        in_files = [other for other in conflicts if other.key != "diff.unset"]
+        in_files = [other for other in conflicts if other.is_set]
         _print_differences(in_files, console)
-        flags = ", ".join(f"--{other.params['flag']}" for other in conflicts)
+        flags = ", ".join(f"--{other.flag}" for other in conflicts)
         raise LabError.of("config.decides", USAGE, flags=flags)
     return topology
 
@@ -104,12 +104,14 @@ def existing_lab(name: str, spec: LabSpec, console: Console) -> OpenLab | None:
 def _apply_election(topology: Topology, spec: LabSpec) -> Topology:
     if spec.election is None:
         return topology
-    from labctl.config.election_files import with_election  # it loads Python's parser
+    from labctl.config.election_files import with_election  # loads Python's parser
 
     return with_election(topology, spec.election, lab_folder(topology.lab))
 
 
-def _print_differences(differences: Sequence[Text], console: Console) -> None:
+def _print_differences(
+    differences: Sequence[plans.Difference], console: Console
+) -> None:
     """Print how the existing lab differs from the request; to stderr with JSON."""
     for difference in differences:
-        (console.remark if console.prints_json else console.print)(difference)
+        (console.remark if console.prints_json else console.print)(difference.text)

@@ -5,7 +5,7 @@ import signal
 import time
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
-from labctl.errors import TIMED_OUT, LabError, NotSettled, StartFailed
+from labctl.errors import TIMED_OUT, LabError, NotSettled, SlowStart, StartFailed
 from labctl.events.lab_events import NodeEnded
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
@@ -41,9 +41,8 @@ def rolled_back_on_failure(
             raise
         with _ignoring_ctrl_c():
             _roll_back(lab, sids, fresh=is_new)
-        match error:
-            case LabError(hint=Text(key="start.slow.hint")) if is_new:
-                error.hint = None  # the lab is gone; the rollback has named its logs
+        if is_new and isinstance(error, SlowStart):
+            error.hint = None  # the lab is gone; the rollback has named its logs
         raise
 
 

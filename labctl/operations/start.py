@@ -10,7 +10,14 @@ from collections.abc import Sequence
 from labctl.config.capabilities import PreparedStarts
 from labctl.config.fault_ledger import Ledger
 from labctl.config.starts import read_starts
-from labctl.errors import ASKED_FALSE, TIMED_OUT, LabError, NotSettled, StartFailed
+from labctl.errors import (
+    ASKED_FALSE,
+    TIMED_OUT,
+    LabError,
+    NotSettled,
+    SlowStart,
+    StartFailed,
+)
 from labctl.events.cluster_state import ClusterState
 from labctl.events.settled import SettledCheck, has_started_voting, settled
 from labctl.faults.active import blocked_links
@@ -120,9 +127,12 @@ def _await_start(
     if stuck.file:
         return stuck.error(monitor.cluster)
     params = {"nodes": tuple(sids), "limit": int(STEP_LIMIT_S), "lab": lab.suffix}
-    usual = "start.apart.hint" if monitor.cluster.odd else "start.slow.hint"
-    hint = exception_hint(lab.runtime) or Text(usual, params)
-    return NotSettled(Text("start.slow", params), hint, TIMED_OUT)
+    message = Text("start.slow", params)
+    if hint := exception_hint(lab.runtime):
+        return NotSettled(message, hint, TIMED_OUT)
+    if monitor.cluster.odd:
+        return NotSettled(message, Text("start.apart.hint", params), TIMED_OUT)
+    return SlowStart(message, Text("start.slow.hint", params), TIMED_OUT)
 
 
 def _left_out_by_files(

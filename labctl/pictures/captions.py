@@ -60,7 +60,7 @@ class Captions:
         if isinstance(event, lab_events.NodeEnded):
             return self._caption_for_exit(before, event)
         if isinstance(event, lab_events.FaultSet) and event.kind == "pause":
-            return None  # NodePaused has said it
+            return None  # NodePaused has the caption
         result = (
             fault_caption(before, state, event)
             or election_caption
@@ -102,9 +102,8 @@ def _apply_deviation(state: ClusterState, record: Record, original: Caption) -> 
     if state.bug_hidden:
         return original._replace(why=None)
     why = Text("caption.deviation", {"deviation": broken_rule})
-    if broken_rule.key == "deviation.need":  # no count stands beside it here
-        why = Text("caption.deviation.need", broken_rule.params)
-    return original._replace(why=why)
+    # A deviation that refers to a count has its own wording: a caption has no count.
+    return original._replace(why=broken_rule.variant("caption.{}") or why)
 
 
 def _epoch_caption(
@@ -116,7 +115,7 @@ def _epoch_caption(
     epoch = shown_epoch(state.peers[sid])
     if epoch <= shown_epoch(before.peers[sid]):
         return None
-    return caption("epoch", node=sid, epoch=epoch)
+    return caption("epoch", node=sid, epoch=epoch).as_routine()
 
 
 def _server_caption(state: ClusterState, sid: int, event: object) -> Caption | None:

@@ -10,7 +10,7 @@ from labctl.events.states import LEADING, LOOKING, OBSERVING
 from labctl.narration.student_election import failure_text, support_text
 from labctl.pictures.frames import current_vote
 from labctl.pictures.stuck_captions import reachable_voters, stuck_caption
-from labctl.pictures.write_captions import Caption, caption
+from labctl.pictures.write_captions import Caption, Loop, caption
 from labctl.pictures.writes import Writes
 from node import events
 from node.events import Record
@@ -81,7 +81,7 @@ class ElectionCaptions:
     def _stuck_caption(self, sid: int, event: object) -> Caption | None:
         """Say once why servers stay out, although they try again and again."""
         result = stuck_caption(self.state, sid, event)
-        if result and self._is_first_report(result.what.key):
+        if result and self._is_first_report(result.loop or result.what.fingerprint()):
             return result
         return None
 
@@ -96,7 +96,7 @@ class ElectionCaptions:
             return self._student_caption(sid, event)
         match event:
             case events.ElectionStarted() | events.VoteChanged() if (
-                "caption.unheard" in self.reported
+                Loop.ELECTION in self.reported
             ):
                 return None  # the same election repeats until something changes
             case events.ElectionStarted() if self.state.peers[sid].voter:
@@ -112,8 +112,8 @@ class ElectionCaptions:
             case events.ElectionDecided(how="join", leader=leader):
                 if event.state == OBSERVING:
                     return caption("observes", node=sid, leader=leader)
-                if "caption.older-epoch" in self.reported:
-                    return None  # it will refuse this leader again
+                if Loop.JOIN in self.reported:
+                    return None  # the server will refuse this leader again
                 why = "late" if self.has_voted else ""
                 return caption("joined", why, node=sid, leader=leader)
             case _:
@@ -133,7 +133,7 @@ class ElectionCaptions:
                 result = caption("code.lost", node=sid, peer=peer)
             case _:
                 return None
-        step = result.what.key, sid, result.what.params.get("leader")
+        step = type(event), sid, result.what.params.get("leader")
         return result if self._is_first_report(step) else None
 
     def _vote_change_caption(
@@ -143,7 +143,7 @@ class ElectionCaptions:
         old, new = event.old_leader, event.new_leader
         rule = _RULE_BY_REASON.get(reason_for(event))
         side = reachable_voters(state, sid)
-        # A minority's votes matter only while servers are starting to join it.
+        # A minority's votes matter only while servers are starting to join that side.
         is_relevant = {sid, new} <= {*side} and (state.agree(side) or self.starting)
         if not (is_relevant and rule and new != old) or _is_outdated(state, event):
             return None
@@ -161,6 +161,8 @@ class ElectionCaptions:
                 }
         epochs = {"new_epoch": event.new_epoch, "old_epoch": event.old_epoch}
         result = caption(f"vote.{rule}", node=sid, new=new, old=old, **epochs)
+        if rule == "id":
+            return result.as_routine()
         is_secret = rule == "changed" and state.bug_hidden
         return result._replace(why=None) if is_secret else result
 
@@ -173,7 +175,7 @@ class ElectionCaptions:
             return None
         newest = max(safe_writes)
         if newest not in writes.held_by(leader, state):
-            return None  # a wiped disk or a changed rule has lost it
+            return None  # a wiped disk or a changed rule has lost the write
         savers = writes.holders(newest, state)
         voters = tuple(sorted(decision.votes))
         if {*voters} <= {*savers} or not (state.agree(savers) and state.agree(voters)):
@@ -197,8 +199,8 @@ class ElectionCaptions:
         if state.agree(side):
             self.has_voted = True
             if any(_votes_for_another(state.peers[voter]) for voter in side):
-                return caption("election.joined", node=sid)
-            return caption("election")
+                return caption("election.joined", node=sid).as_routine()
+            return caption("election").as_routine()
         if any(state.agree(reachable_voters(state, voter)) for voter in side):
             return None  # a neighbour may still collect a majority
         if state.changed_rule:
@@ -247,4 +249,4 @@ def _elected_caption(
     for peer in state.alive():
         if peer.sid != sid and peer.state == LEADING and not peer.serving:
             return caption("elected", "rival", rival=peer.sid, **counts)
-    return caption("elected", **counts)
+    return caption("elected", **counts).as_routine()

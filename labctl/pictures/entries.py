@@ -21,7 +21,7 @@ from labctl.pictures.client_view.view import ClientView
 from labctl.pictures.frames import Frames
 from labctl.pictures.log_rows import LogRows
 from labctl.pictures.messages import Arrow, Messages
-from labctl.pictures.write_captions import Caption
+from labctl.pictures.write_captions import Caption, RoutineReason
 from labctl.pictures.writes import Writes, blocks
 from node.events import Record
 
@@ -34,11 +34,6 @@ _PURPOSE_BY_MESSAGE: Mapping[str, str] = {
     "session": "client",
     "fault": "fault",
     "life": "life",
-}
-# The steps that are alike in every election; a level hurries through them.
-_ROUTINE_REASONS = {
-    f"caption.{name}.why"
-    for name in ("election", "election.joined", "vote.id", "elected", "epoch", "ready")
 }
 _COPIED_PARTS = ("causes", "captions", "frames", "rows", "writes", "clients", "alarms")
 
@@ -186,7 +181,7 @@ def _caption_to_json(record: Record, caption: Caption) -> Entry:
         "why": caption.why and translations(caption.why),
         "purpose": event_purpose(record.event),
     }
-    if caption.why and caption.why.key in _ROUTINE_REASONS:
+    if isinstance(caption.why, RoutineReason):
         entry["routine"] = True
     if caption.series:
         entry["series"] = caption.series

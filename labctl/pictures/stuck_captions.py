@@ -4,9 +4,9 @@ from labctl.events.cluster_state import ClusterState, NodeState
 from labctl.events.settled import blocked_links
 from labctl.events.states import LOOKING
 from labctl.events.verdict import UnheardVotes
-from labctl.narration.failures import failure_reason
+from labctl.narration.failures import refused_epochs
 from labctl.pictures.frames import current_vote
-from labctl.pictures.write_captions import Caption, caption
+from labctl.pictures.write_captions import Caption, Loop, caption
 from node import events
 
 
@@ -24,13 +24,13 @@ def stuck_caption(state: ClusterState, sid: int, event: object) -> Caption | Non
                 return caption("chose-unreachable", node=sid, leader=leader)
             wait = state.verdict().wait
             if isinstance(wait, UnheardVotes) and wait.candidate == leader:
-                return caption("unheard", **wait._asdict())
+                return caption("unheard", **wait._asdict())._replace(loop=Loop.ELECTION)
             return None
         case events.LeaderLost(leader=leader, why=why):
-            reason = failure_reason(why)
             is_up = leader in state.peers and state.peers[leader].up
-            if reason.key == "lost.older-epoch" and is_up:
-                return caption("older-epoch", node=sid, leader=leader, **reason.params)
+            if is_up and (epochs := refused_epochs(why)):
+                refusal = caption("older-epoch", node=sid, leader=leader, **epochs)
+                return refusal._replace(loop=Loop.JOIN)
             return None
         case _:
             return None

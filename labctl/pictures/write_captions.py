@@ -1,5 +1,6 @@
 """Captions for the steps of a write, and for repairing a server's log."""
 
+from enum import Enum, auto
 from typing import NamedTuple
 
 from labctl.events import lab_events
@@ -14,13 +15,29 @@ from node.zxid import epoch_of
 _WRITES_NAMED_MAX = 3  # writes in one caption
 
 
+class Loop(Enum):
+    """A step that servers repeat in vain until something changes."""
+
+    ELECTION = auto()
+    JOIN = auto()
+
+
+class RoutineReason(Text):
+    """A reason that is alike in every election; a level hurries through such steps."""
+
+
 class Caption(NamedTuple):
     """A picture caption: what happened, and why."""
 
     what: Text
     why: Text | None
     silence: tuple[int, int] | None = None  # who has timed out, waiting for whom
-    series: str = ""  # it replaces the caption before it, if that is of the same series
+    series: str = ""  # a caption replaces the previous caption of the same series
+    loop: Loop | None = None  # the repeats of this step need no further captions
+
+    def as_routine(self) -> "Caption":
+        """Return this caption with its reason marked as routine."""
+        return self._replace(why=self.why and RoutineReason._make(self.why))
 
 
 def caption(name: str, why: str = "", /, **params: object) -> Caption:
@@ -87,7 +104,9 @@ def sync_caption(
             adopted_writes = _named(writes.newly_safe_writes)
             why = "adopted" if adopted_writes else ""
             result = caption("ready", why, node=sid, epoch=epoch, write=adopted_writes)
-            return result._replace(why=None) if state.quorum.groups else result
+            if state.quorum.groups:
+                return result._replace(why=None)
+            return result if adopted_writes else result.as_routine()
     return None
 
 

@@ -131,7 +131,7 @@ def status_report(lab: OpenLab, targets: Sequence[str] = ()) -> StatusReport:
     if was_starting or is_being_started(lab.folder):
         views = [view._replace(is_starting=not view.up) for view in views]
     sids = select_sids(targets, views) if targets else lab.topology.sids
-    is_simulated = has(lab.topology.runtime, VirtualTime)  # only it has a monitor
+    is_simulated = has(lab.topology.runtime, VirtualTime)  # only sim has a monitor
     broken = timed_verdicts(lab.folder) if is_simulated else []
     diverged = mismatches(lab.runtime, views)
     return StatusReport(lab, views, sids, faults(lab), broken, diverged)
@@ -150,23 +150,23 @@ def _remarks(lab: OpenLab, views: Sequence[NodeView]) -> list[Text]:
         duplicates = lab.runtime.duplicate_notes()
     if not (sids or has_left_network) or not lab.detector.is_active:
         return duplicates
+    from labctl.events.lab_events import NodeEnded, NodePaused
     from labctl.events.recorder import read_events  # these load all events
-    from labctl.narration.outside import outside_outages
+    from labctl.narration.outside import lasting_outages, outside_text
 
     records = sorted(read_events(lab.folder, '"Node', '"Fault'), key=lambda r: r.at_ms)
     remarks = []
     removed = {view.node.sid for view in views if view.run.is_removed}
     silent = {view.node.sid for view in views if view.is_silent}
-    for outage in outside_outages(records, sids):
-        sid = int(str(outage.params["sid"]))
-        if outage.key in ("outside.FaultSet", "outside.silent-host"):
-            continue  # the runtime knows better, below
-        if outage.key == "outside.NodePaused":
-            remarks.append(Text(outage.key, {"sid": sid, "fault": f"pause-n{sid}"}))
-        elif sid not in silent:  # else it has started again since
-            remarks.append(outage)
-        if outage.key == "outside.removed":
-            removed.discard(sid)
+    outages = [(sid, event) for sid in sids for event in lasting_outages(records, sid)]
+    for sid, outage in outages:  # disconnections come from the runtime, below
+        if isinstance(outage, NodePaused):
+            remarks.append(outside_text(sid, outage).with_params(fault=f"pause-n{sid}"))
+        elif isinstance(outage, NodeEnded):
+            if sid not in silent:  # else the server has started again since
+                remarks.append(outside_text(sid, outage))
+            if outage.outside == "removed":
+                removed.discard(sid)
     for view in views:
         sid = view.node.sid
         if view.run.exit_code == EXIT_REFUSED and (why := last_error(lab.runtime, sid)):

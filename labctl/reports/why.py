@@ -20,6 +20,7 @@ from labctl.narration.outside import outside_actions, outside_outages
 from labctl.narration.student_election import stop_text
 from labctl.narration.summary import Summary
 from labctl.narration.timeline import Timeline
+from labctl.narration.verdict import repair_text
 from labctl.narration.why import (
     CastVote,
     ChainStep,
@@ -71,8 +72,8 @@ def reasons(timeline: Timeline, targets: Sequence[str], event: int) -> list[Reas
             outside = outside_actions(records[: timeline.end], [answer.sid])
         failed_joins = join_failures(cluster, records, answer.sid)
         repair = answer.repair
-        if failed_joins and repair and repair.key == "why.repair.wait":
-            repair = Text("why.repair.connection")
+        if failed_joins and repair:
+            repair = repair_text(cluster.verdict(), joins_fail=True)
         exceptions = _exceptions(records[: timeline.end], answer.sid)
         for exception in exceptions:
             if file := exception.params.get("file"):  # of a student's election
@@ -104,7 +105,7 @@ def _exceptions(records: Sequence[Record], only_sid: int | None) -> list[Text]:
 
 
 def _unknown_cause(chain: Sequence[ChainStep]) -> list[Text]:
-    """Admit it if the chain of causes ends at a lost connection."""
+    """Say that the cause is unknown, if the chain ends at a lost connection."""
     match chain[0].record.event if chain else None:
         case LeaderLost(leader=peer, why=why) | LearnerLost(sid=peer, why=why) if (
             why in ("closed", "reset", "silent")
@@ -197,7 +198,7 @@ def _show_summary(reason: Reason, timeline: Timeline, console: Console) -> None:
     lines = (answer, reason.waiting, *details, *reason.failures, reason.repair)
     for line in filter(None, lines):
         console.print(line)
-    if any(rule.key == "why.against" for rule in reason.rules):
+    if reason.grounds.wins:
         console.show(_comparison_table(reason.votes, console))
         console.print(Text("short.why.order"))
     if not reason.chain:
@@ -207,7 +208,7 @@ def _show_summary(reason: Reason, timeline: Timeline, console: Console) -> None:
     size = len(timeline.at(timeline.end).peers)
     summary = Summary(lambda row: console.narrate_row(row.line, row.nodes, size))
     for step in reason.chain:
-        # A signal's row gives the role that the server had before it.
+        # A signal's row gives the role that the server had before the signal.
         is_signal = isinstance(step.record.event, NodeEnded | NodePaused)
         number = step.number - 1 if is_signal else step.number
         summary.add(step.line, timeline.at(number))
@@ -225,8 +226,7 @@ def _show_reason(reason: Reason, console: Console) -> None:
     if reason.tally is not None:
         console.print(Text("why.count", {"count": reason.tally}))
     for number, rule in enumerate(reason.rules):
-        is_students = rule.key.startswith("election.")  # facts, since we know no rule
-        has_label = number == 0 and not is_students
+        has_label = number == 0 and not reason.grounds.by_code
         console.print(Text("why.rule" if has_label else "why.rule-more", {"it": rule}))
     steps = _steps_to_show(reason.chain, console)
     if steps:
@@ -314,7 +314,7 @@ def document(reason: Reason, lang: str, lab: str = "") -> dict[str, Any]:
         "failures": [translate(failure) for failure in reason.failures],
         "waiting": translate(reason.waiting),
         "repair": translate(reason.repair),
-        "mend": translate(reason.repair),  # its older name
+        "mend": translate(reason.repair),  # the older name of "repair"
     }
 
 

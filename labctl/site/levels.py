@@ -11,6 +11,7 @@ from labctl.classroom.exercises import folders, library
 from labctl.classroom.exercises.exercise import (
     LEVEL_SEED,
     THINKING_SCALE,
+    Bilingual,
     split_command,
 )
 from labctl.classroom.levels.level_map import Chapter, chapters, level_ids
@@ -27,7 +28,7 @@ from labctl.classroom.scoring.verdicts import StepState, judge
 from labctl.errors import NotSettled
 from labctl.events.lab_events import ClientDid
 from labctl.execution.sandbox import Sandbox
-from labctl.i18n.text import Text, text
+from labctl.i18n.text import LANGUAGES, Text, text
 from labctl.live.refusals import refusal_receipt
 from labctl.site.recording import record as record_commands
 
@@ -55,7 +56,7 @@ class Game:
         self.checks = level.steps[0].checks
         self.box = box
         self.refusals = 0  # requests that no server took, which are not moves
-        self.refusal: Json | None = None  # the receipt, if the last request was one
+        self.refusal: Json | None = None  # the receipt, if the last request was refused
         for line in self.puzzle.setup:
             box.run(split_command(line, {})[1:], mute=True)
         self.setup_length = len(box.commands)
@@ -183,7 +184,9 @@ def _level_json(level_id: str) -> Json:
     reasons = [
         {
             "text": bilingual_text(f"level.reason.{reason}"),
-            "reply": bilingual_text(claim_reply(puzzle, reason).key),
+            "reply": Bilingual._make(
+                text(claim_reply(puzzle, reason), lang) for lang in LANGUAGES
+            ),
             "correct": reason == puzzle.impossible,
         }
         for reason in puzzle.reasons

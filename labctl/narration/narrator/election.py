@@ -12,6 +12,7 @@ from labctl.narration.narrator.narration import (
     Narrators,
     StatefulNarrator,
     detail,
+    routine,
     story,
     turning,
 )
@@ -45,7 +46,7 @@ def _vote_changed(
     cluster: ClusterState, sid: int, event: events.VoteChanged
 ) -> Narration:
     if event.old_leader == NO_VOTE or not cluster.peers[sid].voter:
-        return story("VoteChanged.observer", "VoteChanged.observer.why")
+        return routine("VoteChanged.observer", "VoteChanged.observer.why")
     if event.because == events.BY_CODE:
         why = (
             "VoteChanged.code.alone" if event.heard_from == sid else "VoteChanged.code"
@@ -57,9 +58,9 @@ def _vote_changed(
 
 
 def _narrate_round_joined(event: events.RoundJoined) -> Narration:
-    """Narrate a move to a peer's election round, which may be an older one."""
+    """Narrate a move to a peer's election round, which may be an older round."""
     newer = event.new_round > event.old_round
-    return story("RoundJoined", "RoundJoined.why" if newer else "RoundJoined.back")
+    return routine("RoundJoined", "RoundJoined.why" if newer else "RoundJoined.back")
 
 
 def _narrate_quorum_groups(event: events.QuorumGrouped) -> Narration:
@@ -130,7 +131,7 @@ def _peer_unreachable(
     expected = other is None or not other.up
     is_first = not peer.reported_unreachable and event.sid not in peer.connected_peers
     if expected and is_first and not peer.serving:
-        return story("PeerUnreachable", "PeerUnreachable.why")
+        return routine("PeerUnreachable", "PeerUnreachable.why")
     return detail("PeerUnreachable", "PeerUnreachable.again")
 
 

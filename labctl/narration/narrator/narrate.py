@@ -84,6 +84,8 @@ def narrate(cluster: ClusterState, record: events.Record) -> Line | None:
         _to_text(narration.why, params) if narration.why else None,
         below=narration.below,
         turning=narration.turning,
+        routine=narration.routine,
+        event=event,
     )
 
 

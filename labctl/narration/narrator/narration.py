@@ -22,7 +22,8 @@ class Narration(NamedTuple):
     why: Wording | None
     params: Mapping[str, object] = {}
     below: tuple[str, ...] = ()  # lines that need no translation: a message's bytes
-    turning: bool = False  # a turning point: beginners see it too
+    turning: bool = False  # a turning point, which even `brief` shows
+    routine: bool = False  # the summary gives this step no row
 
 
 class StatefulNarrator(NamedTuple):
@@ -45,6 +46,11 @@ def turning(
 def story(what: Wording, why: Wording | None = None, /, **params: object) -> Narration:
     """Create a narration that is shown at the verbosity level `story` and above."""
     return Narration(STORY, what, why, params)
+
+
+def routine(what: Wording, why: Wording, /, **params: object) -> Narration:
+    """Narrate a usual step that changes no state; the summary leaves such steps out."""
+    return Narration(STORY, what, why, params, routine=True)
 
 
 def detail(what: Wording, why: Wording | None = None, /, **params: object) -> Narration:

@@ -7,6 +7,7 @@ from labctl.narration.narrator.narration import (
     Narrators,
     StatefulNarrator,
     detail,
+    routine,
     story,
     turning,
 )
@@ -15,13 +16,13 @@ from node import events, login_events
 
 def _narrate_node_started(event: events.NodeStarted) -> Narration:
     role = event.role if event.role in ("observer", "standalone") else "voter"
-    return turning("NodeStarted", f"NodeStarted.{role}")
+    return turning("NodeStarted", f"NodeStarted.{role}")._replace(routine=True)
 
 
 def _narrate_node_stopped(event: events.NodeStopped) -> Narration:
     if event.exit_code:
         return turning("NodeStopped", "NodeStopped.why")
-    return story("NodeStopped", "NodeStopped.asked")
+    return routine("NodeStopped", "NodeStopped.asked")
 
 
 def _state_changed(

@@ -3,7 +3,7 @@
 from labctl.events.cluster_state import ClusterState
 from labctl.events.states import FOLLOWING
 from labctl.i18n.text import Text, text_or_literal
-from labctl.narration.counting import count_text
+from labctl.narration.counting import FollowerCount, count_text
 from labctl.narration.deviations import deviation, with_deviation
 from labctl.narration.failures import append_leader_port, failure_reason
 from labctl.narration.narrator.narration import (
@@ -11,6 +11,7 @@ from labctl.narration.narrator.narration import (
     Narrators,
     StatefulNarrator,
     detail,
+    routine,
     story,
     turning,
 )
@@ -53,7 +54,8 @@ def _epoch_proposed(
         count = _describe_count(event.heard, cluster.voter_count, event.need)
         return story("EpochProposed", with_deviation(cluster, count, problem))
     reason = count_text(cluster, "EpochProposed.why", event.heard)
-    return story(
+    level = routine if cluster.quorum.groups is None else story
+    return level(
         "EpochProposed", reason, have=len(event.heard), voters=cluster.voter_count
     )
 
@@ -69,7 +71,8 @@ def _epoch_accepted(
 
 def _sync_planned(event: events.SyncPlanned) -> Narration:
     text_key = "SyncPlanned.with-txns" if event.sent_txns else "SyncPlanned"
-    return story(text_key, "SyncPlanned.{because}")
+    level = routine if event.because == "same" else story
+    return level(text_key, "SyncPlanned.{because}")
 
 
 def _narrate_leader_established(
@@ -92,7 +95,7 @@ def _up_to_date(cluster: ClusterState, sid: int, _event: events.UpToDate) -> Nar
     peer = cluster.peers[sid]
     is_follower = peer.voter or peer.state == FOLLOWING
     text_key = "UpToDate.follower" if is_follower else "UpToDate.observer"
-    return story(text_key, "UpToDate.why" if peer.voter else "UpToDate.observer.why")
+    return routine(text_key, "UpToDate.why" if peer.voter else "UpToDate.observer.why")
 
 
 def _narrate_txns(event: TxnEvent) -> Narration:
@@ -111,14 +114,18 @@ def _leader_lost(
     cluster: ClusterState, sid: int, event: events.LeaderLost
 ) -> Narration:
     leader = cluster.peers[sid].leader
-    reason = _disconnect_reason(event.why, joining=cluster.peers[sid].phase in _JOINING)
+    joining = cluster.peers[sid].phase in _JOINING
+    reason = _disconnect_reason(event.why, joining=joining)
     is_observer = not cluster.peers[sid].voter
-    if is_observer and leader not in (None, event.leader):  # a follower served it
+    if is_observer and leader not in (None, event.leader):  # via an ObserverMaster
         params = {"master": event.leader, "leader": leader, "how": reason}
         return turning("LeaderLost.master", "LeaderLost.master.why", **params)
     if event.why == "refused":
         return turning("LeaderLost.refused", _why_refused(cluster, sid, event.leader))
-    return turning("LeaderLost", "LeaderLost.why", how=reason)
+    narration = turning("LeaderLost", "LeaderLost.why", how=reason)
+    # The summary gives a timeout as the cause of the election that follows.
+    is_silent = event.why == "silent" and not joining
+    return narration._replace(routine=is_silent or event.why == "unreachable: silent")
 
 
 def _why_refused(cluster: ClusterState, sid: int, leader: int) -> Text:
@@ -137,10 +144,10 @@ def _learner_lost(
 ) -> Narration:
     joining = cluster.peers[sid].phase in _JOINING
     learner = cluster.peers.get(event.sid)
-    if learner and learner.leader == sid:  # else it is joining a newer leader
+    if learner and learner.leader == sid:  # else the learner joins a newer leader
         joining = joining or learner.phase in _JOINING
     reason = _disconnect_reason(event.why, joining=joining)
-    if event.why == "silent" and not joining:  # it may answer PINGs but not PROPOSALs
+    if event.why == "silent" and not joining:  # a learner may answer only the PINGs
         reason = Text("lost.silent.learner")
     params = {"kind": _role_text(event), "how": reason}
     if event.observer:
@@ -151,7 +158,8 @@ def _learner_lost(
         count = Text("LearnerLost.count", {**event._asdict(), **params})
         return turning("LearnerLost", with_deviation(cluster, count, problem), **params)
     # "Enough" draws no conclusion: the next follower may be lost in the same instant.
-    why = "LearnerLost.enough" if event.have >= event.need else "LearnerLost.few"
+    key = "LearnerLost.enough" if event.have >= event.need else "LearnerLost.few"
+    why = FollowerCount(key, {**event._asdict(), **params})
     rest = {sid, *cluster.peers[sid].learners} - {event.sid}
     return turning("LearnerLost", count_text(cluster, why, sorted(rest)), **params)
 

@@ -15,6 +15,7 @@ from docker import DockerClient
 
 from labctl.config.config_files import IMAGE
 from labctl.errors import ENVIRONMENT, USAGE, LabError
+from labctl.i18n.progress import BuildDetail, ProgressUpdate
 from labctl.i18n.text import Text
 from labctl.runtimes.docker.engine import call
 from labctl.runtimes.docker.streams import Message, error_in, messages_of
@@ -62,14 +63,16 @@ def _build_with(
         for position, instruction in sorted(_STEP.findall(text)):
             if position not in steps:
                 steps.append(position)
-                yield Text("docker.step", {"step": f"{position} {instruction}"})
-        yield Text("docker.progress", {"seconds": int(time.monotonic() - began_s)})
+                yield BuildDetail("docker.step", {"step": f"{position} {instruction}"})
+        yield ProgressUpdate(
+            "docker.progress", {"seconds": int(time.monotonic() - began_s)}
+        )
 
 
 def _request(
     builder: str, client: DockerClient, archive: bytes, base: str
 ) -> Iterable[Message]:
-    # The SDK has no argument for the builder, but it is a `requests` session.
+    # The SDK has no argument for the builder, but its client is a `requests` session.
     client.api.params = {"version": builder}
     try:
         messages: Iterable[Any] = client.api.build(

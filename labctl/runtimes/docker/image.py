@@ -10,6 +10,7 @@ from docker.models.images import Image
 
 from labctl.config.config_files import IMAGE
 from labctl.errors import USAGE, LabError
+from labctl.i18n.progress import BuildDetail
 from labctl.i18n.text import Text
 from labctl.runtimes.docker.build import build
 from labctl.runtimes.docker.build_context import build_context, pack
@@ -20,7 +21,7 @@ from labctl.runtimes.source import source_digest
 
 SOURCE_LABEL = "quorumlab.source"  # label: the digest of what was built
 OUR_TAG = re.compile(r"quorumlab/node:\d+\.\d+\.\d+")
-_LOCAL_BASE = "quorumlab-base:local"  # .ci/docker-base makes it without a registry
+_LOCAL_BASE = "quorumlab-base:local"  # made by .ci/docker-base without a registry
 
 
 def chosen_image(default: str = "") -> str:
@@ -53,7 +54,7 @@ def ready(
     context["Dockerfile"] += f"\nLABEL {SOURCE_LABEL}={digest}\n".encode()
     with base_name(client, base) as local_base:
         yield from build(client, pack(context), local_base)
-    yield Text("docker.built", {"image": IMAGE})
+    yield BuildDetail("docker.built", {"image": IMAGE})
     return _find_built(client, digest) or IMAGE
 
 

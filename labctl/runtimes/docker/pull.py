@@ -9,6 +9,7 @@ from contextlib import suppress
 from docker import DockerClient
 
 from labctl.errors import ENVIRONMENT, LabError, PullFailed
+from labctl.i18n.progress import ProgressUpdate
 from labctl.i18n.text import Text
 from labctl.runtimes.docker.download import Download
 from labctl.runtimes.docker.engine import call, find
@@ -76,7 +77,9 @@ def _pull(
             yield Text("pull.advice")
         if is_optional and download.is_slow:
             return Text("pull.why.slow")
-        yield Text("pull.progress" if download.size else "pull.connecting", params)
+        yield ProgressUpdate(
+            "pull.progress" if download.size else "pull.connecting", params
+        )
     return None
 
 

@@ -72,7 +72,7 @@ def test_doctor_repeats_renamed_findings_under_their_older_keys(
 
 def test_why_json_still_has_the_deprecated_name_of_the_repair_field() -> None:
     repair = Text("why.repair.wait")
-    reason = Reason(None, 0, Text("nothing"), (), None, (), (), repair)
+    reason = Reason(None, 0, Text("nothing"), repair=repair)
     message = why.document(reason, "en")
     assert message["mend"] == message["repair"] == text(repair, "en")
 

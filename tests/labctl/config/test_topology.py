@@ -89,7 +89,7 @@ def test_only_specified_options_are_compared_with_the_existing_lab(
     assert differences(LabSpec(), lab) == []
     assert differences(LabSpec(nodes=5, runtime="process"), lab) == []
     changes = differences(LabSpec(nodes=3, runtime="docker", base_port=22000), lab)
-    assert [change.params["flag"] for change in changes] == [
+    assert [change.flag for change in changes] == [
         "nodes",
         "runtime",
         "base-port",

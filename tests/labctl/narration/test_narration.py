@@ -123,7 +123,7 @@ def test_narration_key_starts_with_the_event_name(kind: type[Any]) -> None:
 def test_text_used_without_params_has_no_placeholders() -> None:
     for path in Path(labctl.__file__).parent.rglob("*.py"):
         source = path.read_text(encoding="utf-8")
-        for key in re.findall(r'\bText\("([^"]+)"\)', source):
+        for key in re.findall(r'\b(?:Text|Note|Doubt)\("([^"]+)"\)', source):
             template = CATALOG[key][0].replace("{lab}", "")  # the screen knows it
             assert "{" not in template, f"{path.name}: {key}"
 
@@ -179,8 +179,8 @@ def test_every_catalog_text_is_used() -> None:
         p for p in root.rglob("*.py") if "words" not in p.relative_to(root).parts
     ]
     code = "\n".join(path.read_text() for path in sources)
-    # f"lost.{why}", or a narrator's "SessionRefused.{why}"
-    key_prefix_pattern = r'(?:f"|"(?=[A-Z]))([A-Za-z][A-Za-z.-]*\.)\{'
+    # f"lost.{why}", variant("short.{}"), or a narrator's "SessionRefused.{why}"
+    key_prefix_pattern = r'(?:f"|variant\("|"(?=[A-Z]))([A-Za-z][A-Za-z.-]*\.)\{'
     # These are handed to the front end whole.
     page_prefix_pattern = r'_phrases\("([a-z]+\.)"\)'  # handed to the front end whole
     key_prefixes = (

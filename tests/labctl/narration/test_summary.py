@@ -14,6 +14,7 @@ from labctl.console.progress import print_progress
 from labctl.errors import TIMED_OUT
 from labctl.execution.sandbox import Sandbox
 from labctl.i18n.catalog import FOLDER
+from labctl.i18n.progress import BuildDetail
 from labctl.i18n.text import Text
 
 
@@ -117,8 +118,8 @@ def test_chinese_output_says_server_or_znode():
 
 def build_steps():
     yield Text("docker.building", {"image": "lab"})
-    yield Text("docker.step", {"step": "1/2 FROM"})
-    yield Text("docker.built", {"image": "lab"})
+    yield BuildDetail("docker.step", {"step": "1/2 FROM"})
+    yield BuildDetail("docker.built", {"image": "lab"})
 
 
 @pytest.mark.parametrize(("level", "line_count"), [(STORY, 1), (PROTOCOL, 3)])

@@ -6,7 +6,7 @@ import pytest
 
 from labctl.console.console import Console
 from labctl.console.progress import print_progress
-from labctl.i18n.text import Text
+from labctl.i18n.progress import ProgressUpdate
 from labctl.runtimes.docker.download import Download
 from labctl.runtimes.docker.streams import error_in
 
@@ -61,6 +61,6 @@ def test_error_is_read_from_either_field(message):
 
 def test_pipe_gets_the_progress_every_five_seconds():
     out = io.StringIO()
-    steps = [Text("docker.progress", {"seconds": n // 2}) for n in range(25)]
+    steps = [ProgressUpdate("docker.progress", {"seconds": n // 2}) for n in range(25)]
     print_progress(steps, Console("en", out=out))
     assert [line.split()[-2] for line in out.getvalue().splitlines()] == ["5", "10"]
