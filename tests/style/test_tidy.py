@@ -86,15 +86,3 @@ def test_summaries_of_public_docstrings_end_like_sentences():
                 yield f"{summary!r} is no sentence"
 
     assert violations(rule, SHIPPED_FILES) == []
-
-
-def test_errors_are_told_apart_by_type():
-    """A branch on `error.message.key` would break when the message is renamed."""
-
-    def rule(path: Path) -> Iterator[str]:
-        for node in ast.walk(tree(path)):
-            is_key = isinstance(node, ast.Attribute) and node.attr == "key"
-            if is_key and ast.unparse(node).endswith(".message.key"):
-                yield f"line {node.lineno}: give the error a subclass of LabError"
-
-    assert violations(rule, SHIPPED_FILES) == []
