@@ -45,7 +45,12 @@ REQUIRED_LINES = {
         "n2 ▲ still claims to lead",
         "NO_NODE: there is no /acked",
     ],
-    "docs/guides/inspecting.md": ["$ labctl kill leader", "n3>n1#1 PROPOSAL"],
+    "docs/guides/inspecting.md": [
+        "$ labctl kill leader",
+        "n3>n1#1 PROPOSAL",
+        "n1/zoo.cfg (no server.2)",
+        "running, but not serving: n1",
+    ],
     "docs/course/debugger.md": [
         "Vote(leader=1, zxid=0x100000003, peer_epoch=1)",
         "stopped n1 in vote_beats",
