@@ -17,17 +17,19 @@ from labctl.usercode.source import Source
 def store_source(source: Source) -> str:
     """Store a file, and return its reference: DIGEST/FILENAME."""
     digest = sha256(source.text.encode()).hexdigest()
-    _path(digest).parent.mkdir(parents=True, exist_ok=True)
-    write_atomically(_path(digest), source.text.encode())
+    path = _path(digest)
+    path.parent.mkdir(parents=True, exist_ok=True)
+    write_atomically(path, source.text.encode())
     return f"{digest}/{source.filename}"
 
 
 def stored_source(reference: str) -> Source:
     """Return a stored file; LabError if it is missing."""
     digest, _, filename = reference.partition("/")
-    if not re.fullmatch(r"[0-9a-f]{64}", digest) or not _path(digest).is_file():
+    path = _path(digest)
+    if not re.fullmatch(r"[0-9a-f]{64}", digest) or not path.is_file():
         raise LabError.of("rules.missing", USAGE, hint="sim.anew", file=filename)
-    return Source(_path(digest).read_text("utf-8"), filename)
+    return Source(path.read_text("utf-8"), filename)
 
 
 def _path(digest: str) -> Path:

@@ -190,7 +190,7 @@ class Ledger:
             "faults": [entry._asdict() for entry in self.entries],
         }
         self.folder.mkdir(parents=True, exist_ok=True)
-        write_atomically(self.path, json.dumps(document, indent=1).encode())
+        write_atomically(self.path, json.dumps(document).encode())
 
 
 def is_wire_watched(folder: Path, *, now: bool = False) -> bool:

@@ -32,6 +32,8 @@ def causal_order(records: Iterable[Record]) -> list[Record]:
     """
     by_time = sorted(records, key=_time_order)
     pending_causes = _cause_indices(by_time)
+    if all(c < index for index, causes in enumerate(pending_causes) for c in causes):
+        return by_time  # the usual case
     effects: dict[int, list[int]] = {}
     for index, causes in enumerate(pending_causes):
         for cause in causes:

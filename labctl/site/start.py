@@ -9,16 +9,9 @@ from collections.abc import Callable
 from importlib import import_module
 from pathlib import Path
 
+from labctl.execution.preloading import preload_commands
+
 RequestHandler = Callable[[str, str], bytes]
-_PRELOADED_MODULES = (
-    "labctl.site.tab",
-    "labctl.events.quorum_rule",
-    "labctl.execution.simulated",
-    "labctl.operations.kill_start",
-    "labctl.operations.replay_up",
-    "node.faults.client_faults",
-    "simulator.lab.pickling",
-)
 
 
 def preload() -> None:
@@ -27,8 +20,8 @@ def preload() -> None:
     The page saves a memory snapshot after this, and later visits start from it.
     """
     gc.set_threshold(50_000)
-    for module in _PRELOADED_MODULES:
-        import_module(module)
+    import_module("labctl.site.tab")
+    preload_commands()
     from labctl.commands import load
     from labctl.i18n.text import CATALOG
 

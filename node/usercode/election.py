@@ -3,6 +3,7 @@
 import ast
 import warnings
 from functools import lru_cache
+from pathlib import PurePath
 from types import CodeType
 from typing import Any
 
@@ -36,7 +37,7 @@ class ElectionProgram:
         return printed + self._actions
 
     def _load(self) -> Runner:
-        code = _compiled(self._text, self._filename)
+        code = _compiled(self._text, PurePath(self._filename).name)
         self._runner = runner = Runner(code, self._filename, UNREPEATABLE_MODULES)
         runner.seed = self._seed
         self._instance = runner.call(
@@ -49,7 +50,7 @@ class ElectionProgram:
         self._actions.append(Action(name, args, self._runner.current_line()))
 
 
-@lru_cache(maxsize=1)  # a check starts hundreds of servers
+@lru_cache(maxsize=1)  # a check starts hundreds of servers, in many folders
 def _compiled(text: str, filename: str) -> CodeType:
     with warnings.catch_warnings(action="ignore"):
         return compile_file(ast.parse(text), filename)

@@ -11,6 +11,7 @@ from labctl.assignments.election.trial import GRACE, ElectionRun, RecordingLabs,
 from labctl.assignments.report import Answers, Report, Status
 from labctl.assignments.rules.shrink import drop_commands
 from labctl.assignments.track import Progress
+from labctl.execution.preloading import preload_commands
 from labctl.i18n.text import Text
 from labctl.simlab.election import StoredElection
 from labctl.system.parallel import mapped
@@ -29,6 +30,7 @@ def check(source: Source, progress: Progress) -> Report:
     tapes = {}
     commands = 0
     progress(0, len(SCENARIOS))
+    preload_commands()
     with closing(labs), mapped(labs.play, SCENARIOS) as outcomes:
         for scenario, (run, tape) in zip(SCENARIOS, outcomes, strict=True):
             if run.trial.harm:

@@ -133,8 +133,10 @@ class _Runner:
             raise result.error
         leaders = leaders_of(self.sandbox)
         self.played.append(TrialStep(command, result.code == DONE, leaders, ()))
+        # A server's earlier elections have ended, and were judged then.
+        ended = {sid: len(elections) - 1 for sid, elections in self.elections.items()}
         self._read_events()
-        return self._first_mistake()
+        return self._first_mistake(ended)
 
     def _read_events(self) -> None:
         machine = self.sandbox.machine(self.sandbox.folder)
@@ -148,10 +150,10 @@ class _Runner:
                     elections.append([])
                 elections[-1].append(record)
 
-    def _first_mistake(self) -> ElectionRun | None:
+    def _first_mistake(self, skipped: Mapping[int, int]) -> ElectionRun | None:
         mistakes = []
         for sid in filter(self._is_judged, self.elections):
-            for election in self.elections[sid]:
+            for election in self.elections[sid][skipped.get(sid, 0) :]:
                 if self._runs_code(sid) and (violation := violation_in(election)):
                     kind, record = violation
                     mistakes.append((record.at_ms, sid, kind, election))

@@ -18,6 +18,7 @@ from labctl.assignments.rules.shrink import shrink
 from labctl.assignments.rules.sweep import VERSION, Violation, sweep
 from labctl.assignments.rules.trial import UNSETTLED, Trial, TrialLabs
 from labctl.assignments.track import Progress
+from labctl.execution.preloading import preload_commands
 from labctl.i18n.text import Text
 from labctl.system.parallel import mapped
 from labctl.usercode.rules import MissingAnswer, Printed, RuleCall, StudentRules
@@ -104,6 +105,7 @@ def _search(student: StudentRules, progress: Progress, *, sweeps: bool) -> _Outc
 
     commands = 0
     progress(0, len(runs))
+    preload_commands()
     with closing(labs), mapped(play, runs) as outcomes:
         for index, (played, answers, printed) in enumerate(outcomes):
             # The code may have answered differently in another process.
