@@ -105,9 +105,7 @@ class NodeView(NamedTuple):
 def look(topology: Topology, runtime: Runtime) -> list[NodeView]:
     """Query the status of every node."""
     configs = started_configs(runtime.folder, topology.sids)
-    views = [
-        _query_node(topology, n, runtime, configs.get(n.sid)) for n in topology.nodes
-    ]
+    views = _query_nodes(topology, runtime, configs)
     if not has(topology.runtime, VirtualTime):
         views = [_with_recorded_state(view, runtime) for view in views]
     ledger = Ledger(runtime.folder)
@@ -125,6 +123,28 @@ def look(topology: Topology, runtime: Runtime) -> list[NodeView]:
     if leaders:
         return [_with_leader(view, *max(leaders)) for view in views]
     return [_with_recorded_leader(view, runtime) for view in views]
+
+
+def _query_nodes(
+    topology: Topology, runtime: Runtime, configs: Mapping[int, ServerConfig]
+) -> list[NodeView]:
+    """Ask each node in turn; after a leader, ask again those that did not serve.
+
+    A leader's followers are known from their own answers. If a follower joined between
+    its answer and the leader's, a monitor would wait for that event for ever.
+    """
+
+    def query(sid: int) -> NodeView:
+        return _query_node(topology, topology.node(sid), runtime, configs.get(sid))
+
+    views: dict[int, NodeView] = {}
+    for sid in topology.sids:
+        view = query(sid)
+        if view.state == LEADING:
+            joining = [s for s, v in views.items() if v.answer and not v.serving]
+            views |= {other: query(other) for other in joining}
+        views[sid] = view
+    return list(views.values())
 
 
 def _query_node(
