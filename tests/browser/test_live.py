@@ -22,6 +22,7 @@ from tests.vectors.client import CREATE, create
 from tools.harness.browser.chromium import Page, missing_chinese_font
 from tools.harness.browser.live import LiveServer, live_server
 from tools.harness.labs import Cli
+from tools.harness.waiting import wait_for
 
 pytestmark = [
     pytest.mark.browser,
@@ -237,7 +238,10 @@ def test_exercise_can_be_completed_on_the_live_page(browser: Page, cli: Cli) -> 
     cli.ok("ex", "start", "kill-leader")
     cli.up()
     cli.ok("do", "create /early 1")  # with an empty log, n3 would get no DIFF
+    # The step takes for granted that n3 leads, which needs equal logs.
+    wait_for(lambda: len({n["zxid"] for n in cli.status()["nodes"]}) == 1, "equal logs")
     cli.ok("kill", "leader")
+    assert cli.status()["leader"] == 3
     cli.ok("ex", "next", "--skip")
     with live_server(cli) as web:
         watch(browser, web)
@@ -251,13 +255,15 @@ def test_exercise_can_be_completed_on_the_live_page(browser: Page, cli: Cli) -> 
             "form.querySelector('input').value = 'n1'; form.requestSubmit(); }"
         )
         assert "Who leads then? 1" in wait_for_command_output(browser)
-        for line in ("start 2", "kill 3", f"do --node 1 create {path} 1"):
-            run(browser, *line.split(maxsplit=3))
+        for line in ("start 2", "kill 3"):
+            assert run(browser, *line.split()).endswith("✓")
+        assert "✓" in run(browser, "do", "--node", "1", f"create {path} 1")
         for line in ("kill 2", "kill 1", "start 1", "start 3"):
-            run(browser, *line.split())
+            assert run(browser, *line.split()).endswith("✓")
         assert "you predicted 1" in run(browser, "ex", "check")
-        assert "3 of 3 in this step" in wait_for_command_output(browser)
         assert browser.console_errors == []
+        marks = wait_for_command_output(browser)
+        assert "3 of 3 in this step" in marks, marks + cli.ok("replay", "--speed", "0")
 
 
 def run(page: Page, *words: str) -> str:
