@@ -1,6 +1,5 @@
-"""Fixtures: one browser per test file, and one built site for the whole run."""
+"""Fixtures: shared browsers, and one built site for the whole run."""
 
-import shutil
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -8,10 +7,11 @@ import pytest
 
 from labctl.execution.sandbox import Sandbox
 from labctl.shipped import SHIPPED
+from tests.browser.warm_page import WarmPage, write_holder
 from tests.docker.own_engine import machine_lock
 from tests.docs.examples import blocks
 from tools.harness.browser.chromium import Page
-from tools.harness.browser.site import Reader, check_page, open_reader, serve_site
+from tools.harness.browser.site import check_page, serve_site
 
 
 @pytest.fixture(scope="module")
@@ -28,7 +28,9 @@ def site(tmp_path_factory, worker_id) -> Path:
     with machine_lock("quorumlab-site"):
         if not folder.exists():
             folder.parent.mkdir(exist_ok=True)
-            build_site(tmp_path_factory).rename(folder)
+            built = build_site(tmp_path_factory)
+            write_holder(built, folder.parent)
+            built.rename(folder)
     return folder
 
 
@@ -51,42 +53,32 @@ def build_site(tmp_path_factory) -> Path:
     return folder
 
 
-@pytest.fixture(scope="module")
+@pytest.fixture(scope="session")
 def url(site):
     with serve_site(site) as address:
         yield address
 
 
-@pytest.fixture(scope="module")
-def still_browser(tmp_path_factory):
-    with open_reader("chromium", tmp_path_factory.mktemp("still")) as reader:
-        yield reader.page
+@pytest.fixture(scope="session")
+def warm_page(tmp_path_factory, url):
+    with WarmPage(tmp_path_factory.mktemp("warm"), url) as page:
+        page.hold_python()
+        yield page
 
 
 @pytest.fixture
-def still_reader(still_browser, url):
+def still_reader(warm_page):
     """A returning reader who prefers reduced motion."""
-    yield returning_reader(still_browser, url)
-    check_page(still_browser)
+    yield from returning_reader(warm_page, "reduce")
 
 
 @pytest.fixture
-def animated_reader(browser, url):
+def animated_reader(warm_page):
     """A returning reader who sees the animations."""
-    return returning_reader(browser, url)
+    yield from returning_reader(warm_page, "no-preference")
 
 
-def returning_reader(page, url):
-    """Return a reader without labs or settings, but with Python's cached start.
-
-    A first visit costs half as much again; `open_reader` makes one.
-    """
-    page.reopen()
-    page.ask(
-        "Storage.clearDataForOrigin",
-        origin=url.removesuffix("/lab/"),
-        storageTypes="local_storage,indexeddb",
-    )
-    downloads = page.profile / "downloads"
-    shutil.rmtree(downloads, ignore_errors=True)
-    return Reader(page, downloads)
+def returning_reader(page, motion):
+    yield page.new_reader(motion)
+    page.forget_reader()
+    check_page(page)

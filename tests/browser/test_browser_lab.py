@@ -34,10 +34,18 @@ FIND_OVERFLOW_JS = """[document.documentElement].flatMap((all) =>
 
 
 @pytest.fixture(params=BROWSERS)
-def reader(request, url, tmp_path):
-    with open_reader(request.param, tmp_path) as reader:
-        reader.visit(url)
-        yield reader
+def any_reader(request, tmp_path):
+    if request.param == "chromium":
+        yield request.getfixturevalue("still_reader")
+    else:
+        with open_reader(request.param, tmp_path) as reader:
+            yield reader
+
+
+@pytest.fixture
+def reader(any_reader, url):
+    any_reader.visit(url)
+    return any_reader
 
 
 def answer(reader: Reader, choice: int) -> list[str]:
@@ -54,7 +62,8 @@ def answer(reader: Reader, choice: int) -> list[str]:
 
 @pytest.mark.full(in_system=["chromium*"])
 @pytest.mark.long
-def test_clicked_step_of_a_lesson_stays_in_view(reader, url):
+def test_clicked_step_of_a_lesson_stays_in_view(any_reader, url):
+    reader = any_reader
     reader.visit(f"{url}#story=return", (1440, 700))
     reader.click(".choice")
     reader.click("#last")
@@ -65,7 +74,10 @@ def test_clicked_step_of_a_lesson_stays_in_view(reader, url):
 
 @pytest.mark.full(in_system=["chromium*"])
 @pytest.mark.long
-def test_lesson_opens_in_the_lab_view_and_the_back_button_returns_to_it(reader, url):
+def test_lesson_opens_in_the_lab_view_and_the_back_button_returns_to_it(
+    any_reader, url
+):
+    reader = any_reader
     reader.visit(f"{url}#story=1")  # as a released site wrote it
     assert answer(reader, 1) == [
         "The leader, n2, is down.",
@@ -100,28 +112,28 @@ def test_first_screen_plays_a_write_and_lets_the_visitor_lose_it(url, tmp_path):
         assert reader.texts("#telling h2") == ["One copy is not enough."]
 
 
-def test_caption_waits_for_the_timer_that_it_describes(url, tmp_path):
-    with open_reader("chromium", tmp_path, animated=True) as reader:
-        reader.visit(f"{url}#story=silence")
-        assert reader.texts(".heartbeat") == ["♥", "♥"], "one for each follower"
-        reader.click(".choice")
-        assert reader.texts(".heartbeat") == []
-        caption, timer, state = reader.page.evaluate("""(() => {
-          const { player } = quorumlab;
-          player.seek(player.timeline.stops(0)[0]);
-          player.forward();
-          const text = (selector) => document.querySelector(selector).textContent;
-          return [text("#caption h2"), text(".silence"), text("#verdict")];
-        })()""")
-        assert (caption, timer) == ("The network splits in two.", "n2 is silent")
-        assert state == "Writes hang", "nobody has timed out yet"
-        reader.page.until(
-            "document.querySelector('#caption').textContent.includes('times out')"
-        )
+def test_caption_waits_for_the_timer_that_it_describes(animated_reader, url):
+    reader = animated_reader
+    reader.visit(f"{url}#story=silence")
+    assert reader.texts(".heartbeat") == ["♥", "♥"], "one for each follower"
+    reader.click(".choice")
+    assert reader.texts(".heartbeat") == []
+    caption, timer, state = reader.page.evaluate("""(() => {
+      const { player } = quorumlab;
+      player.seek(player.timeline.stops(0)[0]);
+      player.forward();
+      const text = (selector) => document.querySelector(selector).textContent;
+      return [text("#caption h2"), text(".silence"), text("#verdict")];
+    })()""")
+    assert (caption, timer) == ("The network splits in two.", "n2 is silent")
+    assert state == "Writes hang", "nobody has timed out yet"
+    reader.page.until(
+        "document.querySelector('#caption').textContent.includes('times out')"
+    )
 
 
-def test_follower_only_tries_to_join_until_its_leader_answers(browser, url, tmp_path):
-    reader = Reader(browser, tmp_path)
+def test_follower_only_tries_to_join_until_its_leader_answers(animated_reader, url):
+    reader, browser = animated_reader, animated_reader.page
     reader.visit(f"{url}#story=crash")
     reader.click(".choice")
     roles = browser.evaluate("""quorumlab.player.timeline.entries.map((_, index) => {
@@ -136,20 +148,20 @@ def test_follower_only_tries_to_join_until_its_leader_answers(browser, url, tmp_
     )
 
 
-def test_a_double_click_answers_no_second_question_and_makes_one_move(url, tmp_path):
-    with open_reader("chromium", tmp_path) as reader:
-        reader.visit(f"{url}#story=survive")
-        second_click_js = "dispatchEvent(new MouseEvent('click', {detail: 2}))"
-        reader.page.evaluate(f"document.querySelector('.choice').{second_click_js}")
-        assert reader.texts(".choice") == ["It survives", "It is gone"]
-        reader.click("#to-lab")
-        reader.click("[data-move=write]")
-        write_js = "document.querySelector('[data-move=write]')"
-        reader.page.evaluate(f"{write_js}.{second_click_js}")
-        reader.page.evaluate(
-            "quorumlab.session.idle.then(() => quorumlab.player.end())"
-        )
-        assert reader.texts(".receipt b") == ["x=1"]
+def test_a_double_click_answers_no_second_question_and_makes_one_move(
+    still_reader, url
+):
+    reader = still_reader
+    reader.visit(f"{url}#story=survive")
+    second_click_js = "dispatchEvent(new MouseEvent('click', {detail: 2}))"
+    reader.page.evaluate(f"document.querySelector('.choice').{second_click_js}")
+    assert reader.texts(".choice") == ["It survives", "It is gone"]
+    reader.click("#to-lab")
+    reader.click("[data-move=write]")
+    write_js = "document.querySelector('[data-move=write]')"
+    reader.page.evaluate(f"{write_js}.{second_click_js}")
+    reader.page.evaluate("quorumlab.session.idle.then(() => quorumlab.player.end())")
+    assert reader.texts(".receipt b") == ["x=1"]
 
 
 def test_explain_finds_the_courses_answers(reader):
@@ -164,7 +176,7 @@ def test_browser_submissions_get_the_same_grade_from_the_cli(reader):
     reader.click("#tab-exercises")
     assert reader.texts(".exercise[data-id=ours]"), "the teacher's own"
     reader.page.evaluate("document.querySelector('#student').value = 'Ada 李'")
-    for name in ("first-quorum", "kill-leader", "no-majority"):
+    for name in ("first-quorum", "no-majority"):  # test_exercises.py has kill-leader
         reader.click(f".exercise[data-id={name}]")
         reader.click("#ex-hint")
         assert reader.texts("#card blockquote")
@@ -260,52 +272,50 @@ def test_reopened_tab_restores_its_lab_offline(browser, site, tmp_path):
         assert "mine" in reader.type('do "get /kept"')
 
 
-def test_browser_storage_from_an_earlier_release_is_restored(url, tmp_path):
-    with open_reader("chromium", tmp_path) as reader:
-        reader.visit(url)
-        import_storage_js = "import('quorumlab/site/storage.js')"
-        reader.page.evaluate(
-            f"{import_storage_js}.then((it) => it.saveLab({STORED_RECORD_JSON}, null))"
-        )
-        reader.visit(url)
-        assert reader.leader == 3
-        reader.click("#tab-exercises")
-        assert "6 of 12 points" in reader.texts("#card h2")[0]
-        reader.click("#ex-next")
-        reader.click("#card form button[value=n1]")
-        reader.run("#card .run")
-        assert reader.code == 0, reader.output
-        assert "6 of 12 points" in reader.texts("#card h2")[0]
+def test_browser_storage_from_an_earlier_release_is_restored(still_reader, url):
+    reader = still_reader
+    reader.visit(url)
+    import_storage_js = "import('quorumlab/site/storage.js')"
+    reader.page.evaluate(
+        f"{import_storage_js}.then((it) => it.saveLab({STORED_RECORD_JSON}, null))"
+    )
+    reader.visit(url)
+    assert reader.leader == 3
+    reader.click("#tab-exercises")
+    assert "6 of 12 points" in reader.texts("#card h2")[0]
+    reader.click("#ex-next")
+    reader.click("#card form button[value=n1]")
+    reader.run("#card .run")
+    assert reader.code == 0, reader.output
+    assert "6 of 12 points" in reader.texts("#card h2")[0]
 
 
 @pytest.mark.full(in_system=["61361131"])
 @pytest.mark.long(in_full=["f3567cf8"])
 @pytest.mark.parametrize("entry", STORAGE)
-def test_progress_stored_by_a_released_site_is_shown(entry, url, tmp_path):
-    with open_reader("chromium", tmp_path) as reader:
-        reader.visit(url)
-        settings = json.dumps(STORAGE[entry]["settings"])
-        reader.page.evaluate(f"void Object.assign(localStorage, {settings})")
-        for lab in STORAGE[entry]["labs"]:
-            save = f"(it) => it.saveLab({json.dumps(lab)}, null)"
-            reader.page.evaluate(f"import('quorumlab/site/storage.js').then({save})")
-        reader.visit(f"{url}#lab")
-        assert reader.leader == 5
-        reader.click("#tab-exercises")
-        # An attempt keeps the scale on which it was begun.
-        points = (
-            "6 of 12" if entry in ("f3567cf8", "6bcbc3a2", "1ccadfda") else "3 of 6"
-        )
-        assert f"{points} points" in reader.texts("#card h2")[0]
-        reader.visit(f"{url}#levels")
-        assert reader.texts(".tile[data-solved]") == [
-            "1Two of threetwo-of-three★ fewest moves"
-        ]
-        reader.visit(f"{url}#story=1")
-        assert len(reader.texts("#progress [data-right=true]")) == 1
-        reader.visit(f"{url}#code=counter")
-        assert "Counter ✓" in reader.texts(".code nav a")
-        assert "2.5 of 15 points" in reader.texts("#code-exercise summary")[0]
+def test_progress_stored_by_a_released_site_is_shown(entry, still_reader, url):
+    reader = still_reader
+    reader.visit(url)
+    settings = json.dumps(STORAGE[entry]["settings"])
+    reader.page.evaluate(f"void Object.assign(localStorage, {settings})")
+    for lab in STORAGE[entry]["labs"]:
+        save = f"(it) => it.saveLab({json.dumps(lab)}, null)"
+        reader.page.evaluate(f"import('quorumlab/site/storage.js').then({save})")
+    reader.visit(f"{url}#lab")
+    assert reader.leader == 5
+    reader.click("#tab-exercises")
+    # An attempt keeps the scale on which it was begun.
+    points = "6 of 12" if entry in ("f3567cf8", "6bcbc3a2", "1ccadfda") else "3 of 6"
+    assert f"{points} points" in reader.texts("#card h2")[0]
+    reader.visit(f"{url}#levels")
+    assert reader.texts(".tile[data-solved]") == [
+        "1Two of threetwo-of-three★ fewest moves"
+    ]
+    reader.visit(f"{url}#story=1")
+    assert len(reader.texts("#progress [data-right=true]")) == 1
+    reader.visit(f"{url}#code=counter")
+    assert "Counter ✓" in reader.texts(".code nav a")
+    assert "2.5 of 15 points" in reader.texts("#code-exercise summary")[0]
 
 
 @pytest.mark.full
@@ -383,42 +393,44 @@ def test_site_is_not_written_if_its_commands_fail_to_run(tmp_path, monkeypatch):
     assert not (tmp_path / "lab").exists()
 
 
-def test_page_prompts_for_a_name_and_confirms_before_forfeiting_points(url, tmp_path):
-    with open_reader("chromium", tmp_path) as reader:
-        reader.visit(f"{url}#do=up")
-        reader.click("#tab-exercises")
-        reader.click(".exercise[data-id=kill-leader]")
-        assert reader.page.evaluate("document.activeElement.id") == "student"
-        assert not reader.texts("#card .run")
-        assert not reader.texts(".exercise"), "only the chosen one is offered"
-        reader.fill("#student", "Ada")
-        reader.click("#ex-begin")
-        reader.type("up")
-        question = " ".join(reader.output.split())  # the terminal wraps it
-        assert "forfeits 2 points of kill-leader" in question
-        reader.type("n")
-        assert (
-            reader.code,
-            reader.page.evaluate("quorumlab.player.timeline.sids.length"),
-        ) == (5, 0)
-        reader.click("#card form button")
-        assert "locked" in reader.output
+def test_page_prompts_for_a_name_and_confirms_before_forfeiting_points(
+    still_reader, url
+):
+    reader = still_reader
+    reader.visit(f"{url}#do=up")
+    reader.click("#tab-exercises")
+    reader.click(".exercise[data-id=kill-leader]")
+    assert reader.page.evaluate("document.activeElement.id") == "student"
+    assert not reader.texts("#card .run")
+    assert not reader.texts(".exercise"), "only the chosen one is offered"
+    reader.fill("#student", "Ada")
+    reader.click("#ex-begin")
+    reader.type("up")
+    question = " ".join(reader.output.split())  # the terminal wraps it
+    assert "forfeits 2 points of kill-leader" in question
+    reader.type("n")
+    assert (
+        reader.code,
+        reader.page.evaluate("quorumlab.player.timeline.sids.length"),
+    ) == (5, 0)
+    reader.click("#card form button")
+    assert "locked" in reader.output
 
 
-def test_failed_command_is_not_marked_as_done(url, tmp_path):
-    with open_reader("chromium", tmp_path) as reader:
-        reader.visit(f"{url}#do=up&do=down+--yes")
-        reader.click("#tab-exercises")
-        reader.fill("#student", "Ada")
-        reader.click(".exercise[data-id=kill-leader]")
-        reader.click("#card form button")
-        for index in (2, 0, 1):  # there is no leader to kill before `up`
-            reader.click("#card .run", index)
-        outcome_marks = reader.page.evaluate(
-            """[...document.querySelectorAll("#card > .run")].map(
-              (one) => getComputedStyle(one, "::before").content)"""
-        )
-        assert outcome_marks == ['"✓"', '"✓"', '"✕"']
+def test_failed_command_is_not_marked_as_done(still_reader, url):
+    reader = still_reader
+    reader.visit(f"{url}#do=up&do=down+--yes")
+    reader.click("#tab-exercises")
+    reader.fill("#student", "Ada")
+    reader.click(".exercise[data-id=kill-leader]")
+    reader.click("#card form button")
+    for index in (2, 0, 1):  # there is no leader to kill before `up`
+        reader.click("#card .run", index)
+    outcome_marks = reader.page.evaluate(
+        """[...document.querySelectorAll("#card > .run")].map(
+          (one) => getComputedStyle(one, "::before").content)"""
+    )
+    assert outcome_marks == ['"✓"', '"✓"', '"✕"']
 
 
 def test_page_warns_of_data_loss_unless_browser_storage_is_persistent(url, tmp_path):

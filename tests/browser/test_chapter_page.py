@@ -34,10 +34,9 @@ STEP_FITS_JS = """(() => {
 
 
 @pytest.fixture
-def reader(url, tmp_path):
-    with open_reader("chromium", tmp_path) as reader:
-        reader.visit(f"{url}#course=partitions", LAPTOP_SIZES[0])
-        yield reader
+def reader(still_reader, url):
+    still_reader.visit(f"{url}#course=partitions", LAPTOP_SIZES[0])
+    return still_reader
 
 
 def has_focus(reader, selector):

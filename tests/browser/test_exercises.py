@@ -105,27 +105,27 @@ def test_browser_solution_of_a_code_exercise_earns_full_marks(name, url, tmp_pat
     assert grade(submission, Console("en")).score == points
 
 
-def test_goal_and_level_are_shown_after_their_predictions(url, tmp_path):
-    with open_reader("chromium", tmp_path) as reader:
-        reader.visit(f"{url}#lab")
-        reader.click("#tab-exercises")
-        reader.fill("#student", "Ada")
-        click(reader, ".exercise[data-id=keep-writing]")
-        for index in range(len(reader.texts("#card .run"))):
-            run_command(reader, index)
-        click(reader, "#ex-next")
-        assert "/back" not in reader.texts("#card")[0]
-        reader.type("ex predict 1")
-        assert reader.texts("#card .goal")[0] == "goal A client creates /back"
-        for line in ("start 2", 'do "create /back x"'):
-            reader.type(line)
-        reader.skip_playback()
-        assert "6 of 6 points" in reader.texts("#card h2")[0]
+def test_goal_and_level_are_shown_after_their_predictions(still_reader, url):
+    reader = still_reader
+    reader.visit(f"{url}#lab")
+    reader.click("#tab-exercises")
+    reader.fill("#student", "Ada")
+    click(reader, ".exercise[data-id=keep-writing]")
+    for index in range(len(reader.texts("#card .run"))):
+        run_command(reader, index)
+    click(reader, "#ex-next")
+    assert "/back" not in reader.texts("#card")[0]
+    reader.type("ex predict 1")
+    assert reader.texts("#card .goal")[0] == "goal A client creates /back"
+    for line in ("start 2", 'do "create /back x"'):
+        reader.type(line)
+    reader.skip_playback()
+    assert "6 of 6 points" in reader.texts("#card h2")[0]
 
-        click(reader, "#ex-all")
-        click(reader, ".exercise[data-id=asking]")
-        click(reader, "#card .question button", 0)
-        assert "move labctl kill N" in reader.texts("#card .goal")[1]
+    click(reader, "#ex-all")
+    click(reader, ".exercise[data-id=asking]")
+    click(reader, "#card .question button", 0)
+    assert "move labctl kill N" in reader.texts("#card .goal")[1]
 
 
 def solution_source(track: str) -> str:
@@ -215,18 +215,18 @@ def submit(reader: Reader, browser: str, folder: Path) -> Path:
     return folder / name
 
 
-def test_card_marks_a_prediction_after_its_event(url, tmp_path):
-    with open_reader("chromium", tmp_path) as reader:
-        reader.visit(url)
-        reader.click("#to-lab")
-        reader.click("#tab-exercises")
-        reader.fill("#student", "Ada")
-        click(reader, ".exercise[data-id=no-majority]")
-        for _ in reader.texts(".question"):
-            click(reader, ".question button")  # "nothing" is right, "yes" is wrong
-        assert reader.texts("#card .score") == []
-        assert " 0 of " in reader.texts("#card h2")[0]
-        for index in range(len(reader.texts("#card .run"))):
-            run_command(reader, index)
-        assert reader.texts("#card .score b")[:2] == ["✓ 1/1", "✕ 0/2"]
-        assert "you predicted yes · it was no" in reader.texts("#card .score small")
+def test_card_marks_a_prediction_after_its_event(still_reader, url):
+    reader = still_reader
+    reader.visit(url)
+    reader.click("#to-lab")
+    reader.click("#tab-exercises")
+    reader.fill("#student", "Ada")
+    click(reader, ".exercise[data-id=no-majority]")
+    for _ in reader.texts(".question"):
+        click(reader, ".question button")  # "nothing" is right, "yes" is wrong
+    assert reader.texts("#card .score") == []
+    assert " 0 of " in reader.texts("#card h2")[0]
+    for index in range(len(reader.texts("#card .run"))):
+        run_command(reader, index)
+    assert reader.texts("#card .score b")[:2] == ["✓ 1/1", "✕ 0/2"]
+    assert "you predicted yes · it was no" in reader.texts("#card .score small")

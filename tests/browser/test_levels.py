@@ -31,9 +31,9 @@ def handed_in_score(reader, level):
 
 
 def test_level_screen_supports_undo_hints_claims_and_challenge_links(
-    browser, animated_reader, url
+    animated_reader, url
 ):
-    reader = animated_reader
+    reader, browser = animated_reader, animated_reader.page
     reader.visit(f"{url}#level=next-leader&beat=3")
     wait_until_settled(reader)
     assert browser.evaluate("document.title") == "The next leader · quorumlab"
@@ -70,9 +70,9 @@ def test_level_screen_supports_undo_hints_claims_and_challenge_links(
 
 @pytest.mark.full
 def test_level_page_shows_exhausted_moves_and_the_reply_to_a_claim(
-    browser, animated_reader, url
+    animated_reader, url
 ):
-    reader = animated_reader
+    reader, browser = animated_reader, animated_reader.page
     reader.visit(f"{url}#level=any-one-crash&beat=1", (1440, 700))
     wait_until_settled(reader)
     assert reader.texts(".levels .count") == ["Moves: 0"]
@@ -194,10 +194,8 @@ def test_level_says_when_no_move_is_left(animated_reader, url):
     assert "No move is left" in reader.texts("#notice")[0]
 
 
-def test_last_unsolved_level_ends_the_game_and_leads_into_code(
-    browser, animated_reader, url
-):
-    reader = animated_reader
+def test_last_unsolved_level_ends_the_game_and_leads_into_code(animated_reader, url):
+    reader, browser = animated_reader, animated_reader.page
     reader.visit(f"{url}#story=crash")
     reader.click(".choice")
     browser.until("Boolean(quorumlab.player.caption?.routine)")
@@ -238,10 +236,8 @@ def test_puzzle_level_solved_in_the_browser_is_submitted_and_graded(still_reader
     assert (marks["student"], marks["score"]) == ("Ada", 4.5)
 
 
-def test_lost_write_and_diverged_logs_are_visible_in_the_picture(
-    browser, animated_reader, url
-):
-    reader = animated_reader
+def test_lost_write_and_diverged_logs_are_visible_in_the_picture(animated_reader, url):
+    reader, browser = animated_reader, animated_reader.page
     reader.visit(f"{url}#level=amnesia")
     solve_level(reader, "amnesia")
     assert reader.texts(".receipt[data-status=lost] > :not(small)") == ["x=B", "✕ lost"]

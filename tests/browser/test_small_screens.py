@@ -39,10 +39,8 @@ def resize(page, size):
     )
 
 
-def test_open_terminal_leaves_room_for_the_picture_and_the_course(
-    browser, animated_reader, url
-):
-    reader = animated_reader
+def test_open_terminal_leaves_room_for_the_picture_and_the_course(animated_reader, url):
+    reader, browser = animated_reader, animated_reader.page
     reader.visit(f"{url}#course=election")
     reader.click("#aside")
     reader.type("labctl kill 1")
@@ -73,9 +71,9 @@ def test_open_terminal_leaves_room_for_the_picture_and_the_course(
 
 
 def test_partition_is_two_labelled_places_and_links_appear_when_wanted(
-    browser, animated_reader, url
+    animated_reader, url
 ):
-    reader = animated_reader
+    reader, browser = animated_reader, animated_reader.page
     reader.visit(f"{url}#do=up+--nodes+7", LAPTOP_SIZES[0])
     reader.skip_playback()
     assert len(reader.texts(".wire")) == len(reader.texts(".wire.follows")) == 6
@@ -100,10 +98,8 @@ def test_partition_is_two_labelled_places_and_links_appear_when_wanted(
     assert reader.texts(".side")[1] == "3 of 7 running: no majority"
 
 
-def test_protocol_depth_and_the_answer_of_why_fit_a_laptop(
-    browser, animated_reader, url
-):
-    reader = animated_reader
+def test_protocol_depth_and_the_answer_of_why_fit_a_laptop(animated_reader, url):
+    reader, browser = animated_reader, animated_reader.page
     reader.visit(f"{url}#do=up&do=kill+2", LAPTOP_SIZES[0])
     reader.type("do 'create /x 1'")
     switch = box_of(browser, "#depth-1")
@@ -117,9 +113,9 @@ def test_protocol_depth_and_the_answer_of_why_fit_a_laptop(
 
 
 def test_short_window_shows_a_whole_story_and_a_level_s_move_count(
-    browser, animated_reader, url
+    animated_reader, url
 ):
-    reader = animated_reader
+    reader, browser = animated_reader, animated_reader.page
     reader.visit(f"{url}#story=rivals", LAPTOP_SIZES[0])
     banner = browser.evaluate("document.querySelector('#verdict').innerText")
     assert banner.strip() == "Two crowns: n2 still believes that it leads."
@@ -133,9 +129,9 @@ def test_short_window_shows_a_whole_story_and_a_level_s_move_count(
 
 
 def test_phone_shows_the_premise_the_changed_rule_and_undo_without_scrolling(
-    browser, animated_reader, url
+    animated_reader, url
 ):
-    reader = animated_reader
+    reader, browser = animated_reader, animated_reader.page
     reader.visit(f"{url}#level=rounding-down", VIEWPORT_SIZES["phone"])
     wait_until_settled(reader)
     for part in (".setting", ".bug ins", ".goal", "#level-brief-undo", "#moves"):

@@ -11,7 +11,7 @@ from labctl.execution.sandbox import Sandbox
 from tests.browser.course import open_chapter
 from tests.browser.levels import wait_until_settled
 from tests.browser.test_exercises import submit
-from tools.harness.browser.site import IS_IDLE_JS, open_reader
+from tools.harness.browser.site import IS_IDLE_JS
 
 pytestmark = [pytest.mark.browser, pytest.mark.site, pytest.mark.slow]
 
@@ -97,7 +97,9 @@ def marks_and_journal(file):
 @pytest.mark.parametrize(
     ("name", "seed"), [("kill-leader", 1), ("no-majority", 2), ("stale-read", 3)]
 )
-def test_wandering_changes_no_mark_and_records_no_retry(name, seed, url, tmp_path):
+def test_wandering_changes_no_mark_and_records_no_retry(
+    name, seed, still_reader, url, tmp_path
+):
     rng = random.Random(seed)
     detours = []
 
@@ -108,12 +110,12 @@ def test_wandering_changes_no_mark_and_records_no_retry(name, seed, url, tmp_pat
         detour(reader, rng)
         assert (reader.texts("#card > *"), reader.leader) == before, detour.__name__
 
+    reader = still_reader
     results = []
-    for folder, after_each_action in (("direct", lambda: None), ("wandering", wander)):
-        with open_reader("chromium", tmp_path / folder) as reader:
-            reader.visit(f"{url}#lab")
-            do_exercise(reader, name, after_each_action)
-            file = submit(reader, "chromium", tmp_path / folder)
-        results.append(marks_and_journal(file))
+    for after_each_action in (lambda: None, wander):
+        reader.visit(f"{url}#lab")
+        do_exercise(reader, name, after_each_action)
+        results.append(marks_and_journal(submit(reader, "chromium", tmp_path)))
+        reader.page.forget_reader()
     assert results[0][0] > 0
     assert results[1] == results[0]
