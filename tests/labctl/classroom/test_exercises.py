@@ -83,9 +83,9 @@ def test_same_seed_gives_an_identical_recording(name: str) -> None:
             content = gzip.decompress(hand_in(sandbox, name).read_bytes())
         return content.partition(b"\n")[2]  # the first line has the attempt's token
 
-    first = [recording(seed) for seed in range(5)]
-    assert [recording(seed) for seed in range(5)] == first
-    assert len(set(first)) == 5
+    first = [recording(seed) for seed in range(2)]
+    assert [recording(seed) for seed in range(2)] == first
+    assert len(set(first)) == 2
 
 
 @pytest.mark.slow

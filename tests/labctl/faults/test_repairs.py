@@ -4,6 +4,7 @@ import json
 
 import pytest
 
+from labctl.config.topology import PATIENT_SETTINGS
 from labctl.execution.sandbox import Sandbox
 from labctl.runtimes.sim_script import SCRIPT_FILE
 from labctl.system import revision
@@ -132,8 +133,10 @@ def test_patient_lab_still_waits_for_a_short_pause_to_end(box):
 
 
 @pytest.mark.system
-def test_stored_command_of_an_earlier_release_waits_as_it_did():
-    with Sandbox(1, limit_s=7200) as box:
+def test_stored_command_of_an_earlier_release_waits_as_it_did(monkeypatch):
+    # 400 s: still beyond the five minutes after which a new command gives up.
+    monkeypatch.setitem(PATIENT_SETTINGS, "syncLimit", "200")
+    with Sandbox(1) as box:
         run(box, "up --patient")
         assert box.run("pause leader", stored_input="").code == 0
         assert status(box)["epoch"] == 2
