@@ -14,8 +14,8 @@ that proposed it, then a counter.  A leader goes through four phases:
 
 Why no acknowledged write is lost, unless a disk is: a quorum has acknowledged it.  The
 next leader needs a quorum too, and any two quorums share a server (`is_quorum`).  That
-server's vote beats any history that lacks the write, so the new leader has the write
-and passes it on.  The same server's promise keeps the old leader from committing more.
+server reports its history in discovery, where a leader with an older history gives up.
+So the new leader has the write, and the server's promise stops the old leader.
 
 These functions are pure; the state machines in election/ and broadcast/ apply them.
 Call them as `rules.name(...)`, so that a simulation can replace one: `labctl code new
