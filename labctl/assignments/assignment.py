@@ -110,6 +110,8 @@ def _show_report(
 ) -> None:
     path, source, report = checked
     console = ctx.console
+    if report.next_step:  # the check knows the file's name, but not its folder
+        report = report._replace(next_step=report.next_step.with_params(file=str(path)))
     for line in show.lines(report, source):
         console.print(line)
     if real:

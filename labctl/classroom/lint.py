@@ -333,7 +333,8 @@ def _report(
         # Its format allows these marks, and scripts rely on its passing.
         console.print(Text("lint.upgrade", {"name": name}))
     elif passed:
-        console.print(Text("lint.ok", {"name": name}))
+        _, warnings = validate_file(path)
+        console.print(Text("lint.warned" if warnings else "lint.ok", {"name": name}))
     return passed
 
 

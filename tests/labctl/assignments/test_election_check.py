@@ -55,6 +55,16 @@ def test_right_election_passes_every_stage(name):
     assert report.stages == STAGES
 
 
+@pytest.mark.system
+def test_command_suggested_after_a_pass_finds_the_file(sandbox, monkeypatch):
+    monkeypatch.setattr("labctl.assignments.election.search.SCENARIOS", SCENARIOS[:1])
+    path = Path("class", FILE)
+    path.parent.mkdir()
+    path.write_text(EAGER, encoding="utf-8")
+    output = sandbox.run(["code", "check", str(path)]).out
+    assert output.split()[-3:] == ["up", "--election", str(path)]
+
+
 @pytest.mark.full(in_system=["half", "only-zxids", "silent-after", "old-ballots"])
 @pytest.mark.parametrize("name", WRONG)
 def test_wrong_election_fails_at_the_stage_of_its_mistake(name):

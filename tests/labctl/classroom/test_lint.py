@@ -8,6 +8,7 @@ import pytest
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.folders import versions
 from labctl.classroom.lint import lint
+from labctl.execution.sandbox import Sandbox
 from labctl.i18n.text import LANGUAGES, text
 
 SEED_COUNT = 1  # `labctl ex lint --seeds 20` takes minutes
@@ -136,3 +137,15 @@ def test_lint_shows_the_nearest_event_of_a_pattern_that_fails(tmp_path, lines, n
     problems = list(lint(path, 1))
     assert [text(item.what, "en") for item in problems if item.warning] == notes
     assert not all(item.warning for item in problems)
+
+
+@pytest.mark.slow
+def test_file_with_a_warning_is_not_said_to_have_no_problems(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    with Sandbox() as box:
+        box.run("ex new mine")
+        Path("mine.yaml").rename("copy.yaml")
+        result = box.run("ex lint copy.yaml --seeds 1 --lang en")
+    assert result.code == 0
+    assert "must be the file's name" in result.out
+    assert result.out.endswith("copy: no errors, but correct the lines named above\n")
