@@ -257,7 +257,7 @@ def test_exercise_can_be_completed_on_the_live_page(browser: Page, cli: Cli) -> 
         assert "Who leads then? 1" in wait_for_command_output(browser)
         for line in ("start 2", "kill 3"):
             assert run(browser, *line.split()).endswith("✓")
-        assert "✓" in run(browser, "do", "--node", "1", f"create {path} 1")
+        assert "created" in run(browser, "do", "--node", "1", f"create {path} 1")
         for line in ("kill 2", "kill 1", "start 1", "start 3"):
             assert run(browser, *line.split()).endswith("✓")
         assert "you predicted 1" in run(browser, "ex", "check")
