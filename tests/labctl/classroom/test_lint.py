@@ -148,4 +148,4 @@ def test_file_with_a_warning_is_not_said_to_have_no_problems(tmp_path, monkeypat
         result = box.run("ex lint copy.yaml --seeds 1 --lang en")
     assert result.code == 0
     assert "must be the file's name" in result.out
-    assert result.out.endswith("copy: no errors, but correct the lines named above\n")
+    assert result.out.endswith("copy: no errors, but see the warnings above\n")
