@@ -70,7 +70,7 @@ from node import VERSION
 from node.events import encode
 from simulator.bugs.bug import patched
 from simulator.lab.budget import WorkBudget, WorkLimitExceeded
-from simulator.lab.earlier_election import newer_election_rules
+from simulator.lab.earlier_server import newer_election_rules
 from simulator.lab.machine import TimeLimitExceeded, VirtualMachine
 from simulator.lab.server import ElectionLoader, ServerProcess
 
