@@ -57,6 +57,7 @@ from labctl.runtimes.sim_script import (
 from labctl.simlab import checkpoint
 from labctl.simlab.digest import digest_of
 from labctl.simlab.election import StoredElection
+from labctl.simlab.server_departures import server_departures
 from labctl.system import clock, revision
 from labctl.system.atomic import replacing_file, write_atomically
 from labctl.system.lock import locked
@@ -70,7 +71,6 @@ from node import VERSION
 from node.events import encode
 from simulator.bugs.bug import patched
 from simulator.lab.budget import WorkBudget, WorkLimitExceeded
-from simulator.lab.earlier_server import newer_election_rules
 from simulator.lab.machine import TimeLimitExceeded, VirtualMachine
 from simulator.lab.server import ElectionLoader, ServerProcess
 
@@ -247,22 +247,17 @@ class Simulation:
     @contextmanager
     def _patched_servers(self, script: Script) -> Iterator[None]:
         """Patch the servers with the script's planted bug, or a student's rules."""
+        departures = server_departures(has_student_rules=bool(script.rules))
         if not script.rules:
-            with (
-                with_planted_bug(script.bug or None),
-                newer_election_rules(
-                    counts_own_vote=Departure.COUNTS_OWN_VOTE.applies,
-                    limits_answers=Departure.LIMITS_ANSWERS.applies,
-                ),
-            ):
+            with departures, with_planted_bug(script.bug or None):
                 yield
         elif self.rules_override is not None:  # its owner handles a CodeError
-            with self.rules_override.installed():
+            with departures, self.rules_override.installed():
                 yield
         else:
             source = stored_source(script.rules)
             try:
-                with StudentRules.load(source).installed():
+                with departures, StudentRules.load(source).installed():
                     yield
             except CodeError as error:
                 raise error.as_lab_error(source.filename) from None

@@ -34,6 +34,11 @@ class Departure(Enum):
     COUNTS_OWN_VOTE = 3, "A server did not add its own vote to its peers' decisions."
     LIMITS_ANSWERS = 3, "A server answered a non-voter any number of times."
 
+    QUIETS_OBSERVERS = 4, "An observer answered a worse vote, as a candidate does."
+    ENDS_EXCHANGES = 4, "A server answered a voter any number of times."
+    FINISHES_PROMOTIONS = 4, "A new leader did not count an observer being promoted."
+    COUNTS_DEMOTED = 4, "A reconfig that needed a newly demoted server was refused."
+
     def __init__(self, revision: int, earlier_behaviour: str) -> None:
         self.revision = revision
         self.earlier_behaviour = earlier_behaviour

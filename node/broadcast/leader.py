@@ -28,7 +28,6 @@ from node.broadcast.learner_handler import (
     lost,
     read_learner_info,
     refusal_effects,
-    synced_followers,
     timed_out_learners,
 )
 from node.broadcast.learner_packets import handle_packets
@@ -201,6 +200,21 @@ class Leader:
                     f"packet type {batch.type} while {learner.stage.name}"
                 )
 
+    def _counts(self, learner: LearnerHandler) -> bool:
+        """Return whether a learner counts toward the quorum of a new epoch."""
+        return learner.votes(self.quorum) or self._is_being_promoted(learner)
+
+    def _is_being_promoted(self, learner: LearnerHandler) -> bool:
+        """Return whether an observer is a voter in a reconfig that we must finish.
+
+        The new majority may need that observer. An observer acknowledges no proposal,
+        so it counts only until we serve.
+        """
+        if not learner.observer or self.phase is Phase.BROADCAST:
+            return False
+        new_voters = self.quorum.voters - self.membership.committed.quorum.voters
+        return learner.sid in new_voters
+
     # --- discovery --------------------------------------------------------
 
     def _on_learner_info(
@@ -269,7 +283,7 @@ class Leader:
         ]
         reported = {
             self.sid,
-            *(learner.sid for learner in known_learners if learner.votes(self.quorum)),
+            *(learner.sid for learner in known_learners if self._counts(learner)),
         }
         if not self.quorum.agrees(reported):
             return []
@@ -308,7 +322,7 @@ class Leader:
         effects = [note(EpochAcked(learner.sid, current_epoch, packet.zxid))]
         if self.phase is not Phase.DISCOVERY:
             return effects + self._synchronize(learner)
-        if current_epoch != -1 and learner.votes(self.quorum):
+        if current_epoch != -1 and self._counts(learner):
             self.epoch_acked.add(learner.sid)
         return effects + self._start_synchronization()
 
@@ -412,15 +426,17 @@ class Leader:
         return effects
 
     def has_synced_quorum(self, quorum: Majority) -> bool:
-        """Return whether we and our followers are a majority of these voters.
-
-        A server that was just demoted may still follow. It will return as an observer,
-        and no later leader could finish a reconfig that needs its ACK.
-        """
-        return quorum.agrees(self._synced_sids() - self.membership.committed.observers)
+        """Return whether we and our followers are a majority of these voters."""
+        return quorum.agrees(self._synced_sids())
 
     def _synced_sids(self) -> set[int]:
-        return {self.sid, *synced_followers(self.learners)}
+        """Return the servers that have our history and could vote, including us."""
+        return {self.sid} | {
+            learner.sid
+            for learner in self.learners.values()
+            if learner.stage >= Stage.ACKED_NEWLEADER
+            and (not learner.observer or self._is_being_promoted(learner))
+        }
 
     def _send_up_to_date(self, learner: LearnerHandler) -> list[do.Effect]:
         learner.stage = Stage.BROADCASTING

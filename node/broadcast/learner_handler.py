@@ -233,12 +233,3 @@ def timed_out_learners(
             and learner.up_to_date_tick < since
         )
     ]
-
-
-def synced_followers(learners: dict[int, LearnerHandler]) -> set[int]:
-    """Return the followers that are synchronized and still responding."""
-    return {
-        learner.sid
-        for learner in learners.values()
-        if learner.stage >= Stage.ACKED_NEWLEADER and not learner.observer
-    }

@@ -36,7 +36,7 @@ FINALIZE_WAIT_MS = 200  # how long a winning vote must stay unbeaten
 RESEND_MIN_MS = 200  # zookeeper.fastleader.minNotificationInterval
 RESEND_MAX_MS = 60_000  # zookeeper.fastleader.maxNotificationInterval
 ROUNDS_AHEAD_MAX = 1 << 32  # more rounds than an ensemble could run while we are down
-ANSWERS_MAX = 50  # to one non-voter between two resends; an observer needs far fewer
+ANSWERS_MAX = 50  # in a row to one server; an election needs far fewer
 
 LOOKING, FOLLOWING = PeerState.LOOKING, PeerState.FOLLOWING
 LEADING, OBSERVING = PeerState.LEADING, PeerState.OBSERVING
@@ -107,7 +107,7 @@ class Election:
         self.ballots: dict[int, VoteReceived] = {}
         # Servers that already have a leader.
         self.decisions: dict[int, VoteReceived] = {}
-        self.answers: Counter[int] = Counter()  # by non-voter, since the last resend
+        self.answers: Counter[int] = Counter()  # by sid, since the last resend
 
     @property
     def quorum(self) -> Majority:
@@ -262,17 +262,28 @@ class Election:
     def _answer(self, sid: int) -> list[Effect]:
         """Answer a LOOKING server whose vote we do not count."""
         if self.state is not LOOKING:
-            return [self._reply(sid)]
-        # Our answer may provoke another question, and so on forever: from an observer
-        # if we are one too, or from a server whose own zoo.cfg makes it a voter.
-        if self.sid not in self.quorum.voters or self.has_answered_enough(sid):
-            return []
-        self.answers[sid] += 1
-        return [self._reply(sid)]
+            return [self._send_decision(sid)]
+        if self.sid not in self.quorum.voters:
+            return []  # two observers have nothing to tell each other
+        return self._answer_while_looking(sid)
 
-    def has_answered_enough(self, sid: int) -> bool:
-        """Return whether a non-voter gets no more answers until our next resend."""
-        return self.answers[sid] >= ANSWERS_MAX
+    def _correct(self, sid: int) -> list[Effect]:
+        """Show our vote to a voter whose vote is worse, or from an older round."""
+        if self.sid not in self.candidates:
+            return []  # the voter would not adopt our vote, and only answer again
+        return self._answer_while_looking(sid)
+
+    def _answer_while_looking(self, sid: int) -> list[Effect]:
+        """Answer with our vote, unless the exchange has gone on for too long.
+
+        Two servers whose member lists differ can answer each other's answers forever.
+        One missing answer ends that.
+        """
+        self.answers[sid] += 1
+        if self.answers[sid] > ANSWERS_MAX:
+            del self.answers[sid]
+            return []
+        return [self._send_vote(sid)]
 
     def _compare_vote(self, received: VoteReceived) -> list[Effect]:
         """Handle another candidate's vote: adopt it if it is better, then count."""
@@ -282,7 +293,7 @@ class Election:
         if notification.round < self.round:
             if self.sid in self.candidates:
                 # The sender lags: its vote does not count, and we show it our round.
-                return [self._send_vote(received.sender)]
+                return self._correct(received.sender)
             # A server that cannot win has no round of its own, and joins an older one
             # too. But only once: with two live rounds it would alternate forever.
             if self.joined_older_round:
@@ -300,7 +311,7 @@ class Election:
         elif rules.vote_beats(self.vote, their_vote):
             # It may have been following when we broadcast our vote.  ZooKeeper
             # lets it wait for the next repetition; one message saves 200 ms.
-            effects.append(self._send_vote(received.sender))
+            effects += self._correct(received.sender)
         self.ballots[received.sender] = received
         return effects + self._count()
 
@@ -421,10 +432,7 @@ class Election:
     def _send_vote(self, to: int) -> SendVote:
         return SendVote(to, self._notification())
 
-    def _reply(self, to: int) -> SendVote:
-        """Reply with our current vote; once decided, in that decision's round."""
-        if self.state is LOOKING:
-            return self._send_vote(to)
+    def _send_decision(self, to: int) -> SendVote:
         return SendVote(to, self._notification()._replace(round=self.decided_round))
 
     def _notification(self) -> Notification:

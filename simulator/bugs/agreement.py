@@ -93,7 +93,7 @@ def _bug_leader_behind_follower(
     effects: list[do.Effect] = [note(EpochAcked(learner.sid, peer_epoch, packet.zxid))]
     if self.phase is not Phase.DISCOVERY:
         return effects + self._synchronize(learner)
-    if peer_epoch != -1 and learner.votes(self.quorum):
+    if peer_epoch != -1 and self._counts(learner):
         self.epoch_acked.add(learner.sid)
     return effects + self._start_synchronization()
 

@@ -66,7 +66,7 @@ def test_reconfig_is_saved_first_and_needs_old_and_new_majorities() -> None:
     assert commit_effects[-1] == do.Abandon("handed over", 4)
 
 
-def test_demoted_server_is_no_part_of_a_new_quorum_while_it_still_follows() -> None:
+def test_demoted_server_is_part_of_a_new_quorum_while_it_still_follows() -> None:
     harness = ReconfigLeader()
     harness.serve(2, 3)
     proposed = ensemble(1, 3).quorum
@@ -75,7 +75,7 @@ def test_demoted_server_is_no_part_of_a_new_quorum_while_it_still_follows() -> N
     zxid = make_zxid(1, 1)
     harness.leader.handle(do.OwnAck(zxid))
     assert events(ConfigActivated, harness.ack(2, zxid))
-    assert not harness.leader.has_synced_quorum(proposed)
+    assert harness.leader.has_synced_quorum(proposed)
 
 
 def test_leader_stays_after_a_reconfig_that_keeps_its_vote_and_address() -> None:
