@@ -117,8 +117,8 @@ def test_status_and_why_agree_with_srvr_and_a_write_on_each_server(cli, seed):
     run_case(cli, seed)
 
 
-# Seed 0 gives one server a majority alone. Whether it elects itself or first hears of
-# the leader is a race, which Java's server and ours decide differently.
+# Seed 0 gives n2 a majority alone, and our n2 elects itself. Java's peers repeat their
+# votes from the finished election, so Java's n2 adopts their vote and stays LOOKING.
 @pytest.mark.interop
 @pytest.mark.full(in_system=["1"])
 @pytest.mark.long(in_full=["1", "4"])
