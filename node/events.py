@@ -379,7 +379,7 @@ class SyncPlanned(NamedTuple):
     sid: int
     mode: str  # DIFF | TRUNC | SNAP
     # same | behind | in-log | ahead | unknown-tail | too-far-behind | other-epoch
-    # | forced
+    # | forced | promoted
     because: str
     learner_last: int  # zxid
     min_committed: int  # the leader's window of recent transactions

@@ -75,6 +75,11 @@ class Membership:
         """Whether a reconfig is proposed and not yet committed."""
         return self.last_seen.version != self.committed.version
 
+    @property
+    def new_voters(self) -> frozenset[int]:
+        """The servers that get a vote from the reconfig in flight."""
+        return self.last_seen.quorum.candidates - self.committed.quorum.candidates
+
     def propose(self, ensemble: Ensemble) -> None:
         """Record a proposed configuration, from a reconfig or from NEWLEADER."""
         self.last_seen = ensemble

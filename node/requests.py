@@ -196,6 +196,7 @@ class Requests:
     def take(self, *, leading: bool) -> None:
         """Pass on the client requests that have arrived since the last call."""
         service = self.service
+        self._propose_deferred()
         while service.requests and service.serving:
             requests = service.requests[:]
             service.requests.clear()
@@ -318,16 +319,27 @@ class Requests:
         self.tracker.advance(now_ms)  # a new session's time begins now
         if self.moved:
             self._announce_moved_sessions()
+        self._propose_deferred()
         while requests and self.peer.role is role:
-            first = role.next_zxid
             zxids_left = role.agreement.zxids_left
-            proposals = self._prepare(requests[: max(1, zxids_left)], first)
-            count = len(proposals)
-            requests = requests[count:]
+            proposals = self._prepare(requests[: max(1, zxids_left)], role.next_zxid)
+            requests = requests[len(proposals) :]
             self.perform(self.peer.handle(on.Propose(proposals), now_ms))
-            if self.peer.role is role:  # else the zxids of its epoch were used up
-                self.proposed.add(first, first + count - 1, count)
-                self.batches.append(proposals)
+            if self.peer.role is not role:
+                return  # the zxids of its epoch were used up
+            self.batches.append(proposals)
+            if not role.agreement.deferred:
+                self._report_proposed(proposals)
+
+    def _propose_deferred(self) -> None:
+        """Propose the writes that had to wait for a reconfig, if that is over."""
+        role = self.peer.role
+        if isinstance(role, Leader) and (proposals := role.agreement.take_deferred()):
+            self._submit(on.Propose(proposals))
+            self._report_proposed(proposals)
+
+    def _report_proposed(self, proposals: Sequence[Proposal]) -> None:
+        self.proposed.add(proposals[0].zxid, proposals[-1].zxid, len(proposals))
 
     def _prepare(self, requests: Sequence[Request], first: int) -> list[Proposal]:
         """Turn writes into transactions from zxid `first`; stop after a reconfig."""

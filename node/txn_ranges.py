@@ -71,8 +71,10 @@ class ProposedRange(TxnRange):
     def take(self) -> TxnsProposed:
         """Return the event for this range, and start a new one."""
         event: TxnsProposed = super().take()
-        summaries, self.summaries = self.summaries, {}
-        changes, self.changes = self.changes, {}
+        summaries, changes = self.summaries, self.changes
+        # Later writes are waiting for a reconfig.
+        self.summaries = {z: item for z, item in summaries.items() if z > event.last}
+        self.changes = {z: item for z, item in changes.items() if z > event.last}
         zxids = range(event.first, event.last + 1)
         if all(zxid in changes for zxid in zxids):
             event = event._replace(changes=tuple(changes[zxid] for zxid in zxids))

@@ -22,6 +22,10 @@ def server_departures(*, has_student_rules: bool) -> AbstractContextManager[None
                 Departure.ENDS_EXCHANGES.applies, limits_answers=limits_answers
             ),
             earlier_server.finishes_promotions(Departure.FINISHES_PROMOTIONS.applies),
+            earlier_server.admits_new_voters(Departure.ADMITS_NEW_VOTERS.applies),
+            earlier_server.leaves_deposed_leader(Departure.LEAVES_DEPOSED.applies),
+            earlier_server.defers_writes(Departure.DEFERS_WRITES.applies),
+            earlier_server.activates_before_logging(Departure.ACTIVATES_FIRST.applies),
             earlier_server.counts_demoted_followers(Departure.COUNTS_DEMOTED.applies),
         ]
     )

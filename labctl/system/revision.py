@@ -36,6 +36,10 @@ class Departure(Enum):
 
     QUIETS_OBSERVERS = 4, "An observer answered a worse vote, as a candidate does."
     ENDS_EXCHANGES = 4, "A server answered a voter any number of times."
+    ADMITS_NEW_VOTERS = 4, "A new leader refused a new voter with a longer log."
+    LEAVES_DEPOSED = 4, "A learner stayed with a new leader that had lost its vote."
+    DEFERS_WRITES = 4, "Writes were proposed behind a reconfig that adds voters."
+    ACTIVATES_FIRST = 4, "A learner logged proposals before it activated their config."
     FINISHES_PROMOTIONS = 4, "A new leader did not count an observer being promoted."
     COUNTS_DEMOTED = 4, "A reconfig that needed a newly demoted server was refused."
 

@@ -41,9 +41,10 @@ class Agreement:
         self.membership = membership
         self.history = history
         self.learners = learners
-        self.last_zxid = 0  # the last zxid assigned in this epoch
+        self.last_zxid = 0  # the last zxid proposed in this epoch
         self.own_acked_zxid = -1  # the last zxid that is durable on our disk
         self.outstanding: deque[Proposal] = deque()  # proposed, not yet committed
+        self.deferred: list[Proposal] = []  # to propose after the reconfig in flight
         self.pending_syncs: deque[tuple[int, int]] = deque()  # (zxid, link)
         self.followers: tuple[int, ...] = ()  # links that get proposals and commits
         self.observers: tuple[int, ...] = ()  # links that get informs
@@ -67,9 +68,14 @@ class Agreement:
         self.last_zxid = self.own_acked_zxid = zxid
 
     @property
+    def assigned_zxid(self) -> int:
+        """The last zxid that a transaction carries, whether proposed or deferred."""
+        return self.last_zxid + len(self.deferred)
+
+    @property
     def zxids_left(self) -> int:
         """How many more transactions this epoch can have (ZOOKEEPER-1277)."""
-        return COUNTER_MAX - 1 - counter_of(self.last_zxid)
+        return COUNTER_MAX - 1 - counter_of(self.assigned_zxid)
 
     def propose(self, proposals: Sequence[Proposal]) -> list[do.Effect]:
         """Send transactions to every follower and append them to our own log.
@@ -77,6 +83,9 @@ class Agreement:
         The PROPOSAL is sent before the `Fsync`, so that the followers' disks work in
         parallel with ours. Only our own ACK waits for the `Fsync`.
         """
+        if self._is_adding_voters():
+            self.deferred += proposals
+            return []
         first, last = proposals[0].zxid, proposals[-1].zxid
         if (first, last) != (self.last_zxid + 1, self.last_zxid + len(proposals)):
             raise AssertionError(f"{first:#x} to {last:#x} after {self.last_zxid:#x}")
@@ -89,6 +98,23 @@ class Agreement:
             do.FSYNC,
             do.OwnAck(last),
         ]
+
+    def take_deferred(self) -> list[Proposal]:
+        """Return the transactions that waited for a reconfig, once that is active."""
+        if not self.deferred or self._is_adding_voters():
+            return []
+        deferred, self.deferred = self.deferred, []
+        return deferred
+
+    def _is_adding_voters(self) -> bool:
+        """Return whether the last proposal adds voters, so that others must wait.
+
+        A new voter cannot be elected before it activates the reconfig. So until then,
+        it must not log a write that could be committed without the old voters.
+        """
+        membership = self.membership
+        is_reconfig = self.last_zxid == membership.last_seen.version
+        return is_reconfig and bool(membership.new_voters)
 
     def on_own_ack(self, zxid: int) -> list[do.Effect]:
         """Record that our own log is durable up to this zxid."""
@@ -110,9 +136,9 @@ class Agreement:
 
     def sync(self, link: int) -> list[do.Effect]:
         """Answer a client's `sync` once everything proposed before it is committed."""
-        if not self.outstanding:
+        if not self.outstanding and not self.deferred:
             return [_sync_reply(link)]
-        self.pending_syncs.append((self.outstanding[-1].zxid, link))
+        self.pending_syncs.append((self.assigned_zxid, link))
         return []
 
     def advance(self) -> list[do.Effect]:

@@ -96,7 +96,7 @@ class Leader:
     @property
     def next_zxid(self) -> int:
         """The zxid that the next transaction must carry."""
-        return self.agreement.last_zxid + 1
+        return self.agreement.assigned_zxid + 1
 
     @property
     def tail(self) -> tuple[Proposal, ...]:
@@ -212,8 +212,7 @@ class Leader:
         """
         if not learner.observer or self.phase is Phase.BROADCAST:
             return False
-        new_voters = self.quorum.voters - self.membership.committed.quorum.voters
-        return learner.sid in new_voters
+        return learner.sid in self.membership.new_voters
 
     # --- discovery --------------------------------------------------------
 
@@ -314,7 +313,11 @@ class Leader:
             self.sid, self.history.last_zxid, self.history.current_epoch
         )
         their_vote = rules.Vote(self.sid, packet.zxid, current_epoch)
-        if self.phase is Phase.DISCOVERY and rules.vote_beats(their_vote, our_vote):
+        if (
+            self.phase is Phase.DISCOVERY
+            and rules.vote_beats(their_vote, our_vote)
+            and not self._may_be_ahead(learner)
+        ):
             raise ProtocolViolation(
                 f"Follower is ahead of the leader, leader summary:"
                 f" {our_vote.peer_epoch} (current epoch), {our_vote.zxid} (last zxid)"
@@ -325,6 +328,15 @@ class Leader:
         if current_epoch != -1 and self._counts(learner):
             self.epoch_acked.add(learner.sid)
         return effects + self._start_synchronization()
+
+    def _may_be_ahead(self, learner: LearnerHandler) -> bool:
+        """Return whether a learner is a new voter with nothing beyond its reconfig.
+
+        That learner cannot be elected in our place, and need not be: up to the
+        reconfig, every committed write is on a majority of the old voters.
+        """
+        is_new_voter = learner.sid in self.membership.new_voters
+        return is_new_voter and learner.last_zxid <= self.membership.last_seen.version
 
     def _start_synchronization(self) -> list[do.Effect]:
         """Start synchronization once a quorum has acknowledged the epoch.
@@ -352,6 +364,7 @@ class Leader:
 
     def _synchronize(self, learner: LearnerHandler) -> list[do.Effect]:
         """Send a learner our history; after NEWLEADER it gets new proposals too."""
+        learner.is_promoted = self._is_being_promoted(learner)
         if log_request := request_log_read(
             learner, self.history, self.agreement.own_acked_zxid
         ):

@@ -12,6 +12,7 @@ and acknowledges nothing.  The packets: docs/design/protocol/zab.md.
 
 from collections import deque
 from collections.abc import Sequence
+from itertools import chain
 
 from node import rules
 from node.broadcast import effects as do
@@ -274,7 +275,9 @@ class Learner:
     def _collect(self, proposals: Sequence[Proposal]) -> list[do.Effect]:
         """Buffer proposals before NEWLEADER; after it, log them as in broadcast."""
         if self.acked_newleader:
-            return self._log(proposals)
+            check_order(proposals, self._last_zxid())  # before anything changes
+            effects = self.config.on_proposals(chain(self.pending, proposals))
+            return effects + self._log(proposals)
         self._check_order(proposals)
         self.unlogged_bytes += sum(len(entry) for _, entry in proposals)
         if self.unlogged_bytes > SYNC_BYTES_MAX:
@@ -409,11 +412,13 @@ class Learner:
 
     def _check_order(self, proposals: Sequence[Proposal]) -> int:
         """Check that proposals continue our log; return the last one's zxid."""
-        base_zxid = self.history.last_zxid if self.tree_zxid == -1 else self.tree_zxid
-        self.last_received_zxid = check_order(
-            proposals, self.last_received_zxid or base_zxid
-        )
+        self.last_received_zxid = check_order(proposals, self._last_zxid())
         return self.last_received_zxid
+
+    def _last_zxid(self) -> int:
+        """Return the zxid that the next proposal must follow."""
+        base_zxid = self.history.last_zxid if self.tree_zxid == -1 else self.tree_zxid
+        return self.last_received_zxid or base_zxid
 
     def _receive_control_packet(self, batch: Batch) -> list[do.Effect]:
         """Handle broadcast-phase packets other than proposals and commits."""

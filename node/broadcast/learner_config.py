@@ -3,7 +3,11 @@
 from collections.abc import Iterable
 
 from node.broadcast import effects as do
-from node.broadcast.reconfig import record_config, record_reconfigs
+from node.broadcast.reconfig import (
+    keeps_vote_and_address,
+    record_config,
+    record_reconfigs,
+)
 from node.membership import Membership, new_config
 from node.quorum import Ensemble, read_ensemble
 from node.wire.errors import ProtocolViolation
@@ -23,6 +27,7 @@ class LearnerConfig:
         self.leader = leader
         self.observer = observer
         self.received: Ensemble | None = None  # with NEWLEADER; in force by UPTODATE
+        self.reason_to_leave = ""  # at UPTODATE, because of that configuration
 
     @property
     def version(self) -> int:
@@ -44,22 +49,34 @@ class LearnerConfig:
             effects = record_config(self.membership, config, committed=False)
         return effects + record_reconfigs(self.membership, unlogged_proposals)
 
+    def on_proposals(self, pending: Iterable[Proposal]) -> list[do.Effect]:
+        """Activate NEWLEADER's config before we log a proposal made under it."""
+        return self._activate_received(pending)
+
     def on_up_to_date(
         self, pending: Iterable[Proposal], serve_effect: do.Effect
     ) -> list[do.Effect]:
-        """Activate NEWLEADER's config on UPTODATE, unless it changes our role.
+        """Activate NEWLEADER's config on UPTODATE; serve unless a role changes."""
+        effects = self._activate_received(pending)
+        if self.reason_to_leave:
+            return [*effects, do.Abandon(self.reason_to_leave)]
+        return [*effects, serve_effect]
+
+    def _activate_received(self, pending: Iterable[Proposal]) -> list[do.Effect]:
+        """Activate NEWLEADER's config, now that the leader is known to serve.
 
         A Java leader may send an uncommitted config, which waits for its commit.
         """
         config = self.received
         if config is None or config.version <= self.version:
-            return [serve_effect]
+            return []
         if any(zxid == config.version for zxid, _ in pending):
-            return [serve_effect]
-        effects = record_config(self.membership, config, committed=True)
+            return []
         if self._changes_role(config):
-            return [*effects, do.Abandon("role changed")]
-        return [*effects, serve_effect]
+            self.reason_to_leave = "role changed"
+        elif self._deposes_leader(config):
+            self.reason_to_leave = "handed over"
+        return record_config(self.membership, config, committed=True)
 
     def activate(
         self, entry: bytes, designated_sid: int, effects: list[do.Effect]
@@ -74,6 +91,16 @@ class LearnerConfig:
         if designated_sid != self.leader:
             return [*effects, do.Abandon("handed over", designated_sid)]
         return effects
+
+    def _deposes_leader(self, config: Ensemble) -> bool:
+        """Whether our leader has finished a reconfig that ends its leadership.
+
+        A Java leader then commits nothing, and stays until its followers leave.
+        """
+        old = self.membership.committed
+        return config.reconfigured and not keeps_vote_and_address(
+            self.leader, old, config
+        )
 
     def _changes_role(self, config: Ensemble) -> bool:
         """Whether we must reconnect in a different role.

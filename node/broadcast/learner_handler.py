@@ -48,6 +48,7 @@ class LearnerHandler:
         "acked",
         "claim_half_tick",
         "deadline",
+        "is_promoted",
         "last_packet_half_tick",
         "last_zxid",
         "link",
@@ -70,6 +71,7 @@ class LearnerHandler:
         self.stage = Stage.CONNECTED
         self.sid: int = UNKNOWN_SID
         self.observer = False
+        self.is_promoted = False  # an observer whose ACK of NEWLEADER counts
         self.accepted_epoch = 0
         self.last_zxid = 0
         # Transactions read from our log, starting at the learner's last zxid.

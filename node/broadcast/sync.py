@@ -61,7 +61,11 @@ def sync_learner(
     made during the transfer. For a SNAP, `final_packets` is therefore deferred: see
     `finish_snap`.
     """
-    plan = plan_sync(learner.last_zxid, history, learner.txns_from_log)
+    if learner.is_promoted:
+        # With syncEnabled=false, Java's observer logs nothing. It does save a tree.
+        plan = SyncPlan("SNAP", "promoted")
+    else:
+        plan = plan_sync(learner.last_zxid, history, learner.txns_from_log)
     learner.txns_from_log = ()
     learner.synced_zxid = history.committed_zxid
     sync_mode_effects = _announce_sync_mode(plan, learner, history)

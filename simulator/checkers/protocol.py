@@ -32,6 +32,7 @@ from node.wire.notification import Notification, PeerState
 from node.wire.quorum import Batch, PacketType, unpack_touches
 from node.zxid import counter_of, epoch_of
 from simulator.checkers.coverage import Coverage
+from simulator.checkers.exchanges import VoteExchanges
 from simulator.checkers.history import AgreedHistory
 from simulator.checkers.lock import Lock
 from simulator.checkers.model import difference, fingerprint
@@ -84,6 +85,7 @@ class Checker:
         self.lock = Lock(self.agreed_history.model)
         self.coverage = Coverage()
         self.spec = SpecChecker(voters, groups)
+        self.exchanges = VoteExchanges()
         self.proposed: dict[int, bytes] = {}
         self.leaders: dict[int, int] = {}  # epoch -> the sid of its leader
         self.epoch_starts: dict[int, int] = {}  # epoch -> its leader's last zxid
@@ -101,6 +103,7 @@ class Checker:
     def on_event(self, host: CheckedServer, record: Record) -> None:
         """Check an event that a server has published."""
         self.spec.feed(record)
+        self.exchanges.feed(record)
         match record.event:
             case ElectionDecided() as event:
                 self._check_decision(host, event)
@@ -267,6 +270,9 @@ class Checker:
         if not peer.serving:
             self.serving_periods.pop(host.sid, None)
             return
+        if isinstance(peer.role, Leader):  # decided, although not yet sent
+            for zxid, entry in peer.role.agreement.deferred:
+                self._check_proposal(host, zxid, entry)
         period = self.serving_periods.get(host.sid)
         period_key = host.incarnation, peer.history.current_epoch
         if period is None or (period.incarnation, period.epoch) != period_key:

@@ -55,6 +55,7 @@ class SpecChecker:
         self.committed: dict[int, tuple[int, int]] = {}  # epoch -> (sid, last)
         self.saved_epochs: set[tuple[int, int]] = set()  # (sid, epoch)
         self.ended: set[int] = set()  # epochs whose leader ended in an orderly way
+        self.added_at: dict[int, int] = {}  # sid -> the reconfig that gave it a vote
         self.event_count = 0
 
     def lacks_quorum(self, sids: Iterable[int], voters: frozenset[int]) -> bool:
@@ -160,8 +161,17 @@ class SpecChecker:
             raise Violation(f"{server} accepted {event.epoch} after {server.accepted}")
         server.accepted = event.epoch
 
+    def _on_config_proposed(self, _: Server, event: events.ConfigProposed) -> None:
+        for sid in set(event.voters) - set(event.old_voters):
+            self.added_at[sid] = max(event.version, self.added_at.get(sid, 0))
+
     def _on_epoch_acked(self, server: Server, event: events.EpochAcked) -> None:
-        """Check that no learner that acks a new epoch is ahead of the leader."""
+        """Check that no learner that acks a new epoch is ahead of the leader.
+
+        A log that ends before its server had a vote has no say.
+        """
+        if event.last_zxid <= self.added_at.get(event.sid, -1):
+            return
         own = server.current, server.durable_zxid
         if server.phase == "discovery" and (event.current_epoch, event.last_zxid) > own:
             raise Violation(
@@ -263,6 +273,7 @@ _RULES: dict[type[Any], Any] = {
     events.ElectionStarted: SpecChecker._check_vote,
     events.PhaseChanged: SpecChecker._on_phase_changed,
     events.EpochAccepted: SpecChecker._on_epoch_accepted,
+    events.ConfigProposed: SpecChecker._on_config_proposed,
     events.EpochAcked: SpecChecker._on_epoch_acked,
     events.EpochSaved: SpecChecker._check_saved_epoch,
     events.SyncReceived: SpecChecker._on_sync_received,

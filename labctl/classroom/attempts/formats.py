@@ -18,7 +18,7 @@ from labctl.classroom.journal import KNOWN_EVENTS, CommandGiven
 from labctl.events.lab_events import is_outside
 from labctl.runtimes.sim_script import EXPIRY_MARKER
 from labctl.system import revision
-from node.events import EVENTS, Record
+from node.events import EVENTS, Record, SyncPlanned
 
 _PARTNERS = "Partners"
 _COPY = "ExerciseCopy"  # an older grader would not notice that its own file differs
@@ -30,9 +30,14 @@ def _has_input(line: str, event: object) -> bool:
     return isinstance(event, CommandGiven) and event.line == line
 
 
+def _is_sync_for_promotion(event: object) -> bool:
+    return isinstance(event, SyncPlanned) and event.because == "promoted"
+
+
 # New meanings of old fields, which no list of fields can notice.
 _MEANINGS: dict[str, Callable[[object], bool]] = {
     "OutsideAction": is_outside,
+    "SyncForPromotion": _is_sync_for_promotion,
     "ExpiryMarker": partial(_has_input, EXPIRY_MARKER),
     **{
         f"Revision{number}Marker": partial(_has_input, marker)

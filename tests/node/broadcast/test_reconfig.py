@@ -1,5 +1,7 @@
 """Tests a reconfig in progress, on the leader and on a learner."""
 
+from contextlib import nullcontext
+
 import pytest
 
 from node.broadcast import effects as do
@@ -15,7 +17,7 @@ from node.wire.quorum import Batch, LearnerInfo, PacketType, pack_learner_info
 from node.wire.txn import Proposal
 from node.zxid import make_zxid
 from tests.node.broadcast.following import UPSTREAM
-from tests.node.broadcast.leading import LIMITS, LeaderHarness, packets, sent
+from tests.node.broadcast.leading import ENTRY, LIMITS, LeaderHarness, packets, sent
 from tests.node.test_membership import ensemble, reconfig
 from tests.support.effects import events, of
 
@@ -97,7 +99,7 @@ def test_a_reconfig_is_committed_alone_even_if_one_ack_covers_its_neighbours() -
     harness.serve(2, 3, 4)
     before = harness.propose(2)
     reconfig_zxid = harness.leader.next_zxid
-    harness.change(1, 2, 3, 4)
+    harness.change(1, 2, 3, observers=(4,))
     (after,) = harness.propose()
     harness.leader.handle(do.OwnAck(after))
     effects = harness.ack(4, after) + harness.ack(2, after)
@@ -108,6 +110,39 @@ def test_a_reconfig_is_committed_alone_even_if_one_ack_covers_its_neighbours() -
     ]
     batches = [[zxid for zxid, _ in each.proposals] for each in of(do.Deliver, effects)]
     assert batches == [before, [reconfig_zxid], [after]]
+
+
+def test_writes_and_syncs_wait_behind_a_reconfig_that_adds_a_voter() -> None:
+    harness = ReconfigLeader()
+    leader = harness.leader
+    harness.serve(2, 3, 4)
+    zxid = leader.next_zxid
+    harness.change(1, 2, 3, 4)
+    write = Proposal(zxid + 1, ENTRY)
+    assert leader.handle(on.Propose([write])) == []
+    assert leader.handle(on.SyncRequested(2)) == []
+    assert (leader.next_zxid, leader.agreement.take_deferred()) == (zxid + 2, [])
+    effects = [effect for sid in (2, 3, 4) for effect in harness.ack(sid, zxid)]
+    assert sent(effects, 2) == [("COMMITANDACTIVATE", zxid)]
+    assert leader.handle(on.SyncRequested(2)) == []
+    assert leader.agreement.take_deferred() == [write]
+    assert sent(leader.handle(on.Propose([write])), 4) == [("PROPOSAL", write.zxid)]
+
+
+@pytest.mark.parametrize(
+    ("sid", "counter", "is_refused"), [(4, 5, False), (4, 6, True), (2, 5, True)]
+)
+def test_only_a_new_voter_may_be_ahead_and_only_up_to_its_reconfig(
+    sid, counter, is_refused
+) -> None:
+    harness = ReconfigLeader()
+    harness.membership.propose(ensemble(1, 2, 3, 4, version=make_zxid(1, 5)))
+    harness.add_learner(2)
+    harness.add_learner(4)
+    refusal = pytest.raises(ProtocolViolation, match="ahead of the leader")
+    with refusal if is_refused else nullcontext():
+        harness.receive(sid, PacketType.ACKEPOCH, make_zxid(1, counter), bytes(4))
+    assert (sid in harness.leader.epoch_acked) is not is_refused
 
 
 def test_learner_joining_during_a_reconfig_gets_the_committed_config() -> None:
@@ -175,6 +210,21 @@ def test_follower_saves_a_reconfig_before_acking_it() -> None:
     assert harness.membership.committed.version == zxid
     assert not of(do.Abandon, commit_effects)
     assert of(do.Deliver, commit_effects)
+
+
+def test_follower_activates_newleaders_config_before_logging_a_later_write() -> None:
+    harness = ReconfigLearner()
+    config = ensemble(2, 3, 4, observers=(1,), version=2)
+    harness.receive(PacketType.NEWLEADER, make_zxid(1, 0), config.config.encode())
+    effects = harness.receive(PacketType.PROPOSAL, make_zxid(1, 1), ENTRY)
+    assert effects[0].committed.version == 2
+    assert harness.receive(PacketType.UPTODATE, -1)[-1] == do.Abandon("role changed")
+
+
+def test_follower_leaves_a_new_leader_that_has_finished_its_own_demotion() -> None:
+    effects = ReconfigLearner().serve(ensemble(1, 2, observers=(3,), version=2))
+    assert of(do.Abandon, effects) == [do.Abandon("handed over")]
+    assert not of(do.Serve, effects)
 
 
 def test_follower_switches_to_the_designated_leader() -> None:

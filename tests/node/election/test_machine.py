@@ -462,3 +462,19 @@ def test_followers_decision_and_our_own_vote_make_a_quorum() -> None:
     machine.handle(received_from(2, Notification(FOLLOWING, 1, LAST_ZXID, 1, 1)))
     machine.handle(FINALIZE_TIMER)
     assert machine.state is LEADING
+
+
+def test_observer_does_not_correct_a_worse_vote() -> None:
+    observer = started(4, observers=(4,))
+    observer.handle(received_from(3, vote_for(3)))
+    assert recipients(observer.handle(received_from(1, vote_for(1)))) == []
+
+
+@pytest.mark.parametrize(
+    ("sender", "round_"), [(1, 1), (1, 0), (4, 1)], ids=["worse", "older", "observer"]
+)
+def test_one_answer_is_left_out_of_a_long_exchange(sender, round_) -> None:
+    machine = started(3, observers=(4,))
+    vote = received_from(sender, vote_for(1, round_=round_))
+    answers = [recipients(machine.handle(vote)) for _ in range(52)]
+    assert answers == [[sender]] * 50 + [[], [sender]]
