@@ -40,7 +40,6 @@ from simulator.host import Host, HostWorld, server_spec
 from simulator.network import Channel, ConnectionClosed, FrameDecoder
 
 TIMEOUTS_MS = (1200, 2400, 6000)
-TURNS_PER_RECONFIG = 60  # of an operator's turns, on average
 VOTERS_MIN = 2
 SHARED_PATHS = tuple(f"/k{number}" for number in range(6))
 DATA_SIZES = (8, 8, 40, 40, 700)  # of data: some records must span sectors
@@ -73,6 +72,7 @@ class Client:
         self.reply_checker = ReplyChecker(world.checker.agreed_history)
         self.state = DOWN
         self.connection_number = 0  # data of older connections is ignored
+        self.hosts = list(world.hosts.values())  # those that it may connect to
         self.host: Host
         self.out: Channel
         self.resume_request: ResumeRequest
@@ -93,9 +93,9 @@ class Client:
     # --- the connection -------------------------------------------------------------
 
     def connect(self) -> None:
-        """Connect to any server."""
+        """Connect to any of its servers."""
         if self.state == DOWN and not self.stays_disconnected:
-            self._connect_to(self.rng.choice(list(self.world.hosts.values())))
+            self._connect_to(self.rng.choice(self.hosts))
 
     def move(self, host: Host) -> None:
         """Disconnect cleanly and connect to that server."""
@@ -458,10 +458,11 @@ class ReconfigClient(Client):
     """
 
     is_superuser = True
+    turns_per_reconfig = 60  # on average
 
     def _send_request(self) -> None:
         rng = self.rng
-        if rng.randrange(TURNS_PER_RECONFIG):
+        if rng.randrange(self.turns_per_reconfig):
             return
         sids = sorted(self.world.hosts)
         voters = rng.sample(sids, rng.randint(VOTERS_MIN, len(sids)))

@@ -11,10 +11,13 @@ from random import Random
 from typing import NamedTuple
 
 from simulator.host import FSYNC_FAILURE, KILL, POWER_CUT, Host
+from simulator.network import Links
 from simulator.world import World
 
 # These are reported when the process dies, not when they are planned.
 CRASH_KINDS = (KILL, POWER_CUT, "ambush", FSYNC_FAILURE)
+LASTING_KINDS = (KILL, POWER_CUT, "ambush", "pause", "slow", "partition", "partition")
+DISK_DELAYS_MS = (30, 200, 1000)
 
 TRIGGER_EVENTS = (  # events that can start a crash countdown
     "EpochAccepted",
@@ -69,20 +72,51 @@ class Faults:
         for fault in plan:
             world.later(fault.at_ms, self._inject, fault)
 
-    def heal(self) -> None:
-        """End all faults permanently, and start the servers that are down."""
+    def repair(self, sids: frozenset[int]) -> None:
+        """Repair these servers and the links among them; all other faults stay."""
         world = self.world
         world.faults_over = True
-        world.report("peace")
-        world.network.heal()
-        for host in world.hosts.values():
-            host.resume()
-            host.disk.failing_syncs = 0
-            host.slow()
-            host.stall_disk(0)
+        world.kept_down = world.hosts.keys() - sids
+        world.network.heal(world.kept_down)
+        for sid in sorted(sids):
+            host = world.hosts[sid]
             host.crash_countdown = -1
             host.crash_trigger = None
+            host.disk.failing_syncs = 0
+            host.resume()
+            host.slow()
+            host.stall_disk(0)
         world.boot_all()
+
+    def add_lasting_fault(self, host: Host, rng: Random) -> None:
+        """Add a fault that lasts until this server is repaired."""
+        world = self.world
+        kind = rng.choice(LASTING_KINDS)
+        if kind in (KILL, POWER_CUT):
+            world.end(host, kind)
+        elif kind == "ambush":
+            self._set_crash_trigger(host, rng)
+        elif kind == "pause":
+            host.pause()
+        elif kind == "slow":
+            host.slow(rng.choice(DISK_DELAYS_MS))
+        else:
+            others = [sid for sid in world.hosts if sid != host.sid]
+            peers = rng.sample(others, rng.randint(1, len(others)))
+            world.network.cut_links(_draw_cut({host.sid}, peers, rng))
+        if kind not in CRASH_KINDS:
+            world.report(kind, host.sid)
+
+    def _undo_later(
+        self, after_ms: int, undo: Callable[..., None], *args: object
+    ) -> None:
+        """End a fault later, unless `repair` has decided its fate by then."""
+
+        def end_fault() -> None:
+            if not self.world.faults_over:
+                undo(*args)
+
+        self.world.later(after_ms, end_fault)
 
     def _inject(self, fault: PlannedFault) -> None:
         if self.world.faults_over:
@@ -124,15 +158,12 @@ class Faults:
         if rng.random() < 0.6 and len(sids) > 1:
             isolated_sids |= set(rng.sample(sids, rng.randint(1, len(sids) // 2)))
         rest = [sid for sid in sids if sid not in isolated_sids]
-        pairs = [(sender, receiver) for sender in isolated_sids for receiver in rest]
-        if not pairs:
+        if not rest:
             return False
-        direction = rng.choice(("both", "out", "in"))
-        inbound = [(receiver, sender) for sender, receiver in pairs]
-        cut = {"both": pairs + inbound, "out": pairs, "in": inbound}[direction]
+        cut = _draw_cut(isolated_sids, rest, rng)
         network = self.world.network
         network.cut_links(cut)
-        self.world.later(rng.randint(300, 4000), network.restore_links, cut)
+        self._undo_later(rng.randint(300, 4000), network.restore_links, cut)
         return True
 
     def _inject_reset(self, host: Host, rng: Random) -> bool:
@@ -141,12 +172,12 @@ class Faults:
     def _inject_delay(self, _host: Host, rng: Random) -> bool:
         network = self.world.network
         network.slow(rng.choice((20, 80, 300)), rng.choice((0.0, 0.1, 0.4)))
-        self.world.later(rng.randint(500, 4000), network.slow, 2)
+        self._undo_later(rng.randint(500, 4000), network.slow, 2)
         return True
 
     def _inject_pause(self, host: Host, rng: Random) -> bool:
         host.pause()
-        self.world.later(rng.randint(200, 4000), host.resume)
+        self._undo_later(rng.randint(200, 4000), host.resume)
         return host.up
 
     def _inject_skew(self, host: Host, rng: Random) -> bool:
@@ -158,8 +189,8 @@ class Faults:
         return host.up
 
     def _slow_down_disk(self, host: Host, rng: Random) -> bool:
-        host.slow(rng.choice((30, 200, 1000)))
-        self.world.later(rng.randint(500, 3000), host.slow)
+        host.slow(rng.choice(DISK_DELAYS_MS))
+        self._undo_later(rng.randint(500, 3000), host.slow)
         return True
 
     def _disrupt_client(self, host: Host, rng: Random) -> bool:
@@ -173,8 +204,15 @@ class Faults:
         cut = pairs if rng.random() < 0.5 else pairs[: rng.randint(1, 2)]
         self.world.network.cut_links(cut)
         outage_ms = rng.randint(300, 4000)
-        self.world.later(outage_ms, self.world.network.restore_links, cut)
+        self._undo_later(outage_ms, self.world.network.restore_links, cut)
         return True
+
+
+def _draw_cut(sids: set[int], peers: list[int], rng: Random) -> Links:
+    """Return the links between these servers and their peers, one way or both."""
+    outbound = [(sid, peer) for sid in sids for peer in peers]
+    inbound = [(peer, sid) for sid, peer in outbound]
+    return rng.choice((outbound + inbound, outbound, inbound))
 
 
 _INJECTORS: Mapping[str, Callable[[Faults, Host, Random], bool]] = {

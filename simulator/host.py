@@ -79,6 +79,16 @@ class Host(ABC):
         """Return the disks of all servers, by sid."""
         return {sid: host.disk for sid, host in self.world.hosts.items()}
 
+    @property
+    def is_running(self) -> bool:
+        """Whether the process is up and not paused."""
+        return self.up and self.inbox is None
+
+    @property
+    def is_writing_log(self) -> bool:
+        """Whether a write to the log is under way."""
+        return self.up and self.workers[0].job is not None
+
     # --- process ----------------------------------------------------------------
 
     def open_store(self, config: Config, owner: Any) -> Store:

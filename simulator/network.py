@@ -7,7 +7,7 @@ a server's address is its id, and a client's is negative.
 """
 
 from collections import Counter, deque
-from collections.abc import Callable
+from collections.abc import Callable, Set
 from dataclasses import dataclass, field
 from random import Random
 from typing import Any, NamedTuple
@@ -51,9 +51,15 @@ class Network:
         self.delay_max_ms = delay_max_ms
         self.loss_probability = loss_probability
 
-    def heal(self) -> None:
-        """End all cuts and delays."""
+    def heal(self, excluded: Set[int] = frozenset()) -> None:
+        """End all delays and cuts, but for the cuts at an `excluded` server."""
+        lasting = [link for link in self.cuts if not excluded.isdisjoint(link)]
+        self._clear()
+        self.cut_links(lasting)
+
+    def _clear(self) -> None:
         self.cuts.clear()
+        self.held_links.clear()
         self.slow(NORMAL_DELAY_MS)
 
     def cut(self, sender: int, receiver: int) -> bool:

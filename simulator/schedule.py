@@ -1,11 +1,4 @@
-"""Runs one random schedule: clients under faults, then a recovery period.
-
-The recovery period has no new faults. Within 30 simulated seconds a probe write must be
-acknowledged, by a bare quorum if faults were random. Then, with all servers up, there
-must be one leader, every server in sync with it, and the sessions of dead clients
-expired. If a server cannot join because it accepted a newer epoch, the leader is killed
-to force a new epoch, as an operator would do.
-"""
+"""Runs one random schedule: clients under faults, then the checks of liveness."""
 
 from collections.abc import Iterable
 from errno import ENOSPC
@@ -16,14 +9,16 @@ from simulator.checkers.violation import Violation
 from simulator.clients import Client, ReconfigClient
 from simulator.contender import LockContender
 from simulator.drills.play import DrillRunner
+from simulator.drills.steps import send_writes
 from simulator.faults import Faults, PlannedFault, draw_plan
-from simulator.host import KILL
+from simulator.liveness import RECOVERY_MS, Liveness
+from simulator.network import NORMAL_DELAY_MS
 from simulator.successor import Successor
 from simulator.world import World
 
 FAULT_PHASE_MS = 7_500
-RECOVERY_MS = 30_000
-POLL_MS = 200
+INTERRUPTED_RECONFIGS = 6
+INTERRUPTION_DELAYS_MS = (0, 2, 5, 10, 20, 30)  # after the proposal
 CONTENDER_COUNT = 2
 SUCCESSOR_PROBABILITY = 0.2
 FaultKinds = Iterable[str] | None
@@ -60,10 +55,13 @@ def play(
     broken = ""
     try:
         _run_with_faults(world, rng, rare_requests=bias_rng is not None)
-        if kinds is None and not drill and not world.scenario.reconfiguring:
-            _leave_bare_quorum(world)
-        faults.heal()
-        _run_recovery(world)
+        liveness = Liveness(world, faults, adds_faults=kinds is None)
+        liveness.check()
+        if world.scenario.reconfiguring:
+            _interrupt_reconfigs(world, rng, liveness)
+        for host in world.hosts.values():
+            host.server.publish_txn_ranges()
+        world.checker.finish(world.hosts.values())
     except Violation as violation:
         broken = str(violation)
     except Exception as error:
@@ -125,6 +123,36 @@ def _run_with_faults(world: World, rng: Random, *, rare_requests: bool) -> None:
     world.run(FAULT_PHASE_MS)
 
 
+def _interrupt_reconfigs(world: World, rng: Random, liveness: Liveness) -> None:
+    """Check liveness again, each time from the middle of a change of voters.
+
+    A reconfig takes milliseconds, so the fault phase hardly ever ends in one.
+    """
+    operator = ReconfigClient(world, -91, rng)
+    operator.turns_per_reconfig = operator.in_flight_max = 1
+    world.clients.append(operator)
+    for _ in range(INTERRUPTED_RECONFIGS):
+        operator.busy = True
+        operator.disconnect()  # it resumes its requests after reconnecting
+        end_ms = world.now_ms + RECOVERY_MS
+        while not _is_changing_voters(world):
+            if world.now_ms > end_ms:
+                raise Violation("Progress: a healthy ensemble accepts no reconfig")
+            world.run(1)
+        world.network.slow(rng.choice((NORMAL_DELAY_MS, 20)))
+        for _ in range(rng.choice(INTERRUPTION_DELAYS_MS)):
+            send_writes(rng.choice(world.clients[:3]), rng, 1)
+            world.run(1)
+        liveness.check()
+
+
+def _is_changing_voters(world: World) -> bool:
+    leader = world.leader()
+    if leader is None or leader.config.next_ensemble is None:
+        return False
+    return leader.config.next_ensemble.quorum.voters != set(leader.config.voters)
+
+
 def _add_successors(world: World) -> None:
     """In some schedules, add two clients that compete for one ephemeral znode."""
     rng = Random(f"successors {world.seed}")
@@ -134,65 +162,3 @@ def _add_successors(world: World) -> None:
         successor = Successor(world, number, Random(rng.random()))
         world.clients.append(successor)
         world.later(rng.randint(0, 500), successor.connect)
-
-
-def _leave_bare_quorum(world: World) -> None:
-    """Stop as many voters as possible while leaving a quorum."""
-    voters = sorted(world.voters)
-    Random(f"quorum {world.seed}").shuffle(voters)
-    for sid in voters:
-        remaining_voters = world.voters - world.kept_down - {sid}
-        if not world.checker.spec.lacks_quorum(remaining_voters, world.voters):
-            world.kept_down.add(sid)
-            world.kill(world.hosts[sid])
-            world.report("kept-down", sid)
-
-
-def _run_recovery(world: World) -> None:
-    """Check that service returns after the faults, and that no write is lost."""
-    for client in world.clients:
-        client.busy = False
-        client.reconnect()
-    probe = Client(world, -100, Random(world.seed))
-    probe.busy = False
-    probe.connect()
-    attempts = 0
-    end_ms = world.now_ms + RECOVERY_MS
-    while world.now_ms < end_ms:
-        world.run(POLL_MS)
-        if probe.state == "open" and not (probe.pending or probe.acked):
-            attempts += 1  # the last one may have been lost with its connection
-            probe.create(f"/probe{attempts}", b"peace")
-        if probe.acked and world.kept_down:
-            world.kept_down.clear()
-            world.boot_all()
-        if probe.acked and world.converged() and not _abandoned_sessions(world, probe):
-            break
-        leader = world.leader()
-        if probe.acked and leader is not None and world.locked_out_hosts():
-            world.crash_and_restart(leader, KILL)
-    else:
-        raise Violation(_liveness_failure(world, probe))
-    for host in world.hosts.values():
-        host.server.publish_txn_ranges()
-    world.checker.finish(world.hosts.values())
-
-
-def _abandoned_sessions(world: World, probe: Client) -> set[int]:
-    """Return the sessions that no live client holds, which should expire."""
-    live_sessions = {client.session for client in (*world.clients, probe)}
-    return world.checker.agreed_history.model.sessions.keys() - live_sessions
-
-
-def _liveness_failure(world: World, probe: Client) -> str:
-    states = [
-        f"n{sid} {host.server.peer.state.name}/{host.server.peer.phase}"
-        if host.up
-        else f"n{sid} down"
-        for sid, host in world.hosts.items()
-    ]
-    return (
-        f"Liveness: {RECOVERY_MS // 1000} s after the last fault: {', '.join(states)};"
-        f" probe {'acked' if probe.acked else probe.state};"
-        f" {len(_abandoned_sessions(world, probe))} dead sessions"
-    )

@@ -45,7 +45,15 @@ from simulator.network import NORMAL_DELAY_MS, Channel, ConnectionClosed, Links,
 from simulator.world import TICK_MS, Scenario, World
 
 # A lab has no events for these.
-REMARK_KINDS = ("reset", "client", "repaired", "stall", "kept-down", "peace")
+REMARK_KINDS = (
+    "reset",
+    "client",
+    "repaired",
+    "stall",
+    "unrepaired",
+    "futile-winner",
+    "peace",
+)
 _SETTINGS = {"tickTime": str(TICK_MS), "syncLimit": "4", "standaloneEnabled": "false"}
 _EXIT_KINDS = {KILL: "killed", POWER_CUT: "unsynced-lost", FSYNC_FAILURE: "died"}
 
@@ -135,12 +143,14 @@ class _LabNetwork(Network):
         rng = world.network.rng
         super().__init__(world.scheduler, rng, rng.random())
         self.world = world
+        self.fault_keys: list[Hashable] = []
 
     def _inject(self, what: LinkFault, pairs: Links) -> None:
         if links := tuple(pair for pair in pairs if min(pair) > 0):
             name = set_links(self.world.lab, LinkFaultSpec(what, links))
             key = tuple(pairs) if what == Cut() else what.kind  # cuts heal in any order
             self.world.faults[key].append(name)
+            self.fault_keys.append(key)
 
     def cut_links(self, pairs: Links) -> None:
         super().cut_links(pairs)
@@ -167,12 +177,11 @@ class _LabNetwork(Network):
         lossy = [pair for pair in pairs if self.rng.random() < loss]
         self._inject(Lose("NOTIFICATION"), lossy)
 
-    def heal(self) -> None:
-        super().heal()
-        heal(
-            self.world.lab, [name for ids in self.world.faults.values() for name in ids]
-        )
-        self.world.faults.clear()
+    def _clear(self) -> None:
+        super()._clear()
+        for key in self.fault_keys:
+            while self.world.faults[key]:
+                self.world.heal_oldest(key)
 
 
 class _LabHost(Host):

@@ -37,7 +37,7 @@ def held_links(world: World, *pairs: tuple[int, int]) -> Iterator[None]:
     try:
         yield
     finally:
-        if not world.faults_over:  # which has ended all cuts already
+        if not world.faults_over:  # from then on, only a repair ends a fault
             world.network.restore_links(cut)
 
 
@@ -51,7 +51,8 @@ def links_held_from_packet(
     try:
         yield
     finally:
-        world.network.release(pairs)
+        if not world.faults_over:
+            world.network.release(pairs)
 
 
 @contextmanager
@@ -74,7 +75,7 @@ def other_voters(world: World, *hosts: Host) -> list[Host]:
 
 def is_serving(host: Host) -> bool:
     """Return whether a server runs and serves."""
-    return host.up and host.inbox is None and host.server.peer.serving
+    return host.is_running and host.server.peer.serving
 
 
 def all_serving(world: World) -> bool:
