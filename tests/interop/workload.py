@@ -8,6 +8,7 @@ from threading import Event
 from kazoo.exceptions import ConnectionLoss, NodeExistsError
 from kazoo.recipe.lock import Lock
 
+from tests.support.floods import assert_no_flood
 from tools.harness.kazoos import connected, written_numbers
 from tools.harness.waiting import wait_for
 
@@ -130,6 +131,7 @@ def under_load(cli):
         yield load
         load.stop()
         load.verify(hosts.split(","))
+    assert_no_flood(cli.home)
 
 
 def ask(address, word):

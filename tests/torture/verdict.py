@@ -11,6 +11,7 @@ from labctl.clients.history import READ_OPS, History
 from labctl.clients.txn_logs import entries_in, final_history
 from labctl.runtimes.files import log_files
 from node.wire.txn import TxnHeader
+from tests.support.floods import assert_no_flood
 from tests.torture import figures
 from tests.torture.workload import endpoints, read_all_znodes
 from tools.harness.ensemble import Ensemble
@@ -24,6 +25,8 @@ def settle(ensemble: Ensemble) -> None:
     ensemble.wait_in_sync()
     for server in ensemble.servers:
         assert "Traceback" not in server.log(), f"{server.folder}\n{server.log()}"
+        if server.events.exists():
+            assert_no_flood(server.folder)
 
 
 class LogArchive:
