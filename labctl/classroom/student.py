@@ -7,6 +7,7 @@ from pathlib import Path
 
 from labctl.classroom.attempts import attempt, earlier_work, partners, submission
 from labctl.classroom.attempts.attempt import Attempt, StartOptions
+from labctl.classroom.attempts.earned import reporting_loss, settled_marks
 from labctl.classroom.attempts.feedback import (
     answer_command,
     evidence_of,
@@ -72,7 +73,8 @@ def ls(console: Console) -> None:
         params = heading_params(exercise, console.lang)
         key = "ex.ls.begun" if exercise.id in attempts else "ex.ls"
         if exercise.id in finished:
-            marks, _ = attempt.marks(attempts[exercise.id], console)
+            with attempt.locked("ex ls"):
+                marks, _ = settled_marks(attempt.reread(attempts[exercise.id]), console)
             params |= {"score": f"{marks.score:g}", "most": f"{marks.max_score:g}"}
             key = "ex.ls.finished"
         console.print(Text(key, params))
@@ -171,7 +173,8 @@ def start(
     if options.student and active.student != DEFAULT_STUDENT:
         remember_name(attempt.classroom(), active.student)
     if active.exercise.puzzle:
-        levels.set_up(active, perform, console)
+        with reporting_loss(active, console):
+            levels.set_up(active, perform, console)
         if active.exercise.puzzle.was_solution_seen:
             console.print(Text("level.solution-seen"))
     elif attempt.is_complete(active) and not active.exercise.tracks:
@@ -209,6 +212,7 @@ def _show_progress(
     show_title(active.exercise, console, step)
     print_text(console, step.say, marks.variables)
     if marks.is_done(step):
+        attempt.finish(active, step, records)
         console.print(Text("ex.step-done"))
         console.print(Text("ex.after.next"))
         return
@@ -300,6 +304,7 @@ def check(console: Console) -> int:
         return ASKED_FALSE
     if not blocker:
         attempt.finish(active, step, records)
+        attempt.set_reviewed(active)
         print_text(
             console, step.explanation(marks.variables), marks.variables, "ex.explain"
         )
@@ -357,10 +362,11 @@ def advance(console: Console, *, skip: bool) -> int:
     if not (skip or marks.is_done(step)):
         check(console)
         raise LabError.of("ex.not-done", ASKED_FALSE)
-    if not attempt.is_finished(active.journal):  # or else `ex check` has shown them
+    if not attempt.is_finished(active.journal) or active.unreviewed_step == step.id:
         _show_verdicts(step, without_early_verdicts(marks, step), console)
     if marks.is_done(step):
         attempt.finish(active, step, records)
+        attempt.set_reviewed(active)
     next_index = active.exercise.steps.index(step) + 1
     if next_index == len(active.exercise.steps):
         show_total(marks, console)
@@ -440,13 +446,13 @@ def submit(
     attempt.set_student(active, student)
     if partner_names is not None:
         partners.remember_partners(active, names)
-    records = attempt.records(active, console)
+    _, records = settled_marks(active, console)
     name = submission.file_name(exercise.id, active.student)
     path = destination or Path(name)
     if path.is_dir():
         path = earlier_work.unused_path(path / name, active)
     content, marks = _verified_submission(active, records, console.page_lang)
-    earlier_work.keep_submission(path, active, console)
+    earlier_work.keep_submission(path, active, marks, console)
     submission.save(path, content)
     show_total(marks, console)
     console.print(Text("ex.submitted", {"path": path, "events": len(records)}))

@@ -3,10 +3,10 @@
 import io
 import sys
 from collections.abc import Callable, Sequence
-from contextlib import suppress
+from contextlib import ExitStack, suppress
 from functools import partial
 
-from labctl.classroom.attempts import attempt, guidance, ownership
+from labctl.classroom.attempts import attempt, earned, guidance, ownership
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.levels.terminal import advising_moves, is_abandoned, require_move
 from labctl.console.streams import redirected
@@ -24,18 +24,23 @@ def run_for_attempt(ctx: Context, run: Callable[[], int]) -> int:
         console.remark(attempt.leave())
     elif owner:
         _confirm(ctx, owner)  # unlocked: the student may go and predict first
-    try:
-        with attempt.locked(ctx.command.name):
-            owner = _record(ctx)
-    except OSError:
-        if not ctx.command.removes_lab:  # a full disk must not keep servers running
-            raise
-    if owner is None:
-        return run()
-    next_steps = {key for key in CATALOG if key.startswith("next.")}
-    console.hidden_keys |= {*next_steps, "wipe.next"}  # the exercise names its own
-    with advising_moves(owner, console):
-        code = run()
+    with ExitStack() as stack:
+        if owner:
+            stack.enter_context(earned.reporting_loss(owner, console))
+        try:
+            with attempt.locked(ctx.command.name):
+                owner = _record(ctx)
+        except OSError:
+            if not ctx.command.removes_lab:  # a full disk must not keep servers running
+                raise
+        if owner is None:
+            return run()
+        next_steps = {key for key in CATALOG if key.startswith("next.")}
+        console.hidden_keys |= {*next_steps, "wipe.next"}  # the exercise names its own
+        with advising_moves(owner, console):
+            code = run()
+    if ctx.command.removes_lab and not owner.lab_is_up:
+        earned.keep_removed_lab(owner, console)
     if not console.prints_json and (owner := ownership.owner_of(ctx.lab)):
         with suppress(LabError):  # the command itself has succeeded
             guidance.show_next_action(owner, console)
@@ -58,7 +63,10 @@ def _record(ctx: Context) -> Attempt | None:
     """Record the command in the attempt that owns the lab; return that attempt."""
     command = ctx.command
     console = ctx.console
-    owner = ownership.owner_of(ctx.lab)
+    if owner := ownership.owner_of(ctx.lab):
+        earned.settle_before(command, owner, console)
+        if attempt.is_complete(owner):
+            owner = None
     ownership.pause_others(ctx.lab, owner, console)
     if owner is None:
         return None

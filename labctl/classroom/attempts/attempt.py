@@ -119,6 +119,7 @@ class Attempt(NamedTuple):
     copy: str = ""  # of the exercise's file; older attempts have neither this,
     release: str = ""  # nor the release of labctl that began them
     is_outdated: bool = False  # no file matches the copy any more
+    unreviewed_step: str = ""  # it is finished, but its verdicts have not been shown
 
     @property
     def student(self) -> str:
@@ -394,9 +395,15 @@ def _read(folder: Path) -> Attempt:
             begun.copy,
             header.get("release", ""),
             is_outdated=exercise is None,
+            unreviewed_step=header.get("unreviewed_step", ""),
         )
     except (ValueError, LookupError, TypeError):
         raise _damaged_error(folder) from None
+
+
+def reread(attempt: Attempt) -> Attempt:
+    """Return the attempt with whatever has been stored since it was read."""
+    return _read(attempt.folder)
 
 
 def _damaged_error(folder: Path) -> LabError:
@@ -561,7 +568,13 @@ def finish(attempt: Attempt, step: Step, recording: Sequence[Record]) -> None:
     """Record that a step is done, and save the lab's events as evidence."""
     if not is_finished(attempt.journal):
         keep(attempt, recording)
+        _update_header(attempt, unreviewed_step=step.id)
         note(attempt, StepDone(step.id, ""))
+
+
+def set_reviewed(attempt: Attempt) -> None:
+    """Record that the student has been shown the finished step's verdicts."""
+    _update_header(attempt, unreviewed_step="")
 
 
 def keep(attempt: Attempt, recording: Sequence[Record]) -> None:

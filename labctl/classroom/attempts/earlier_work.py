@@ -12,6 +12,7 @@ from labctl.classroom.attempts.partners import partners_of
 from labctl.classroom.attempts.submission import SUFFIX, Refused, Submission
 from labctl.classroom.exercises.exercise import Step
 from labctl.classroom.journal import CodeAttached, is_journal_record
+from labctl.classroom.scoring.marking import Marks
 from labctl.classroom.scoring.verdicts import is_action
 from labctl.console.console import Console
 from labctl.errors import LabError
@@ -63,11 +64,29 @@ def unused_path(path: Path, active: Attempt) -> Path:
     return path
 
 
-def keep_submission(path: Path, active: Attempt, console: Console) -> None:
-    """Copy a submission to a numbered name, unless this attempt continues it."""
-    if holds_submission(path) and not _continues(active, path):
-        copy = _write_numbered(path, path.read_bytes())
-        console.print(Text("ex.kept.file", {"path": path, "copy": copy}))
+def keep_submission(
+    path: Path, active: Attempt, marks: Marks, console: Console
+) -> None:
+    """Copy a submission to a numbered name if it is other work, or has more points."""
+    if not holds_submission(path):
+        return
+    if not _continues(active, path):
+        notice = Text("ex.kept.file")
+    elif (score := _stored_score(path, active)) > marks.score:
+        notice = Text("ex.kept.better", {"score": f"{score:g}"})
+    else:
+        return
+    copy = _write_numbered(path, path.read_bytes())
+    console.print(notice.with_params(path=path, copy=copy))
+
+
+def _stored_score(path: Path, active: Attempt) -> float:
+    from labctl.classroom.grader.grading import verify  # only `ex submit` needs it
+
+    try:
+        return verify(path.read_bytes(), active.exercise).score
+    except Refused:
+        return 0.0
 
 
 def keep_attempt(exercise_id: str, console: Console) -> None:

@@ -4,6 +4,7 @@ from collections.abc import Callable
 
 from labctl.classroom.attempts import attempt
 from labctl.classroom.attempts.attempt import Attempt
+from labctl.classroom.attempts.earned import reporting_loss
 from labctl.classroom.attempts.feedback import show_step
 from labctl.classroom.exercises.exercise import split_commands
 from labctl.classroom.journal import StepRetried
@@ -35,11 +36,12 @@ def retry(perform: Callable[[Command], None], console: Console, *, sure: bool) -
             raise LabError(warning, Text("ex.retry.hint"), CONFLICT)
         commands.insert(0, ["labctl", "down", "--yes"])
     attempt.keep(active, records)
-    attempt.note(active, StepRetried(step.id, ready=False, seal=""))
-    for command in commands:
-        console.print(Text("ex.retry.runs", {"command": join_command(command)}))
-        perform([*command[1:], "--lab", active.lab])
-    attempt.note(active, StepRetried(step.id, ready=True, seal=""))
+    with reporting_loss(active, console):
+        attempt.note(active, StepRetried(step.id, ready=False, seal=""))
+        for command in commands:
+            console.print(Text("ex.retry.runs", {"command": join_command(command)}))
+            perform([*command[1:], "--lab", active.lab])
+        attempt.note(active, StepRetried(step.id, ready=True, seal=""))
     show_step(active, step, marks.variables, console)
 
 

@@ -1,0 +1,78 @@
+"""Protects the points that a student has earned.
+
+An open step is marked by the lab as it is now, so its points can fall. A solved step is
+therefore finished before its points are shown, or its lab is removed. A command that
+takes points from an open step says so.
+"""
+
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+
+from labctl.classroom.attempts import attempt
+from labctl.classroom.attempts.attempt import Attempt
+from labctl.classroom.exercises.exercise import Step, split_commands
+from labctl.classroom.scoring.marking import Marks
+from labctl.console.console import Console
+from labctl.errors import LabError
+from labctl.execution.declaration import Access, Command
+from labctl.execution.recorded import shell_invocation
+from labctl.i18n.text import Text
+from node.events import Record
+
+
+def settled_marks(active: Attempt, console: Console) -> tuple[Marks, list[Record]]:
+    """Finish the current step if it is solved; return the marks and their records."""
+    marks, records = attempt.marks(active, console)
+    step = attempt.step_of(active)
+    if step.needs_lab and marks.is_done(step):  # without a lab, no point can be lost
+        attempt.finish(active, step, records)
+        records = attempt.records(active, console)
+    return marks, records
+
+
+def settle_before(command: Command, active: Attempt, console: Console) -> None:
+    """Finish a solved step before a command that cannot be a part of that step."""
+    step = attempt.step_of(active)
+    if attempt.is_finished(active.journal) or not _comes_after(command, step):
+        return
+    with suppress(LabError):  # an unreadable lab must still be removable
+        settled_marks(active, console)
+    if attempt.is_finished(active.journal):
+        console.remark(Text("ex.kept.step"))
+
+
+def _comes_after(command: Command, step: Step) -> bool:
+    """Return False where the checks may pass before the step's last listed command."""
+    if step.is_goal:
+        return command.access is not Access.REWIND
+    later_names = [shell_invocation(x).name for x in split_commands(step.do[1:], {})]
+    return command.removes_lab and command.name not in later_names
+
+
+def keep_removed_lab(active: Attempt, console: Console) -> None:
+    """Copy a removed lab's events to the attempt; newer recordings will displace it."""
+    with suppress(LabError, OSError), attempt.locked("down"):  # `down` has succeeded
+        active = attempt.reread(active)
+        attempt.keep(active, attempt.records(active, console))
+
+
+@contextmanager
+def reporting_loss(active: Attempt, console: Console) -> Iterator[None]:
+    """Warn if the enclosed commands take points away, even if they then fail."""
+    before = _open_points(active, console)
+    try:
+        yield
+    finally:
+        after = _open_points(active, console) if before else None
+        if before and after is not None and after < before:
+            console.remark(Text("ex.lost", {"points": f"{before - after:g}"}))
+
+
+def _open_points(active: Attempt, console: Console) -> float | None:
+    """Return the current step's points; None if they are final or cannot be read."""
+    with suppress(LabError, OSError):
+        active = attempt.reread(active)
+        if not attempt.is_finished(active.journal):
+            marks, _ = attempt.marks(active, console)
+            return sum(mark.score for mark in marks.of(attempt.step_of(active).id))
+    return None
