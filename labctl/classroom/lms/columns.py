@@ -4,7 +4,9 @@ An import overwrites the column, so only a title that names the exercise matches
 """
 
 import re
-from collections.abc import Iterator, Sequence
+from collections import Counter
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from itertools import chain
 from typing import NamedTuple
 
 from labctl.classroom.exercises.names import public_name
@@ -43,31 +45,49 @@ class Column(NamedTuple):
         return _cell(student.row, self.position)
 
 
-def find_column(roster: Roster, exercise: str) -> Column | None:
-    """Return the column with the exercise's points."""
-    matches = [
-        column
-        for column in named_columns(roster, exercise)
-        if _holds_points(roster, column.suffix)
-    ]
+def find_column(
+    roster: Roster, named: Sequence[Column], exercise: str
+) -> Column | None:
+    """Return the column with the exercise's points, of those that name the exercise."""
+    matches = [column for column in named if _holds_points(roster, column.suffix)]
     if not matches:
         return None
     column = next((item for item in matches if item.title == exercise), matches[0])
     if column.maximum is None:
-        return column._replace(maximum=_derived_maximum(roster, column, exercise))
+        return column._replace(maximum=_derived_maximum(roster, column, named))
     return column
 
 
-def named_columns(roster: Roster, exercise: str) -> Iterator[Column]:
-    """Yield the exercise's grades in each form: points, percentages or letters."""
-    names = {plain(exercise), plain(public_name(exercise))}
+def named_columns(
+    roster: Roster, titles: Mapping[str, Collection[str]]
+) -> dict[str, list[Column]]:
+    """Return each exercise's grades in every form: points, percentages or letters.
+
+    `titles` are those of the exercises, by id. They need not be unique, so they count
+    only where they pair one exercise with one assignment, and no id does.
+    """
+    named = {name: _columns_named(roster, (name, public_name(name))) for name in titles}
+    titled = {x: _columns_named(roster, titles[x]) for x in titles if not named[x]}
+    claims = Counter(chain(*named.values(), *titled.values()))
+    for name, columns in titled.items():
+        assignments = {x.heading if roster.from_canvas else x.title for x in columns}
+        if len(assignments) == 1 and all(claims[column] == 1 for column in columns):
+            named[name] = columns
+    return named
+
+
+def _columns_named(roster: Roster, names: Collection[str]) -> list[Column]:
+    plain_names = set(map(plain, names)) - {""}
+    columns = []
     for position, heading in enumerate(roster.header):
         title, suffix = _split_heading(heading)
-        name = re.split("[:：]", title)[-1]  # "Assignment: kill-leader"
+        parts = re.split("[:：]", title)  # "Assignment: Lab 1: kill-leader"
+        endings = {plain("".join(parts[start:])) for start in range(len(parts))}
         maximum = number_in(_cell(roster.maxima, position))
         is_notes = bool(roster.maxima) and not suffix and maximum is None  # Canvas's
-        if plain(name) in names and not (is_notes or _FEEDBACK.search(suffix)):
-            yield Column(position, heading.strip(), title, maximum, suffix)
+        if endings & plain_names and not (is_notes or _FEEDBACK.search(suffix)):
+            columns.append(Column(position, heading.strip(), title, maximum, suffix))
+    return columns
 
 
 def assignment_columns(roster: Roster) -> Iterator[Column]:
@@ -96,11 +116,13 @@ def _split_heading(heading: str) -> tuple[str, str]:
     return parts["title"], parts["suffix"] or ""
 
 
-def _derived_maximum(roster: Roster, points: Column, exercise: str) -> float | None:
+def _derived_maximum(
+    roster: Roster, points: Column, named: Sequence[Column]
+) -> float | None:
     """Return the roundest maximum that explains the percentage beside every grade."""
     pairs = [
         (points.cell_of(student), column.cell_of(student))
-        for column in named_columns(roster, exercise)
+        for column in named
         if column.title == points.title and _PERCENTAGE.search(column.suffix)
         for student in roster.students
     ]

@@ -3,6 +3,7 @@
 from collections import Counter
 from collections.abc import Iterator, Sequence
 
+from labctl.classroom.exercises import library
 from labctl.classroom.exercises.names import public_name
 from labctl.classroom.grader.grading import Graded
 from labctl.classroom.lms.columns import (
@@ -18,6 +19,7 @@ from labctl.classroom.lms.downloads import Skipped, uploader_of
 from labctl.classroom.lms.identify import RosterIndex
 from labctl.classroom.lms.roster import Roster
 from labctl.classroom.lms.rows import CreditedFiles, Row, file_params
+from labctl.classroom.lms.strays import stray_files
 from labctl.classroom.reports.formats import safe_cell
 from labctl.i18n.text import Text
 
@@ -38,7 +40,7 @@ class Gradebook:
         self.roster = roster
         self.layout = layout
         self.unconfirmed_count = 0  # scores that rest on another student's word alone
-        self.withheld_count = 0  # rows that are left out although they have a score
+        self.withheld_count = 0  # scores that are left out, to protect a grade
         self.replaced_excusal_count = 0
         self.lowered_count = 0  # scores that replace a higher grade
         # Otherwise the export is not from the LMS that will import the file.
@@ -49,6 +51,8 @@ class Gradebook:
         self.rows = self.files.rows
         self.maxima = {name: max(each) for name, each in self.files.max_scores.items()}
         self.exercises = sorted(self.maxima)
+        self._named_columns = named_columns(roster, self._titles(graded))
+        self._stray_files = stray_files(graded)
         self.columns = self._find_columns()
         self._likely_columns = {
             name: self._find_likely_columns(name) for name in self.exercises
@@ -57,6 +61,7 @@ class Gradebook:
             self._remark_on_partners(row)
             self._add_row_remarks(row)
             self._remark_on_exported_grades(row)
+            self._remark_on_likely_columns(row)
 
     @property
     def has_every_score(self) -> bool:
@@ -74,11 +79,19 @@ class Gradebook:
         counts = Counter(result.exercise for result in results)
         return max(sorted(counts), key=lambda name: counts[name], default="")
 
+    def _titles(self, graded: Sequence[Graded]) -> dict[str, set[str]]:
+        """Return each exercise's titles: the present ones, and those of its files."""
+        titles = {name: set(library.find(name).title) for name in self.exercises}
+        for result in graded:
+            if result.marks and result.exercise in titles:
+                titles[result.exercise].update(result.marks.exercise.title)
+        return titles
+
     def _find_columns(self) -> dict[str, Column]:
         """Return the export's column for each exercise that has one."""
         columns = {}
         for name in self.exercises:
-            column = find_column(self.roster, name)
+            column = find_column(self.roster, self._named_columns[name], name)
             if column is None and name == self._only_exercise:
                 column = worksheet_column(self.roster)
             if column and self._uses_export:
@@ -89,7 +102,7 @@ class Gradebook:
         """Return where scores without a column of their own may be imported."""
         if exercise in self.columns or not self._uses_export:
             return []
-        if named := list(named_columns(self.roster, exercise)):
+        if named := self._named_columns[exercise]:
             return named
         taken = {column.title for column in self.columns.values()}
         return [
@@ -152,16 +165,44 @@ class Gradebook:
             score, exported = self.score(row, name), number_in(cell)
             if score is None:
                 row.remarks.append(Text("book.kept", params))
-            elif exported is None or exported > score:
+            elif score != exported:
+                params["score"] = f"{score:g}"
                 row.remarks.append(Text("book.replaced", params))
                 self.replaced_excusal_count += is_excusal(cell)
-                self.lowered_count += exported is not None
+                self.lowered_count += exported is not None and exported > score
+            self._remark_on_strays(row, name)
+
+    def _remark_on_strays(self, row: Row, exercise: str) -> None:
+        """Name each file whose score is held back, unless the cell has that score."""
+        written = number_in(self.cell(row, exercise))
+        for result in (*row.files.get(exercise, ()), *row.shared.get(exercise, ())):
+            score = self._scaled_score(result)
+            if self._is_stray(result) and score != written:
+                params = file_params(result) | {"score": f"{score:g}"}
+                row.remarks.append(Text("book.misplaced", params))
+                self.withheld_count += 1
+
+    def _is_stray(self, result: Graded) -> bool:
+        is_worksheets = result.exercise == self._only_exercise
+        return result.file in self._stray_files and not is_worksheets
+
+    def _remark_on_likely_columns(self, row: Row) -> None:
+        """Say what an import into a column that was only guessed would change."""
         if column_at_risk := self.would_erase(row):
             params = {"column": column_at_risk.heading}
             params["cell"] = column_at_risk.cell_of(row.student)
             row.remarks.append(Text("book.left-out", params))
             if row.exercises:
                 self.withheld_count += 1
+            return
+        for name, columns in self._likely_columns.items():
+            score = self.score(row, name)
+            for column in columns:
+                cell = column.cell_of(row.student)
+                if cell not in _NO_GRADE.values() and number_in(cell) != score:
+                    params = {"exercise": public_name(name), "column": column.heading}
+                    params |= {"cell": cell, "score": self.cell(row, name)}
+                    row.remarks.append(Text("book.replaced.likely", params))
 
     def would_erase(self, row: Row) -> Column | None:
         """Return a column whose grade an empty cell of this row would erase."""
@@ -187,14 +228,18 @@ class Gradebook:
     def score(self, row: Row, exercise: str) -> float | None:
         """Return the student's best score; None without graded work that counts.
 
-        Anybody can name a partner, so that alone replaces no excusal or better grade.
+        A stray file replaces no grade. Anybody can name a partner, so that alone
+        replaces no excusal or better grade.
         """
         own = row.files.get(exercise, [])
         files = [*own, *row.shared.get(exercise, ())]
-        score = max(map(self._scaled_score, files), default=None)
         column = self.columns.get(exercise)
         cell = column.cell_of(row.student) if column else ""
-        if score is None or own or cell in _NO_GRADE.values():
+        if cell in _NO_GRADE.values():
+            return max(map(self._scaled_score, files), default=None)
+        files = [result for result in files if not self._is_stray(result)]
+        score = max(map(self._scaled_score, files), default=None)
+        if score is None or not all(map(self._is_stray, own)):
             return score
         exported = number_in(cell)
         return score if exported is not None and exported <= score else None
@@ -223,7 +268,7 @@ class Gradebook:
                 yield Text("book.maxima", {**params, "each": each, "most": most})
             if column := self.columns.get(name):
                 yield from self._unit_notices(name, column, params)
-            elif self._uses_export and any(named_columns(self.roster, name)):
+            elif self._uses_export and self._named_columns[name]:
                 yield Text("book.no-points", params)
             else:
                 yield from self._no_column_notices(name)

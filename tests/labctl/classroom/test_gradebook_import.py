@@ -4,6 +4,9 @@ import csv
 
 import pytest
 
+from labctl.classroom.exercises import library
+from labctl.classroom.lms.columns import named_columns
+from labctl.classroom.lms.roster import read_roster
 from tests.labctl.classroom.handing_in import hand_in, idle_records, solved
 from tests.support.desk import Desk
 
@@ -63,7 +66,7 @@ def test_canvas_keeps_grades_and_excusals_of_students_without_work(desk):
     assert cells[2:] == ["80", "EX", "61.5", ""]
     assert remarks[2:] == [
         f"{NAME}: marked on the old scale; 66.7 % on the current one; "
-        f"{NAME}: the score replaces the gradebook's 90",
+        f"{NAME}: the grade changes, 90 → 80",
         f"{NAME}: the gradebook's EX is kept",
         f"missing: {NAME}; {NAME}: the gradebook's 61.5 is kept",
         f"missing: {NAME}",
@@ -252,3 +255,60 @@ def test_no_heading_equals_a_notes_column_of_canvas(desk, lang, assignment):
     assert cells == [heading, "10", "8"]
     header = (desk.folder / "grades.csv").read_text("utf-8-sig").splitlines()[0]
     assert not set(header.split(",")) & set(notes)
+
+
+@pytest.mark.parametrize("cell", ["90", "70", "0", "EX", "80.00", ""])
+def test_every_change_of_a_filled_cell_is_listed(desk, cell):
+    output, _, _ = gradebook(desk, canvas(f"{NAME} (77)", "100", cell))
+    assert (f"{cell} → 80" in output) == (cell not in ("80.00", ""))
+
+
+def test_a_change_in_a_guessed_column_is_listed(desk):
+    for student in ("Bo", "Cy"):
+        hand_in(desk.folder / "idle", NAME, student, idle_records(NAME))
+    output, _, _ = gradebook(desk, canvas("Lab 1 (77)", "10", "9", "", ""), "idle")
+    assert 'into "Lab 1 (77)", the grade changes, 9 → 8' in output
+
+
+@pytest.mark.parametrize(
+    "form",
+    ["{0}_{1}_9{1}_w.sub.gz", "{0}_{1}_assignsubmission_file/w.sub.gz", "{0}.sub"],
+)
+def test_a_file_in_another_weeks_download_replaces_no_grade(tmp_path, form):
+    desk, other = Desk(tmp_path / "desk"), "kill-leader"
+    uploads = [("Ada", "two", NAME), ("Bo", "two", other), ("Cy", "two", other)]
+    for number, (student, week, name) in enumerate([*uploads, ("Di", "one", NAME)]):
+        path = desk.folder / week / form.format(student, number)
+        hand_in(path.parent, name, student, idle_records(name)).rename(path)
+    export = canvas(f"{NAME} (77)", "10", "10", "10", "10", "10")
+    (desk.folder / "export.csv").write_text(export)
+
+    def cells(paths, code):
+        result = desk.run(f"grade {paths} --roster export.csv")
+        assert (result.code, "grade that file alone" in result.err) == (code, code == 9)
+        return [row[NAME] for row in csv.DictReader(result.out.splitlines())][1:]
+
+    assert cells("one two", 9) == ["10", "10", "10", "0"]
+    assert cells(f"two/{form.format('Ada', 0)}", 0) == ["0", "10", "10", "10"]
+
+
+@pytest.mark.parametrize("lang", ["en", "zh"])
+def test_an_assignment_may_carry_the_exercises_title(desk, lang):
+    heading = f"Lab 1: {library.find(NAME).title.render(lang, {})} (77)"
+    assert gradebook(desk, canvas(heading, "20", ""))[1] == [heading, "20", "16"]
+
+
+@pytest.mark.parametrize(
+    ("headings", "titles", "matched"),
+    [
+        ("Lab 1: Zab: a write", {"x": ["Zab: A write"]}, ["Lab 1: Zab: a write"]),
+        ("Votes,x", {"x": ["Votes"]}, ["x"]),
+        ("Quiz: Votes,Lab: Votes", {"x": ["Votes"]}, []),
+        ("Votes", {"x": ["Votes"], "y": ["Votes"]}, []),
+        ("Votes", {"x": ["Votes"], "votes": ["Other"]}, []),
+    ],
+)
+def test_a_title_matches_only_without_doubt(tmp_path, headings, titles, matched):
+    (tmp_path / "export.csv").write_text(f"Name,{headings}\nAda,1,1\n")
+    columns = named_columns(read_roster(tmp_path / "export.csv"), titles)
+    assert [column.heading for column in columns["x"]] == matched
