@@ -1,7 +1,7 @@
 """`labctl grade`: grade submissions, folders and LMS downloads, and report."""
 
 import io
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, redirect_stdout
 from pathlib import Path
@@ -94,7 +94,16 @@ def grade_all(paths: Sequence[Path], options: GradeOptions, console: Console) ->
         _write_report(graded, downloads, options, console)
     for message in unknown_copies.differences(graded, regrade=options.regrade):
         report(message)
+    for message in _unapplied_corrections(graded):
+        report(message)
     return DONE if all_graded else INCONCLUSIVE
+
+
+def _unapplied_corrections(graded: Sequence[Graded]) -> Iterator[Text]:
+    """Warn of each exercise in which `--regrade` would change a score."""
+    counts = Counter(result.exercise for result in graded if result.correction)
+    for name, count in sorted(counts.items()):
+        yield Text("grade.correction", {"exercise": name, "count": count})
 
 
 def _grade(
@@ -321,6 +330,8 @@ def report_check(path: Path, name: str, options: GradeOptions, console: Console)
         raise LabError.of("grade.no-check", NO_MATCH, "grade.no-check.hint", **params)
     line = lines[name]
     show_marks([line], result.marks, result.evidence, console, result.moments)
+    for message in _unapplied_corrections([result]):
+        console.remark(message)
     if line.passed is None:
         return INCONCLUSIVE
     return DONE if line.passed and line.score == line.max_score else ASKED_FALSE

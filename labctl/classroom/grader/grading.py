@@ -2,6 +2,7 @@
 
 import io
 from collections.abc import Iterator, Mapping, Sequence
+from functools import partial
 from pathlib import Path
 from typing import NamedTuple
 
@@ -12,7 +13,7 @@ from labctl.classroom.attempts.submission import Refused, Submission, parse
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.copies import UnknownCopy
 from labctl.classroom.exercises.exercise import FILE_SCALE, Exercise, Variables
-from labctl.classroom.exercises.folders import is_bundled
+from labctl.classroom.exercises.folders import is_bundled, versions
 from labctl.classroom.exercises.origin import Origin
 from labctl.classroom.exercises.scale import on_current_scale, scale_of_new_attempt
 from labctl.classroom.grader.code import SubmittedFile, verify_code_checks
@@ -43,6 +44,20 @@ _COPIES_SHOWN_MAX = 10
 CPU_LIMIT_S = 20.0  # per submission; normal grading takes far less than a second
 
 
+class Correction(NamedTuple):
+    """The different score that `--regrade` would give a submission."""
+
+    version: int
+    score: float
+    max_score: float
+
+    @property
+    def remark(self) -> Text:
+        """The remark for the submission's row."""
+        points = {"score": f"{self.score:g}", "most": f"{self.max_score:g}"}
+        return Text("conduct.correction", {"version": self.version, **points})
+
+
 class Graded(NamedTuple):
     """One submission with its scores, or the reason why it was not graded."""
 
@@ -70,6 +85,7 @@ class Graded(NamedTuple):
     student_evidence: Mapping[str, Evidence] = {}  # in that language
     archived: Path | None = None  # the file, if a regrade used an archived version
     is_fully_rerun: bool = False
+    correction: Correction | None = None  # that was not applied
 
     @property
     def score(self) -> float:
@@ -120,6 +136,8 @@ class Graded(NamedTuple):
         if self.scale_remark and not self.why:
             remarks.append(self.scale_remark)
         remarks += self.version_remarks
+        if self.correction:
+            remarks.append(self.correction.remark)
         if self.origin.seed is not None:
             remarks.append(Text("conduct.seed", {"seed": self.origin.seed}))
         elif self.has_default_case:
@@ -151,6 +169,34 @@ def grade(
     """
     if isinstance(file, Path):
         file = file_on_disk(file.name, file)
+    grade_file = partial(_grade_once, file, console, rerun_seed, run_code=run_code)
+    result = grade_file(regrade=regrade)
+    if regrade or not _is_superseded(result):
+        return result
+    regraded = grade_file(regrade=True)
+    points = (regraded.score, regraded.max_score)
+    if regraded.marks is None or points == (result.score, result.max_score):
+        return result
+    version = regraded.marks.exercise.version
+    return result._replace(correction=Correction(version, *points))
+
+
+def _is_superseded(result: Graded) -> bool:
+    """Return whether the teacher has a newer file than the one that gave the marks."""
+    if result.marks is None or result.why:
+        return False
+    newest = max(versions(library.path_of(result.exercise)))
+    return result.marks.exercise.version != newest
+
+
+def _grade_once(
+    file: SubmissionFile,
+    console: Console,
+    rerun_seed: int | None,
+    *,
+    run_code: bool,
+    regrade: bool,
+) -> Graded:
     student = exercise_id = ""
     partners: tuple[str, ...] = ()
     unknown_copy = None

@@ -49,6 +49,8 @@ def _submission_entry(result: Graded, lang: str) -> dict[str, Any]:
     head |= {"version": exercise.version, "personal": result.origin.personal}
     head |= {"scale": exercise.scale, "release": result.release or None}
     head |= {"conduct": result.conduct._asdict(), "same_work_as": result.copies}
+    if result.correction:
+        head["with_regrade"] = result.correction._asdict()
     if exercise.tracks:
         head["code"] = [file._asdict() for file in result.code]
         head["code_remarks"] = [text(remark, lang) for remark in result.code_remarks]

@@ -238,3 +238,27 @@ def test_copy_is_compared_with_the_version_that_is_closest_to_it(box, folder):
     shown = box.run(["grade", WORK]).out
     assert str(older) in shown
     assert "[/d]" not in shown
+
+
+@pytest.mark.system(in_quick=["table"])
+@pytest.mark.parametrize(
+    "options",
+    ["", "--json", "-o pages/", "--roster class.csv", "--only one/written"],
+    ids=["table", "json", "pages", "roster", "only"],
+)
+def test_correction_that_was_not_applied_is_named_in_every_report(box, folder, options):
+    save(folder / "archive/v1", EXERCISE)
+    save(folder, EXERCISE.replace("answer: It is", "answer: lost"))
+    Path("class.csv").write_text("name,email\nAna,ana@example.org\n")
+    for flags in ((), ("--regrade",)):
+        result = box.run(["grade", WORK, *options.split(), *flags])
+        assert ("would change 1 score" in result.out + result.err) == (not flags)
+
+
+def test_newer_version_is_named_only_if_it_changes_the_score(box, folder):
+    save(folder / "archive/v1", EXERCISE)
+    save(folder, EXERCISE.replace("op: create, ", ""))
+    assert "regrade" not in ok(box, "grade", WORK)
+    save(folder, EXERCISE.replace("answer: It is", "answer: lost"))
+    assert "--regrade would give 3.5 of 5" in ok(box, "grade", WORK)
+    assert score(graded(box, WORK)["with_regrade"]) == (3.5, 5)
