@@ -107,7 +107,7 @@ class CodeChecked(NamedTuple):
     track: str
     status: str  # passed | failed | error | empty
     stages: tuple[str, ...]  # those that the file passes
-    digest: str  # names the stored file; empty if it passes no stage
+    digest: str  # names the stored file; earlier releases stored none without a stage
     seal: str
 
 

@@ -9,10 +9,12 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import NamedTuple
 
 from labctl.events.cluster_state import ClusterState
+from labctl.events.lab_events import VerbGiven, subject_of
 from labctl.events.recording import Recording
 from labctl.narration.timeline import fold, start_state
 from labctl.pictures.client_lanes import ClientLanes, client_lanes
-from labctl.pictures.messages import Arrow, merge_votes, message_arrows
+from labctl.pictures.messages import NOTIFICATION, Arrow, merge_votes, message_arrows
+from node.events import ElectionDecided, ElectionStarted, LeaderEstablished, Record
 
 ROW_PX = 24  # pixels
 TOP_PX = 64  # pixels
@@ -23,6 +25,7 @@ _PHONE_LEFT_PX = 26  # pixels
 _PHONE_LANE_MIN_PX = 44  # pixels
 EVENTS_MAX = 10_000
 _CONTEXT_RECORDS = 30  # records before a moment that are drawn with it
+_ELECTION_RECORDS_MAX = 400  # likewise, before the outcome of an election
 _FAULT_TARGETS_MAX = 4  # links or nodes of a fault that are named
 _GAP_MAX_PX = 10 * ROW_PX  # of real time: a longer silence is cut to this
 _MS_PER_ROW = 20.0
@@ -81,6 +84,7 @@ class Layout(NamedTuple):
     left_out: int  # records beyond the cap
     left: int = LEFT_PX  # where the lanes begin
     lane_width: int = LANE_PX  # how wide each is
+    focus: Mark | None = None  # the highlighted record
 
 
 class Scope(NamedTuple):
@@ -96,24 +100,63 @@ def full_scope(run: Recording) -> Scope:
 
 
 def scope_around(run: Recording, number: int) -> Scope:
-    """Return the scope of one record and those shortly before it."""
-    return Scope(max(1, number - _CONTEXT_RECORDS), min(len(run.records), number + 1))
+    """Return the scope of one record and those shortly before it.
+
+    The outcome of an election comes with the votes that led to it.
+    """
+    first = number - _CONTEXT_RECORDS
+    if is_election_outcome(run.records[number - 1]):
+        first = _election_start(run, number)
+    return Scope(max(1, first), min(len(run.records), number + 1))
 
 
-def layout(run: Recording, scope: Scope, *, real: bool = False) -> Layout:
-    """Return the diagram of this part of a run; `real` scales it by time."""
+def is_election_outcome(record: Record) -> bool:
+    """Return whether the record says who has won an election."""
+    return isinstance(record.event, ElectionDecided | LeaderEstablished)
+
+
+def _election_start(run: Recording, outcome: int) -> int:
+    """Return the number of the command before the node began to look for a leader."""
+    sid = run.records[outcome - 1].node
+    earliest = max(1, outcome - _ELECTION_RECORDS_MAX)
+    has_started = False
+    for number in range(outcome, earliest, -1):
+        record = run.records[number - 1]
+        if isinstance(record.event, ElectionStarted) and record.node == sid:
+            has_started = True
+        elif has_started and isinstance(record.event, VerbGiven | LeaderEstablished):
+            return number
+    return earliest
+
+
+def layout(
+    run: Recording, scope: Scope, *, real: bool = False, focus: int = 0
+) -> Layout:
+    """Return the diagram of this part of a run; `real` scales it by time.
+
+    The record numbered `focus` is highlighted, and idle nodes are then left out.
+    """
     span = Scope(scope.first, min(scope.last, scope.first + EVENTS_MAX - 1))
     clients = client_lanes(run)
-    arrows = arrows_in(run, clients, span)
+    if focus:
+        arrows = _arrows_around(run, clients, span, focus)
+        span = span._replace(last=max([span.last, *(x.received for x in arrows)]))
+    else:
+        arrows = arrows_in(run, clients, span)
     states = [start_state(run), *(state for _, state in fold(run))]
     marked = _marked_points(states, clients, span)
     points = {*marked, *(end for arrow in arrows for end in ends_of(arrow))}
+    focus_point = _focus_point(run, focus, points) if focus else None
+    if focus_point:
+        points.add(focus_point)
     gaps = _real_time_gaps(run, points, span) if real else {}
     point_y = place_points(points, arrows, gaps)
     row_y = _row_positions(point_y, span, len(run.records))
     used = {point.lane for point in points} | {arrow.target for arrow in arrows}
     names = {lane: name for lane, name in clients.names.items() if lane in used}
-    names |= {sid: f"n{sid}" for sid in sorted((*run.voters, *run.observers))}
+    for sid in sorted((*run.voters, *run.observers)):
+        if sid in used or not focus:
+            names[sid] = f"n{sid}"
     lanes = {
         lane: LEFT_PX + LANE_PX // 2 + column * LANE_PX
         for column, lane in enumerate(names)
@@ -136,17 +179,50 @@ def layout(run: Recording, scope: Scope, *, real: bool = False) -> Layout:
             Mark(point.number, point.lane, point_y[point], state)
             for point, state in sorted(marked.items())
         ),
-        bands=tuple(bands),
+        bands=tuple(band for band in bands if band.sid in (None, *lanes)),
         times=tuple(_time_labels(run, row_y, span)),
-        left_out=scope.last - span.last,
+        left_out=max(0, scope.last - span.last),
+        focus=focus_point and Mark(focus, focus_point.lane, point_y[focus_point], ""),
     )
+
+
+def _arrows_around(
+    run: Recording, clients: ClientLanes, scope: Scope, focus: int
+) -> list[Arrow]:
+    """Return the messages that explain a record; those in flight do not look lost."""
+    longer = scope._replace(last=scope.last + _CONTEXT_RECORDS)
+    arrows = [x for x in arrows_in(run, clients, longer) if x.sent <= scope.last]
+    record = run.records[focus - 1]
+    return _votes_of(record.node, arrows) if is_election_outcome(record) else arrows
+
+
+def _votes_of(sid: int, arrows: Iterable[Arrow]) -> list[Arrow]:
+    """Return the votes that a node exchanged, labelled with their content alone."""
+    votes = []
+    for arrow in arrows:
+        is_own = sid in (arrow.source, arrow.target)
+        if arrow.kind == NOTIFICATION and arrow.received and is_own:
+            vote = arrow.label.removeprefix(f"{NOTIFICATION} ")
+            votes.append(arrow._replace(kind=vote, label=vote))
+    return votes
+
+
+def _focus_point(run: Recording, number: int, points: Iterable[Point]) -> Point | None:
+    """Return where a record is drawn, or else a new point on its node's lane."""
+    if drawn := [point for point in points if point.number == number]:
+        return max(drawn)
+    sid = subject_of(run.records[number - 1])
+    if sid is None or sid not in (*run.voters, *run.observers):
+        return None
+    return Point(number, 0, sid)
 
 
 def arrows_in(run: Recording, clients: ClientLanes, scope: Scope) -> list[Arrow]:
     """Return the messages that servers and clients sent in this part of a run."""
+    messages = [arrow for arrow in message_arrows(run) if arrow.sent >= scope.first]
     arrows = [
         arrow if arrow.received <= scope.last else arrow._replace(received=0)
-        for arrow in (*merge_votes(message_arrows(run)), *clients.arrows)
+        for arrow in (*merge_votes(messages), *clients.arrows)
         if scope.first <= arrow.sent <= scope.last and _points_down(arrow)
     ]
     return sorted(arrows, key=lambda arrow: (arrow.sent, arrow.steps[0]))

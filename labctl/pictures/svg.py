@@ -62,6 +62,7 @@ def svg(layout: Layout, title: str, lang: str) -> str:
         '<rect class="paper" width="100%" height="100%"/>',
         *_lanes_markup(layout, lang),
         *(piece.markup for piece in sorted(pieces(layout, lang, with_titles=True))),
+        *_focus_markup(layout),
     ]
     return "\n".join([*parts, "</svg>\n"])
 
@@ -84,6 +85,17 @@ def _lanes_markup(layout: Layout, lang: str) -> Iterator[str]:
         end = layout.height - ROW_PX
         yield f'<line class="lane" x1="{x}" y1="52" x2="{x}" y2="{end}"/>'
         yield f'<text class="node" x="{x}" y="30">{escape(name)}</text>'
+
+
+def _focus_markup(layout: Layout) -> Iterator[str]:
+    if focus := layout.focus:
+        x = layout.lanes[focus.sid]
+        yield (
+            f'<circle data-focus="{focus.number}" cx="{x}" cy="{focus.y}" r="13"'
+            ' style="fill:none;stroke:var(--fault);stroke-width:4"/>'
+            f'<text class="node" x="{x - 40}" y="{focus.y + 20}"'
+            f' style="fill:var(--fault)">e{focus.number}</text>'
+        )
 
 
 def pieces(layout: Layout, lang: str, *, with_titles: bool = False) -> Iterator[Piece]:

@@ -4,7 +4,7 @@ LABCTL_HOME/classroom/ID/attempt.json   student, start time, lab, a copy of the 
 LABCTL_HOME/classroom/ID/lab.jsonl      steps, predictions and hints, as events
 LABCTL_HOME/classroom/ID/done.jsonl.gz  the lab's events up to the last step done
 LABCTL_HOME/classroom/ID/files/         the student's copy of the exercise's files
-LABCTL_HOME/classroom/ID/code/          the student's code that passed a stage
+LABCTL_HOME/classroom/ID/code/          the student's code, as it was at each check
 LABCTL_HOME/classroom/current           the exercise in progress; empty if it was left
 LABCTL_HOME/classroom/student           the name that `ex start` was given last
 """

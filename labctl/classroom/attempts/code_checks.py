@@ -1,8 +1,10 @@
 """Records the result of `labctl code check` in the student's exercise attempt."""
 
 from contextlib import suppress
+from pathlib import Path
 
-from labctl.assignments.check import track_of
+from labctl.assignments import show
+from labctl.assignments.check import TRACKS, track_of
 from labctl.assignments.report import Report
 from labctl.assignments.rules.track import TRACK as RULES_TRACK
 from labctl.assignments.track import filename_of
@@ -15,7 +17,7 @@ from labctl.classroom.journal import CodeChecked
 from labctl.classroom.scoring.marking import Marks
 from labctl.console.console import Console
 from labctl.errors import LabError
-from labctl.i18n.text import Text
+from labctl.i18n.text import LANGUAGES, Text, text
 from labctl.usercode.source import CodeError, Source
 
 
@@ -24,20 +26,34 @@ def record_check(source: Source, report: Report) -> Attempt | None:
 
     Return None if the attempt is finished, or is for another coding assignment.
     """
-    # There may be no attempt, or the file may have no track.
-    with attempt.locked("code check"), suppress(LabError, CodeError):
+    with attempt.locked("code check"), suppress(LabError):  # there may be no attempt
         active = attempt.current()
-        track = track_of(source).name
+        track = _track_name(source)
         if track not in active.exercise.tracks or attempt.is_complete(active):
             return None
-        digest = ""
-        if report.stages:
-            file = CheckedFile(source.text, dict(report.answers))
-            digest = store(active.folder, file)
+        answers = dict(report.answers) if report.stages else {}
+        # The file's own path may hold a student's name.
+        printed = _printed_report(report, Source(source.text, filename_of(track)))
+        digest = store(active.folder, CheckedFile(source.text, answers, printed))
         event = CodeChecked(track, report.status.value, report.stages, digest, "")
         attempt.note(active, event)
         return active
     return None
+
+
+def _track_name(source: Source) -> str:
+    """Return the file's track, or "". With a syntax error, its name has to tell."""
+    try:
+        return track_of(source).name
+    except CodeError:
+        filename = Path(source.filename).name
+        return next((name for name in TRACKS if filename_of(name) == filename), "")
+
+
+def _printed_report(report: Report, source: Source) -> dict[str, str]:
+    """Return the report in each language, for the student's feedback."""
+    lines = list(show.lines(report._replace(stage_lines=()), source))
+    return {lang: "\n".join(text(line, lang) for line in lines) for lang in LANGUAGES}
 
 
 def record_and_show(console: Console, source: Source, report: Report) -> None:
@@ -46,7 +62,7 @@ def record_and_show(console: Console, source: Source, report: Report) -> None:
     if active is None:
         return
     step = attempt.step_of(active)
-    track = track_of(source).name
+    track = _track_name(source)
     if track != step.track:
         console.print(_other_step_notice(active, track))
         return

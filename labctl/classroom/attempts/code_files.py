@@ -7,18 +7,20 @@ check without running the file. Nothing here runs student code.
 import base64
 import json
 import zlib
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from hashlib import sha256
 from pathlib import Path
 from typing import Any, NamedTuple
 
 from labctl.classroom.journal import CodeAttached, CodeChecked, events_of
+from labctl.i18n.text import LANGUAGES
 from labctl.system.atomic import write_atomically
 from labctl.usercode.source import SIZE_MAX
 from node.events import Record
 
 _PART_LENGTH = 4000  # characters; an event's text may not be much longer
 _UNPACKED_MAX = 8 << 20
+_REPORT_LENGTH_MAX = 20_000
 
 
 class CheckedFile(NamedTuple):
@@ -26,6 +28,7 @@ class CheckedFile(NamedTuple):
 
     source: str
     answers: dict[str, Any]
+    report: Mapping[str, str] = {}  # what the check printed, by language
 
 
 def store(folder: Path, file: CheckedFile) -> str:
@@ -49,14 +52,20 @@ def decisive_checks(records: Sequence[Record]) -> list[CodeChecked]:
     return checks
 
 
+def last_checks(records: Sequence[Record]) -> dict[str, CodeChecked]:
+    """Return the latest code check of each track."""
+    return {check.track: check for check in events_of(CodeChecked, records)}
+
+
 def attachments(folder: Path, records: Sequence[Record]) -> Iterator[Record]:
     """Yield the records that embed an attempt's code files in its submission."""
     last = records[-1]
-    for check in decisive_checks(records):
-        encoded = (folder / "code" / check.digest).read_text(encoding="ascii")
+    checks = (*decisive_checks(records), *last_checks(records).values())
+    for digest in dict.fromkeys(check.digest for check in checks if check.digest):
+        encoded = (folder / "code" / digest).read_text(encoding="ascii")
         for start in range(0, len(encoded), _PART_LENGTH):
-            part = CodeAttached(check.digest, encoded[start : start + _PART_LENGTH])
-            yield last._replace(id=f"{last.id}.{check.digest}.{start}", event=part)
+            part = CodeAttached(digest, encoded[start : start + _PART_LENGTH])
+            yield last._replace(id=f"{last.id}.{digest}.{start}", event=part)
 
 
 def attached_file(records: Sequence[Record], digest: str) -> CheckedFile:
@@ -72,4 +81,18 @@ def attached_file(records: Sequence[Record], digest: str) -> CheckedFile:
     is_source = isinstance(source, str) and len(source) <= SIZE_MAX
     if not is_source or not isinstance(answers, dict):
         raise ValueError("the attached file is malformed")
-    return CheckedFile(source, answers)
+    return CheckedFile(source, answers, _checked_report(document.get("report")))
+
+
+def _checked_report(report: object) -> dict[str, str]:
+    """Return an untrusted report as printable text of limited length."""
+    if not isinstance(report, dict):
+        return {}
+    return {
+        lang: "".join(
+            char if char.isprintable() or char == "\n" else " "
+            for char in report[lang][:_REPORT_LENGTH_MAX]
+        )
+        for lang in LANGUAGES
+        if isinstance(report.get(lang), str)
+    }

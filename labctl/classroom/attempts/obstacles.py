@@ -51,6 +51,7 @@ class Obstacle(NamedTuple):
     left_with: str = ""  # the command with which the student left the scenario
     left_in_step: int = 0  # the number of that command's step, if it is an earlier one
     is_about_means: bool = False  # a check insists on another way of making a change
+    is_only_incomplete: bool = False  # the cause is just that commands are missing
 
 
 def find_obstacle(
@@ -77,7 +78,8 @@ def find_obstacle(
 
 
 def _on_track(commands: Sequence[Command]) -> Obstacle:
-    return Obstacle(Text("blocked.remaining"), commands, is_on_track=True)
+    cause = Text("blocked.remaining")
+    return Obstacle(cause, commands, is_on_track=True, is_only_incomplete=True)
 
 
 def _before_goal(step: Step, window: Window, *, has_lab: bool) -> Obstacle:

@@ -68,7 +68,7 @@ def _replay_check(
     """Replay one code check; return its file, and the reason if it now fails."""
     file = SubmittedFile(check.track, (), "")
     try:
-        source, answers = attached_file(records, check.digest)
+        source, answers, _ = attached_file(records, check.digest)
         file = file._replace(source=source)
         if run_code:
             answers = answers_of(check.track, source)

@@ -17,10 +17,12 @@ from labctl.classroom.exercises.folders import is_bundled, versions
 from labctl.classroom.exercises.origin import Origin
 from labctl.classroom.exercises.scale import on_current_scale, scale_of_new_attempt
 from labctl.classroom.grader.code import SubmittedFile, verify_code_checks
+from labctl.classroom.grader.code_reasons import CodeReason, code_reasons
 from labctl.classroom.grader.conduct import Conduct, conduct_of, fingerprints
 from labctl.classroom.grader.exercise_choice import Choice, Declined, choose_exercise
 from labctl.classroom.grader.limits import CpuLimitExceeded, cpu_limit
 from labctl.classroom.grader.rerun import verify_marks
+from labctl.classroom.grader.unfinished import UnfinishedStep, unfinished_steps
 from labctl.classroom.journal import is_journal_record, lab_events
 from labctl.classroom.lms.downloads import SubmissionFile, file_on_disk, uploader_of
 from labctl.classroom.scoring import bounds
@@ -86,6 +88,8 @@ class Graded(NamedTuple):
     archived: Path | None = None  # the file, if a regrade used an archived version
     is_fully_rerun: bool = False
     correction: Correction | None = None  # that was not applied
+    code_reasons: Mapping[str, CodeReason] = {}  # of lost stages, by the mark's id
+    unfinished: Mapping[str, UnfinishedStep] = {}  # by the step's id
 
     @property
     def score(self) -> float:
@@ -212,9 +216,13 @@ def _grade_once(
         # Each code file has a time limit of its own.
         code = verify_code_checks(exercise, submission.records, run_code=run_code)
         with cpu_limit(CPU_LIMIT_S):
-            submission = submission._replace(records=code.records)
-            result = _score(file, submission, choice, console, rerun_seed=None)
-        return result._replace(code=code.files, code_remarks=code.remarks)
+            verified = submission._replace(records=code.records)
+            result = _score(file, verified, choice, console, rerun_seed=None)
+            assert result.marks is not None
+            reasons = code_reasons(result.marks, submission.records)
+        return result._replace(
+            code=code.files, code_remarks=code.remarks, code_reasons=reasons
+        )
     except Declined as declined:
         reason, unknown_copy = declined.why, declined.copy
     except Refused as refused:
@@ -294,7 +302,7 @@ def _score(
         marks,
         reason,
         evidence,
-        moments(marks.marks, records, file.path),
+        moments(marks, records, file.path),
         remark,
         conduct_of(submission),
         fingerprints(submission),
@@ -308,6 +316,7 @@ def _score(
         student_evidence=student_evidence,
         archived=choice.archived,
         is_fully_rerun=is_fully_rerun,
+        unfinished=unfinished_steps(marks, records),
     )
 
 

@@ -109,6 +109,8 @@ def reasons(mark: Mark, result: Graded, lang: str, *, picture: bool = False) -> 
     With `picture`, the event is drawn as text, for programs without images.
     """
     parts = [rationale(mark, result.variables, result.evidence, lang)]
+    if reason := result.code_reasons.get(mark.id):
+        parts += [text(reason.summary, lang), reason.report.get(lang, "")]
     if mark.rerun:
         parts.append(text(rerun_comparison(mark), lang))
     if moment := result.moments.get(mark.id):

@@ -111,9 +111,13 @@ def picture_html(moment: Moment | None, lang: str) -> str:
     """Draw the key event as an image, in which untrusted text cannot execute."""
     if moment is None or not (svg_text := moment.svg(lang)):
         return ""
-    data = b64encode(svg_text.encode()).decode()
     title = escape(moment.title(lang))
-    return f'<img alt="{title}" title="{title}" src="data:image/svg+xml;base64,{data}">'
+    return f'<img alt="{title}" title="{title}" src="{svg_url(svg_text)}">'
+
+
+def svg_url(svg_text: str) -> str:
+    """Return a URL that holds a whole picture."""
+    return f"data:image/svg+xml;base64,{b64encode(svg_text.encode()).decode()}"
 
 
 def _render_histograms(graded: Sequence[Graded], lang: str) -> str:

@@ -1,29 +1,39 @@
 """A student's feedback page: each mark with its reason, and what to reread.
 
-It is built from the marks alone. The remarks on a submission are for the teacher, and
-may name other students.
+It is built from the student's own work. The remarks on a submission are for the
+teacher, and may name other students.
 """
 
 import re
+from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from html import escape
 
 from labctl.classroom.attempts.feedback import (
     SYMBOLS,
+    Evidence,
     described,
     outcome,
     points_of,
     rerun_comparison,
 )
 from labctl.classroom.exercises import reading
-from labctl.classroom.exercises.exercise import Bilingual, Step, Variables
+from labctl.classroom.exercises.exercise import (
+    Bilingual,
+    Step,
+    Variables,
+    split_commands,
+)
 from labctl.classroom.grader.grading import Graded
-from labctl.classroom.reports.page import html_document, picture_html
+from labctl.classroom.reports.page import html_document, picture_html, svg_url
 from labctl.classroom.scoring.answers import correct_answer
 from labctl.classroom.scoring.mark import Mark
+from labctl.classroom.scoring.marking import LATE, SOLUTION_SHOWN
 from labctl.classroom.scoring.matching import UnresolvedVariable
 from labctl.classroom.scoring.moments import Moment
+from labctl.i18n.quoting import join_command
 from labctl.i18n.text import Text, text
+from labctl.pictures.spacetime import is_election_outcome
 
 _STYLE = """
 body{font:17px/1.5 system-ui,sans-serif;max-width:46rem;margin:1.5rem auto;
@@ -36,7 +46,8 @@ p{margin:.3rem 0} .total{font-size:1.25rem;font-weight:600}
 .passed{border-color:#009e73} .failed{border-color:#d55e00}
 .event{font-size:.9rem;opacity:.8}
 figure{margin:.5rem 0} figcaption{font-size:.9rem;opacity:.8}
-figure div{overflow-x:auto} img{display:block;max-width:max(100%,64rem)}
+img{display:block;max-width:max(100%,50% + 50vw - 2rem)}
+pre{font-size:.85rem;white-space:pre-wrap;margin:.3rem 0;padding:.5rem;background:#8882}
 @media (prefers-color-scheme:dark){body{background:#121212;color:#eee}}
 """
 _CLASSES = {True: "passed", False: "failed", None: "unreached"}
@@ -84,11 +95,32 @@ class _Page:
         if scenario is None:  # its labels would give away the answers
             most = f"{sum(mark.max_score for mark in self.marks.of(step.id)):g}"
             return [*parts, _paragraph(self._text("feedback.not-begun", most=most))]
+        parts += self._unfinished(step)
         if scenario.mismatch and not self.marks.is_done(step):
             command = scenario.mismatch.command
             parts.append(_paragraph(self._text("feedback.left", command=command)))
         parts += map(self._mark, self.marks.of(step.id))
-        return [*parts, self._prose(step.explanation(self.marks.variables))]
+        if explanation := self._prose(step.explanation(self.marks.variables)):
+            if not self.marks.is_done(step):
+                parts.append(f"<h3>{self._text('feedback.intended')}</h3>")
+            parts.append(explanation)
+        return parts
+
+    def _unfinished(self, step: Step) -> list[str]:
+        """Set the commands of an unfinished step beside those that it lists."""
+        unfinished = self.result.unfinished.get(step.id)
+        if unfinished is None:
+            return []
+        parts = []
+        if step.do:
+            listed = map(join_command, split_commands(step.do, self.marks.variables))
+            parts += [_paragraph(self._text("feedback.listed")), _block(listed)]
+        if unfinished.commands:
+            given = (text(command, self.lang) for command in unfinished.commands)
+            parts += [_paragraph(self._text("feedback.ran")), _block(given)]
+        if unfinished.cause:
+            parts.append(_paragraph(escape(text(unfinished.cause, self.lang))))
+        return parts
 
     def _mark(self, mark: Mark) -> str:
         variables = self.marks.variables
@@ -98,33 +130,57 @@ class _Page:
             f"<h3><span>{SYMBOLS[mark.passed]}</span><span>{title}</span>"
             f"<span>{points_of(mark)}</span></h3>"
         ]
-        reasons = list(outcome(mark, self.lang, variables))
-        if mark.passed is None:
-            reasons.append(Text("feedback.unreached"))
-        elif not mark.passed and not mark.question:
-            reasons.append(Text("feedback.failed"))
-        if mark.rerun != mark.recorded:
-            reasons.append(rerun_comparison(mark))
+        events = self._events(mark)
+        reasons = self._reasons(mark, has_events=bool(events))
         parts += [_paragraph(escape(text(x, self.lang).strip())) for x in reasons]
-        parts += [self._prose(words) for words in (mark.reply, mark.rule) if words]
-        events = described(mark.evidence, self.result.student_evidence)
-        for event in events[:_EVENTS_MAX]:
+        code_reason = self.result.code_reasons.get(mark.id)
+        if code_reason and (report := code_reason.report.get(self.lang)):
+            parts.append(_block(report.splitlines()))
+        for event in events:
             words = escape(f"{event.name} {event.words}".strip())
             parts.append(f"<p class=event>{words}</p>")
+        parts += [self._prose(words) for words in (mark.reply, mark.rule) if words]
         moment = self.result.moments.get(mark.id)
-        if moment and moment.name not in self.drawn_events:
+        if moment and moment.is_decisive and moment.name not in self.drawn_events:
             self.drawn_events.add(moment.name)
             parts.append(self._figure(moment))
         return f'<div class="mark {_CLASSES[mark.passed]}">{"".join(parts)}</div>'
 
+    def _events(self, mark: Mark) -> list[Evidence]:
+        """Return the mark's first events, and the event that its picture shows."""
+        evidence = self.result.student_evidence
+        events = described(mark.evidence, evidence)[:_EVENTS_MAX]
+        moment = self.result.moments.get(mark.id)
+        if moment and moment.is_decisive:
+            events += described([moment.record.id], evidence)
+        return list(dict.fromkeys(events))
+
+    def _reasons(self, mark: Mark, *, has_events: bool) -> Iterator[Text]:
+        yield from outcome(mark, self.lang, self.marks.variables)
+        if code_reason := self.result.code_reasons.get(mark.id):
+            yield code_reason.summary
+        elif mark.rerun != mark.recorded:
+            yield rerun_comparison(mark)
+        elif mark.passed is None:
+            yield Text("feedback.unreached")
+        elif mark.timing in (LATE, SOLUTION_SHOWN):
+            yield Text("feedback.late")
+        elif not mark.passed and not mark.question:
+            yield Text("feedback.failed.events" if has_events else "feedback.failed")
+
     def _figure(self, moment: Moment) -> str:
-        """Return a picture at a legible size; a narrow screen scrolls it sideways."""
+        """Return a picture that fits the page, with narrower lanes on a phone."""
         if not (picture := picture_html(moment, self.lang)):
             return ""
-        caption = self._text("feedback.picture", title=moment.title(self.lang))
+        key = "feedback.picture"
+        if is_election_outcome(moment.record):
+            key = "feedback.picture.votes"
+        caption = self._text(key, event=moment.name, sid=moment.record.node)
+        narrow = svg_url(moment.svg(self.lang, is_narrow=True))
         return (
-            f"<figure><figcaption>{caption}</figcaption>"
-            f"<div tabindex=0>{picture}</div></figure>"
+            f"<figure><figcaption>{caption}</figcaption><picture>"
+            f'<source media="(max-width:34rem)" srcset="{narrow}">{picture}'
+            "</picture></figure>"
         )
 
     def _reading(self) -> list[str]:
@@ -159,6 +215,11 @@ def _with_answer(mark: Mark, variables: Variables) -> Mark:
 
 def _paragraph(html: str) -> str:
     return f"<p>{html}</p>"
+
+
+def _block(lines: Iterable[str]) -> str:
+    content = escape("\n".join(lines))
+    return f"<pre>{content}</pre>"
 
 
 def _with_code(words: str) -> str:

@@ -10,12 +10,14 @@ from typing import NamedTuple
 
 from labctl.classroom.journal import is_journal_record, lab_events
 from labctl.classroom.scoring.mark import Mark
+from labctl.classroom.scoring.marking import ON_TIME, Marks
+from labctl.classroom.scoring.verdicts import can_come_true
 from labctl.events.lab_events import LabOpened
 from labctl.events.recording import Recording
 from labctl.i18n.quoting import join_command
 from labctl.i18n.text import Text, text
 from labctl.pictures.plain import columns
-from labctl.pictures.spacetime import EVENTS_MAX, Scope, layout, scope_around
+from labctl.pictures.spacetime import EVENTS_MAX, Scope, for_phone, layout, scope_around
 from labctl.pictures.svg import svg
 from node.events import Record
 
@@ -28,6 +30,12 @@ class Moment(NamedTuple):
     no_match: bool  # nothing of the kind happened: this is the last event of the step
     run: Recording
     number: int  # in that run
+    is_decisive: bool  # this event decided the mark; no other event is drawn
+
+    @property
+    def record(self) -> Record:
+        """The event's record."""
+        return self.run.records[self.number - 1]
 
     @property
     def command(self) -> str:
@@ -43,14 +51,22 @@ class Moment(NamedTuple):
         """Return the picture as text; "" if nothing can be drawn."""
         return self._draw(lambda scope: columns(self.run, scope, lang))
 
-    def svg(self, lang: str) -> str:
+    def svg(self, lang: str, *, is_narrow: bool = False) -> str:
         """Return the picture as SVG; "" if it cannot be drawn."""
-        title = self.title(lang)
-        return self._draw(lambda scope: svg(layout(self.run, scope), title, lang))
+
+        def draw(scope: Scope) -> str:
+            diagram = layout(self.run, scope, focus=self.number)
+            if diagram.focus is None:
+                return ""
+            if is_narrow:
+                diagram = for_phone(diagram) or diagram
+            return svg(diagram, self.title(lang), lang)
+
+        return self._draw(draw)
 
     def _draw(self, draw: Callable[[Scope], str]) -> str:
         """Call `draw`, tolerating inconsistent or excessive untrusted events."""
-        if len(self.run.records) > EVENTS_MAX:
+        if not self.is_decisive or len(self.run.records) > EVENTS_MAX:
             return ""
         try:
             return draw(scope_around(self.run, self.number))
@@ -63,16 +79,14 @@ def numbers(records: Sequence[Record]) -> dict[str, int]:
     return {record.id: number for number, record in enumerate(lab_events(records), 1)}
 
 
-def moments(
-    marks: Sequence[Mark], records: Sequence[Record], file: str
-) -> dict[str, Moment]:
+def moments(marks: Marks, records: Sequence[Record], file: str) -> dict[str, Moment]:
     """Return the key event for each item that lost points, keyed by item id."""
     failure_moments: dict[str, Moment] = {}
     number_of = numbers(records)
     runs = list(_split_by_lab(lab_events(records)))
     step_ends = _last_event_numbers(records)
-    evidence_of = {mark.id: mark.evidence for mark in marks if not mark.question}
-    for mark in marks:
+    evidence_of = {mark.id: mark.evidence for mark in marks.marks if not mark.question}
+    for mark in marks.marks:
         if mark.passed is False:
             step = mark.id.partition("/")[0]
             evidence = mark.evidence
@@ -81,12 +95,24 @@ def moments(
                 evidence = (*basis, *evidence)
             shown = [number_of[name] for name in evidence if name in number_of]
             number = shown[-1] if shown else step_ends.get(step, 0)
+            is_decisive = bool(shown) and _is_decided_by_event(mark, marks)
             for before, run in runs:
                 if 0 < (number_in_run := number - before) <= len(run.records):
                     failure_moments[mark.id] = Moment(
-                        f"e{number}", file, not shown, run, number_in_run
+                        f"e{number}", file, not shown, run, number_in_run, is_decisive
                     )
     return failure_moments
+
+
+def _is_decided_by_event(mark: Mark, marks: Marks) -> bool:
+    """Return False for a mark that was lost to timing, or for lack of an event."""
+    step_id, _, name = mark.id.partition("/")
+    if mark.question:
+        basis_id = f"{step_id}/{mark.question.basis}"
+        is_proven = all(item.passed for item in marks.marks if item.id == basis_id)
+        return mark.timing == ON_TIME and is_proven
+    checks = marks.exercise.step(step_id).checks
+    return any(check.id == name and not can_come_true(check.form) for check in checks)
 
 
 def _split_by_lab(records: Sequence[Record]) -> Iterator[tuple[int, Recording]]:

@@ -261,4 +261,4 @@ def test_newer_version_is_named_only_if_it_changes_the_score(box, folder):
     assert "regrade" not in ok(box, "grade", WORK)
     save(folder, EXERCISE.replace("answer: It is", "answer: lost"))
     assert "--regrade would give 3.5 of 5" in ok(box, "grade", WORK)
-    assert score(graded(box, WORK)["with_regrade"]) == (3.5, 5)
+    assert graded(box, WORK)["with_regrade"]["score"] == 3.5

@@ -1,11 +1,15 @@
 """`grade -o FOLDER/` writes a private page for each student, for an LMS to return."""
 
+import base64
+import html
 import re
 import zipfile
 from pathlib import Path
+from xml.etree import ElementTree as ET
 
 import pytest
 
+from labctl.classroom.attempts import code_checks
 from labctl.classroom.exercises import library, reading
 from labctl.classroom.exercises.course import CHAPTER_OF
 from labctl.errors import LabError
@@ -157,3 +161,73 @@ def test_site_refuses_an_exercise_that_only_the_fast_parser_reads(tmp_path):
     save(tmp_path, re.sub(r"(?m)^title: (?!{en: Who).*\n", "", asking))
     with pytest.raises(LabError, match="a browser cannot read line"):
         course_contents(tmp_path)
+
+
+def page_after(box, *lines):
+    for line in lines:
+        box.run(line)
+    ok(box, "ex", "submit", "-o", "w.sub.gz")
+    (page,) = pages_of(box, {"w.sub.gz": Path("w.sub.gz").read_bytes()}).values()
+    return page
+
+
+def test_picture_of_an_election_has_the_votes_and_circles_the_winner(box, wrong):
+    (page,) = pages_of(box, {"w.sub.gz": wrong}).values()
+    wide, narrow = re.findall(r"base64,([\w+/=]+)", page)
+    for encoded in (wide, narrow):
+        picture = ET.fromstring(base64.b64decode(encoded))
+        labels = {item.text: item.get("x") for item in picture.iterfind(".//{*}text")}
+        (circle,) = picture.iterfind("*[@data-focus]")
+        assert "n2 (0, 0x0)" in labels
+        assert circle.get("cx") == labels["n2"]
+        assert f"e{circle.get('data-focus')} n2 ▲" in page
+
+
+@pytest.mark.system
+@pytest.mark.parametrize(
+    ("lines", "reason"),
+    [
+        (["up", "ex predict 2", "kill 1"], "only if you make it beforehand"),
+        (["up"], "still to be run: labctl kill 1"),
+        (["up", "kill 9"], "labctl kill 9  # failed"),
+        (["up", "kill 1", "do 'create /x/y 1'"], "# create /x/y: NO_NODE"),
+        (["up --nodes 1"], "this step needs 3"),
+    ],
+)
+def test_mark_that_no_event_decided_has_a_reason_and_no_picture(box, lines, reason):
+    page = page_after(box, "ex start mine", *lines)
+    assert reason in html.unescape(page)
+    assert "<img" not in page
+
+
+@pytest.mark.system
+@pytest.mark.parametrize(
+    ("body", "reason"),
+    [
+        ('return zk.get("/config")[0]', "stopped with ConnectionLoss"),
+        ('raise KeyError("<script>")', "&lt;script&gt;"),
+        ("return (", "was never closed"),
+    ],
+)
+def test_lost_stage_of_code_has_the_report_of_the_last_check(box, body, reason):
+    path = Path("Ana Lima", "reader.py")
+    path.parent.mkdir()
+    ok(box, "ex", "start", "read-latest")
+    for line in ("return 1 / 0", body):
+        path.write_text(f"def read_latest(zk):\n    {line}\n")
+        box.run(["code", "check", str(path)])
+    page = page_after(box)
+    (report,) = re.findall("<pre>(.*?)</pre>", page, re.DOTALL)
+    assert reason in report
+    assert "reader.py:2" in report
+    assert not re.search("Lima|<script|ZeroDivision", page)
+    assert "reader.py:2" in ok(box, "grade", "w.sub.gz", "--format", "gradescope")
+
+
+@pytest.mark.system
+@pytest.mark.parametrize("report", [None, {"en": 1}])
+def test_code_without_a_report_says_how_to_get_one(box, monkeypatch, report):
+    assert "You did not run" in page_after(box, "ex start read-latest")
+    monkeypatch.setattr(code_checks, "_printed_report", lambda *_: report)
+    Path("reader.py").write_text("def read_latest(zk): 1 / 0")
+    assert "To see why" in page_after(box, "code check reader.py")

@@ -210,7 +210,7 @@ def test_failed_check_names_its_event_and_draws_the_cluster_at_that_time(
     assert command in buffer.getvalue()
 
 
-def test_missing_event_is_illustrated_with_the_final_state_of_its_step(
+def test_missing_event_names_the_end_of_its_step_and_gets_no_picture(
     tmp_path: Path,
 ) -> None:
     first = [f"labctl {c}" for c in ("up", "do 'create {path} 1'")]
@@ -223,7 +223,7 @@ def test_missing_event_is_illustrated_with_the_final_state_of_its_step(
     moment = submission.moments["equal/killed"]
     assert moment.no_match
     assert moment.title("en") == f"Nothing like this had happened by {moment.name}"
-    assert moment.svg("en").startswith("<svg")
+    assert moment.svg("en") == moment.columns("en") == ""
 
 
 def test_class_page_escapes_untrusted_text(tmp_path: Path) -> None:

@@ -75,7 +75,7 @@ def test_wrong_prediction_points_to_the_event_that_refutes_it():
     exercise = library.find("trunc-uncommitted")
     records = perform(exercise, 1)
     wrong = mispredicted(exercise, records, mark(exercise, records, 1).variables)
-    found = moments(mark(exercise, wrong, 1).marks, wrong, "work.sub.gz").values()
+    found = moments(mark(exercise, wrong, 1), wrong, "work.sub.gz").values()
     events = [moment.run.records[moment.number - 1].event for moment in found]
     assert [moment.no_match for moment in found] == [False] * 3
     assert events[-1].mode == "TRUNC"
