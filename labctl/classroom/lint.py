@@ -37,7 +37,7 @@ from labctl.classroom.solutions import (
 )
 from labctl.console.console import Console
 from labctl.console.progress_bar import progress_bar
-from labctl.errors import USAGE, LabError
+from labctl.errors import USAGE, InvalidFile, LabError
 from labctl.events.lab_events import VerbGiven
 from labctl.execution.recorded import invocation_of
 from labctl.glossary.explain import find_term
@@ -298,7 +298,11 @@ def lint_all(
 
 
 def _validate(path: Path, console: Console) -> None:
-    errors, warnings = validate_file(path)
+    try:
+        errors, warnings = validate_file(path)
+    except InvalidFile as unreadable:
+        unreadable.hint = Text("lint.reference")  # its own advice is to run lint
+        raise
     for warning in warnings:
         console.print(warning)
     if errors:
@@ -321,20 +325,21 @@ def _report(
         if problem.case:
             summary = Text("lint.case", {"number": problem.case, "what": summary})
         params = {"name": folder + problem.exercise, "what": summary}
-        console.print(Text("lint.problem", params))
+        console.print(Text("lint.problem" if problem.warning else "lint.error", params))
         passed = passed and problem.warning
     if passed and search_seeds:
         _report_paster(path, runs, folder, console)
     if passed and search_seeds and load(path).puzzle:
         passed = _report_level_search(load(path), name, search_seeds, console)
     if passed and search_seeds and _report_search(path, runs, folder, console):
-        if load(path).is_strict:
-            return False
-        # Its format allows these marks, and scripts rely on its passing.
-        console.print(Text("lint.upgrade", {"name": name}))
+        # An older format allows these marks, and scripts rely on its passing.
+        passed = not load(path).is_strict
+        console.print(Text("lint.upgrade" if passed else "lint.failed", {"name": name}))
     elif passed:
         _, warnings = validate_file(path)
         console.print(Text("lint.warned" if warnings else "lint.ok", {"name": name}))
+    else:
+        console.print(Text("lint.failed", {"name": name}))
     return passed
 
 
@@ -358,7 +363,8 @@ def _report_level_search(
     with progress_bar(console) as progress:
         findings = search_level(level, seeds, progress)
     for finding in findings:
-        console.print(Text("lint.problem", {"name": name, "what": finding}))
+        key = "lint.problem" if Problem(name, finding).warning else "lint.error"
+        console.print(Text(key, {"name": name, "what": finding}))
     return all(Problem(name, finding).warning for finding in findings)
 
 
@@ -383,9 +389,8 @@ def _report_search(path: Path, runs: _Runs, folder: str, console: Console) -> bo
         console.print(Text("lint.searched", {"name": name, "runs": result.runs}))
         for finding in result.findings:
             has_findings = True
-            console.print(
-                Text("lint.problem", {"name": name, "what": _describe(finding)})
-            )
+            line = "lint.error" if base.is_strict else "lint.problem"
+            console.print(Text(line, {"name": name, "what": _describe(finding)}))
             for command in finding.commands:
                 console.print(Text("lint.command", {"command": command}))
     return has_findings

@@ -96,6 +96,12 @@ class ExerciseFile(CheckedYaml):
     def _check_text(self, where: Field, text: Any) -> None:
         if isinstance(text, dict) and not {"en", "zh"} & set(text):
             self._add_error(where, "ex.no-text")
+        wordings = [text.get("en"), text.get("zh")] if isinstance(text, dict) else text
+        for name in sorted({*placeholders_in(str(wordings))} - self.variables):
+            # This is no error, since a text may mean its braces literally.
+            known = tuple(sorted(self.variables))
+            reason = Text("ex.unfilled", {"placeholder": f"{{{name}}}", "known": known})
+            self.warnings.append(self.wrong(where, reason).message)
 
     def _check_texts(self, where: Field, data: Any, *keys: str) -> None:
         for key in keys:
@@ -114,13 +120,14 @@ class ExerciseFile(CheckedYaml):
         self._check_each(self._check_step, where, data, "steps")
 
     def _check_step(self, where: Field, step: Any) -> None:
-        self._check_texts(where, step, "say", "explain", "limit")
+        self._check_texts(where, step, "say", "limit")
         self._run_check(self._check_exhibits, where, step)
         self._run_check(self._check_puzzle, where, step)
         self._run_check(self._check_code, where, step)
         for name, capture in step.get("capture", {}).items():
             self._run_check(self._check_capture, (*where, "capture", name), capture)
             self.variables.add(name)
+        self._check_texts(where, step, "explain")
         self._check_unique_ids(where, step, "predict")
         self._check_each(partial(self._check_question, step), where, step, "predict")
         self._check_unique_ids(where, step, "expect")

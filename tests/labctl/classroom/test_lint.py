@@ -149,3 +149,21 @@ def test_file_with_a_warning_is_not_said_to_have_no_problems(tmp_path, monkeypat
     assert result.code == 0
     assert "must be the file's name" in result.out
     assert result.out.endswith("copy: no errors, but see the warnings above\n")
+
+
+@pytest.mark.system
+def test_errors_are_marked_and_end_in_a_verdict(tmp_path):
+    path = tmp_path / "own.yaml"
+    path.write_text(
+        "apiVersion: labctl/v3\nid: own\ntitle: x\nsteps:\n"
+        "  - id: s\n    say: Kill {victim}.\n    do: [labctl up]\n"
+        "    expect: [{id: c, say: x, eventually: {event: NodeEnded}}]\n"
+    )
+    with Sandbox() as box:
+        result = box.run(["ex", "lint", str(path), "--seeds", "1"])
+        assert "students will see {victim} as it is" in result.out
+        assert "✕ own: seed 1: the solution scores 0 %" in result.out
+        assert result.out.endswith("own: failed; correct the errors above\n")
+        path.write_text("steps: [")
+        result = box.run(["ex", "lint", str(path)])
+        assert (result.code, "labctl ex lint" in result.err) == (2, False)
