@@ -73,8 +73,7 @@ def ls(console: Console) -> None:
         params = heading_params(exercise, console.lang)
         key = "ex.ls.begun" if exercise.id in attempts else "ex.ls"
         if exercise.id in finished:
-            with attempt.locked("ex ls"):
-                marks, _ = settled_marks(attempt.reread(attempts[exercise.id]), console)
+            marks = _final_marks(attempts[exercise.id], console)
             params |= {"score": f"{marks.score:g}", "most": f"{marks.max_score:g}"}
             key = "ex.ls.finished"
         console.print(Text(key, params))
@@ -83,6 +82,16 @@ def ls(console: Console) -> None:
             console.print(Text("ex.ls.variant", {"id": variant.id, "title": title}))
     levels.show_map(finished, console)
     _recommend(attempts, finished, console)
+
+
+def _final_marks(active: Attempt, console: Console) -> Marks:
+    """Return a solved exercise's marks, and finish its last step if that is open."""
+    if attempt.is_complete(active):
+        marks, _ = attempt.marks(active, console)
+        return marks
+    with attempt.locked("ex ls"):
+        marks, _ = settled_marks(attempt.reread(active), console)
+    return marks
 
 
 def _finished_ids(attempts: Mapping[str, Attempt], console: Console) -> set[str]:

@@ -28,11 +28,14 @@ def unfinished_steps(
 ) -> dict[str, UnfinishedStep]:
     """Return the steps in a lab that were begun and not finished, by id."""
     steps: dict[str, UnfinishedStep] = {}
-    if not marks.unfinished_steps():
+    names = marks.unfinished_steps()
+    if marks.exercise.puzzle and marks.score < marks.max_score:  # too many moves
+        names.add(marks.exercise.steps[0].id)
+    if not names:
         return steps
     for name, window in split(marks.exercise, records).items():
         step = marks.exercise.step(name)
-        if step.needs_lab and not marks.is_done(step):
+        if step.needs_lab and name in names:
             # Events that cannot be explained must not cost the student their marks.
             with suppress(LabError, LookupError, TypeError, ValueError):
                 commands = tuple(map(_line, commands_by_id(window.records).values()))

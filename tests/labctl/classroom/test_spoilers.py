@@ -11,7 +11,7 @@ from labctl.classroom.exercises.load import load_cases
 from labctl.classroom.exercises.names import id_of, public_name
 from labctl.classroom.grades import points
 from labctl.classroom.lint import perform
-from labctl.classroom.lms.columns import find_column
+from labctl.classroom.lms.columns import named_columns
 from labctl.classroom.lms.roster import read_roster
 from labctl.classroom.scoring.marking import mark
 from labctl.execution.sandbox import Sandbox
@@ -126,7 +126,8 @@ def test_name_and_id_are_one_attempt_and_one_grade(sandbox):
 def test_gradebook_column_may_have_either_title(tmp_path, title):
     path = tmp_path / "book.csv"
     path.write_text(f"First name,Last name,Assignment: {title} (Real)\nAda,Lee,1\n")
-    assert find_column(read_roster(path), "lost-update").position == 2
+    (column,) = named_columns(read_roster(path), {"lost-update": ()})["lost-update"]
+    assert column.position == 2
 
 
 def test_check_hides_its_labels_until_the_predictions_are_made(sandbox):
