@@ -223,10 +223,11 @@ def _write_gradebook(
     _write(layouts.render(book, console.page_lang), options.output, console)
     report = console.print if options.output else console.remark
     problems = [*book.files.unassigned, *book.files.uncredited]
-    for row in book.rows:
-        for remark in row.remarks:
-            if remark not in problems:
-                report(Text("book.row", {"student": row.student.label, "what": remark}))
+    remarks = [(row.student, remark) for row in book.rows for remark in row.remarks]
+    remarks.sort(key=lambda pair: pair[1] in book.changes)  # last, where they are seen
+    for student, remark in remarks:
+        if remark not in problems:
+            report(Text("book.row", {"student": student.label, "what": remark}))
     for message in (*problems, *_scoring_rules(graded), *book.notices()):
         report(message)
     params = {

@@ -21,10 +21,14 @@ from node.events import Record
 
 
 def settled_marks(active: Attempt, console: Console) -> tuple[Marks, list[Record]]:
-    """Finish the current step if it is solved; return the marks and their records."""
+    """Finish the current step if it is solved; return the marks and their records.
+
+    A level that took too many moves stays open, for `undo` or a retry.
+    """
     marks, records = attempt.marks(active, console)
     step = attempt.step_of(active)
-    if step.needs_lab and marks.is_done(step):  # without a lab, no point can be lost
+    is_over_par = any(mark.kind == "par" and not mark.passed for mark in marks.marks)
+    if step.needs_lab and marks.is_done(step) and not is_over_par:
         attempt.finish(active, step, records)
         records = attempt.records(active, console)
     return marks, records
@@ -36,13 +40,16 @@ def settle_before(command: Command, active: Attempt, console: Console) -> None:
     if attempt.is_finished(active.journal) or not _comes_after(command, step):
         return
     with suppress(LabError):  # an unreadable lab must still be removable
-        settled_marks(active, console)
-    if attempt.is_finished(active.journal):
-        console.remark(Text("ex.kept.step"))
+        marks, records = attempt.marks(active, console)
+        if marks.is_done(step):
+            attempt.finish(active, step, records)
+            console.remark(Text("ex.kept.step"))
 
 
 def _comes_after(command: Command, step: Step) -> bool:
     """Return False where the checks may pass before the step's last listed command."""
+    if not step.needs_lab:
+        return False
     if step.is_goal:
         return command.access is not Access.REWIND
     later_names = [shell_invocation(x).name for x in split_commands(step.do[1:], {})]
@@ -50,7 +57,7 @@ def _comes_after(command: Command, step: Step) -> bool:
 
 
 def keep_removed_lab(active: Attempt, console: Console) -> None:
-    """Copy a removed lab's events to the attempt; newer recordings will displace it."""
+    """Copy a removed lab's events to the attempt; old recordings get deleted."""
     with suppress(LabError, OSError), attempt.locked("down"):  # `down` has succeeded
         active = attempt.reread(active)
         attempt.keep(active, attempt.records(active, console))

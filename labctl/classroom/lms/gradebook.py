@@ -43,6 +43,7 @@ class Gradebook:
         self.withheld_count = 0  # scores that are left out, to protect a grade
         self.replaced_excusal_count = 0
         self.lowered_count = 0  # scores that replace a higher grade
+        self.changes: list[Text] = []  # remarks on changes made or held back
         # Otherwise the export is not from the LMS that will import the file.
         self._uses_export = roster.from_canvas == (layout == "canvas")
         index = RosterIndex(roster)
@@ -167,10 +168,14 @@ class Gradebook:
                 row.remarks.append(Text("book.kept", params))
             elif score != exported:
                 params["score"] = f"{score:g}"
-                row.remarks.append(Text("book.replaced", params))
+                self._add_change(row, Text("book.replaced", params))
                 self.replaced_excusal_count += is_excusal(cell)
                 self.lowered_count += exported is not None and exported > score
             self._remark_on_strays(row, name)
+
+    def _add_change(self, row: Row, remark: Text) -> None:
+        row.remarks.append(remark)
+        self.changes.append(remark)
 
     def _remark_on_strays(self, row: Row, exercise: str) -> None:
         """Name each file whose score is held back, unless the cell has that score."""
@@ -179,7 +184,7 @@ class Gradebook:
             score = self._scaled_score(result)
             if self._is_stray(result) and score != written:
                 params = file_params(result) | {"score": f"{score:g}"}
-                row.remarks.append(Text("book.misplaced", params))
+                self._add_change(row, Text("book.misplaced", params))
                 self.withheld_count += 1
 
     def _is_stray(self, result: Graded) -> bool:
@@ -202,7 +207,7 @@ class Gradebook:
                 if cell not in _NO_GRADE.values() and number_in(cell) != score:
                     params = {"exercise": public_name(name), "column": column.heading}
                     params |= {"cell": cell, "score": self.cell(row, name)}
-                    row.remarks.append(Text("book.replaced.likely", params))
+                    self._add_change(row, Text("book.replaced.likely", params))
 
     def would_erase(self, row: Row) -> Column | None:
         """Return a column whose grade an empty cell of this row would erase."""

@@ -27,7 +27,7 @@ def desk(tmp_path, monkeypatch):
     return Desk(tmp_path / "desk")
 
 
-@pytest.mark.parametrize("seed", [0, 1, 3, 6, 11, *fresh_seeds(200)])
+@pytest.mark.parametrize("seed", [*range(5), *fresh_seeds(200)])
 def test_random_commands_lose_no_point_silently(desk, seed):
     search(desk, seed)
 

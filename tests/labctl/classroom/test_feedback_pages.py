@@ -191,7 +191,7 @@ def test_picture_of_an_election_has_the_votes_and_circles_the_winner(box, wrong)
         (["up"], "still to be run: labctl kill 1"),
         (["up", "kill 9"], "labctl kill 9  # failed"),
         (["up", "kill 1", "do 'create /x/y 1'"], "# create /x/y: NO_NODE"),
-        (["up --nodes 1"], "this step needs 3"),
+        (["up --nodes 2"], "this step needs 3"),
     ],
 )
 def test_mark_that_no_event_decided_has_a_reason_and_no_picture(box, lines, reason):

@@ -259,8 +259,9 @@ def test_no_heading_equals_a_notes_column_of_canvas(desk, lang, assignment):
 
 @pytest.mark.parametrize("cell", ["90", "70", "0", "EX", "80.00", ""])
 def test_every_change_of_a_filled_cell_is_listed(desk, cell):
-    output, _, _ = gradebook(desk, canvas(f"{NAME} (77)", "100", cell))
-    assert (f"{cell} → 80" in output) == (cell not in ("80.00", ""))
+    output, _, _ = gradebook(desk, canvas(f"{NAME} (77)", "100", cell, "5"))
+    after_routine_remarks = output.rpartition("Bo")[2]
+    assert (f"{cell} → 80" in after_routine_remarks) == (cell not in ("80.00", ""))
 
 
 def test_a_change_in_a_guessed_column_is_listed(desk):
