@@ -109,6 +109,7 @@ class CodeChecked(NamedTuple):
     stages: tuple[str, ...]  # those that the file passes
     digest: str  # names the stored file; earlier releases stored none without a stage
     seal: str
+    revision: int = 3  # of the check; releases up to 0.6.0 did not store one
 
 
 class CodeAttached(NamedTuple):
@@ -186,7 +187,8 @@ def with_seal(event: Any, previous_seal: str, seed: int) -> Any:
     """Return the event with its seal: a hash chained to the previous event's."""
     if not is_sealed(event):
         return event
-    fields = [seed, previous_seal, type(event).__name__, *event[:-1]]
+    sealed = event[: event._fields.index("seal")]  # newer fields follow the seal
+    fields = [seed, previous_seal, type(event).__name__, *sealed]
     return event._replace(seal=sha256(json.dumps(fields).encode()).hexdigest()[:16])
 
 

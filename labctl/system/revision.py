@@ -4,6 +4,9 @@ Simulated labs, links and attempts are rebuilt from their commands. Each change 
 a command does there is a `Departure`, and those of one release share a revision. A new
 command that meets a departure is stored with its revision's marker. A stored command
 without that marker keeps the earlier behaviour.
+
+A check of a student's code is stored with its revision, and the grader repeats the
+whole check without the departures of later revisions.
 """
 
 from collections.abc import Callable, Iterator
@@ -42,10 +45,17 @@ class Departure(Enum):
     ACTIVATES_FIRST = 4, "A learner logged proposals before it activated their config."
     FINISHES_PROMOTIONS = 4, "A new leader did not count an observer being promoted."
     COUNTS_DEMOTED = 4, "A reconfig that needed a newly demoted server was refused."
+    JUDGES_VOTES = 4, "`code check` judged an election's decisions, but not its votes."
+    PLAYS_RARE_ELECTIONS = 4, "`code check` played only 27 runs of an election."
+    REFUSES_OUR_SOLUTIONS = 4, "`code check` passed a file that called the lab's code."
 
     def __init__(self, revision: int, earlier_behaviour: str) -> None:
         self.revision = revision
         self.earlier_behaviour = earlier_behaviour
+
+    def is_enabled(self) -> bool:
+        """Return False while an earlier revision's check is repeated; store nothing."""
+        return all(self.revision <= limit for limit in _limits)
 
     def applies(self) -> bool:
         """Return whether the running command has this behaviour.
@@ -53,6 +63,8 @@ class Departure(Enum):
         Ask only once the behaviours differ: the call stores the marker, and earlier
         releases cannot open a lab that has it.
         """
+        if not self.is_enabled():
+            return False
         if not _commands:
             return True
         command, marker = _commands[-1], MARKERS[self.revision]
@@ -66,6 +78,7 @@ class Departure(Enum):
 
 # By revision: the line in a command's stored input.
 MARKERS = {item.revision: f"# revision {item.revision}" for item in Departure}
+LATEST = max(MARKERS)
 
 
 @dataclass
@@ -76,6 +89,7 @@ class _Command:
 
 
 _commands: list[_Command] = []  # a replay runs inside another command
+_limits: list[int] = []
 
 
 @contextmanager
@@ -87,3 +101,13 @@ def running(stored_input: str | None, record: Callable[[str], None]) -> Iterator
         yield
     finally:
         _commands.pop()
+
+
+@contextmanager
+def limited_to(revision: int) -> Iterator[None]:
+    """Disable the departures of all later revisions, also for new commands."""
+    _limits.append(revision)
+    try:
+        yield
+    finally:
+        _limits.pop()

@@ -18,6 +18,7 @@ from labctl.classroom.scoring.marking import Marks
 from labctl.console.console import Console
 from labctl.errors import LabError
 from labctl.i18n.text import LANGUAGES, Text, text
+from labctl.system import revision
 from labctl.usercode.source import CodeError, Source
 
 
@@ -35,7 +36,9 @@ def record_check(source: Source, report: Report) -> Attempt | None:
         # The file's own path may hold a student's name.
         printed = _printed_report(report, Source(source.text, filename_of(track)))
         digest = store(active.folder, CheckedFile(source.text, answers, printed))
-        event = CodeChecked(track, report.status.value, report.stages, digest, "")
+        event = CodeChecked(
+            track, report.status.value, report.stages, digest, "", revision.LATEST
+        )
         attempt.note(active, event)
         return active
     return None

@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any
 
 from labctl.classroom.exercises.origin import Origin
-from labctl.classroom.journal import KNOWN_EVENTS, CommandGiven
+from labctl.classroom.journal import KNOWN_EVENTS, CodeChecked, CommandGiven
 from labctl.events.lab_events import is_outside
 from labctl.runtimes.sim_script import EXPIRY_MARKER
 from labctl.system import revision
@@ -34,14 +34,20 @@ def _is_sync_for_promotion(event: object) -> bool:
     return isinstance(event, SyncPlanned) and event.because == "promoted"
 
 
+def _uses_revision(number: int, event: object) -> bool:
+    if isinstance(event, CodeChecked) and "revision" in _used_fields(event):
+        return event.revision == number
+    return _has_input(revision.MARKERS[number], event)
+
+
 # New meanings of old fields, which no list of fields can notice.
 _MEANINGS: dict[str, Callable[[object], bool]] = {
     "OutsideAction": is_outside,
     "SyncForPromotion": _is_sync_for_promotion,
     "ExpiryMarker": partial(_has_input, EXPIRY_MARKER),
     **{
-        f"Revision{number}Marker": partial(_has_input, marker)
-        for number, marker in revision.MARKERS.items()
+        f"Revision{number}Marker": partial(_uses_revision, number)
+        for number in revision.MARKERS
     },
 }
 

@@ -2,6 +2,7 @@
 
 By default no submitted code runs: each check is replayed from the code's recorded
 return values. That proves that those values pass, not that the source returns them.
+Either way, a file is judged by the revision of the check that the student ran.
 """
 
 import json
@@ -18,6 +19,7 @@ from labctl.classroom.grader.limits import cpu_limit
 from labctl.classroom.journal import CodeAttached, CodeChecked
 from labctl.errors import LabError
 from labctl.i18n.text import Text
+from labctl.system.revision import LATEST, limited_to
 from labctl.usercode.source import CodeError
 from node.events import Record
 from node.usercode.runner import printable
@@ -55,6 +57,8 @@ def verify_code_checks(
         if problem is not None:
             params = {"file": filename_of(check.track), "why": problem}
             remarks.append(Text("grade.code.unconfirmed", params))
+    if any(check.revision < LATEST for check in checks):
+        remarks.append(Text("grade.code.earlier"))
     if files:
         remarks.append(Text("grade.code.ran" if run_code else "grade.code.replayed"))
     kept = [record for record in records if not isinstance(record.event, CodeAttached)]
@@ -71,8 +75,8 @@ def _replay_check(
         source, answers, _ = attached_file(records, check.digest)
         file = file._replace(source=source)
         if run_code:
-            answers = answers_of(check.track, source)
-        stages = _replay_answers(check.track, json.dumps(answers))
+            answers = answers_of(check.track, source, check.revision)
+        stages = _replay_answers(check.track, json.dumps(answers), check.revision)
     except (LabError, CodeError) as error:
         return file, error.message
     except ValueError as error:
@@ -84,8 +88,8 @@ def _replay_check(
 
 
 @lru_cache(maxsize=256)  # correct solutions mostly give the same answers
-def _replay_answers(track: str, answers: str) -> tuple[str, ...]:
-    with cpu_limit(_REPLAY_CPU_S):
+def _replay_answers(track: str, answers: str, revision: int) -> tuple[str, ...]:
+    with cpu_limit(_REPLAY_CPU_S), limited_to(revision):
         return TRACKS[track].replay(json.loads(answers), no_progress).stages
 
 

@@ -32,7 +32,7 @@ _SOURCE_FILE = "submitted.py"
 _ANSWERS_FILE = "answers.json"
 
 
-def answers_of(track: str, source: str) -> dict[str, Any]:
+def answers_of(track: str, source: str, revision: int) -> dict[str, Any]:
     """Run a code check in a subprocess; LabError if it fails or exceeds a limit."""
     with (
         unwinding_on_termination(),
@@ -40,7 +40,7 @@ def answers_of(track: str, source: str) -> dict[str, Any]:
     ):
         folder = Path(name)
         (folder / _SOURCE_FILE).write_text(source, encoding="utf-8")
-        _run(track, folder)
+        _run(track, revision, folder)
         try:
             with (folder / _ANSWERS_FILE).open("rb") as file:
                 return dict(json.loads(file.read(_FILE_BYTES_MAX)))
@@ -50,12 +50,12 @@ def answers_of(track: str, source: str) -> dict[str, Any]:
             ) from None
 
 
-def _run(track: str, folder: Path) -> None:
+def _run(track: str, revision: int, folder: Path) -> None:
     variables = our_environment()
     variables = {name: variables[name] for name in _KEPT_ENV_VARS if name in variables}
     variables |= dict.fromkeys(("HOME", "USERPROFILE", "TMPDIR"), str(folder))
     with subprocess.Popen(  # noqa: S603  (our own interpreter and module)
-        python("-m", "labctl.cli.check_worker", track),
+        python("-m", "labctl.cli.check_worker", track, str(revision)),
         cwd=folder,
         env=variables,
         stdin=subprocess.DEVNULL,

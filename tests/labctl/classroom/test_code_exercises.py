@@ -9,6 +9,7 @@ import pytest
 from labctl.assignments.check import TRACKS
 from labctl.classroom.attempts import code_files, submission
 from labctl.classroom.attempts.code_files import CheckedFile
+from labctl.classroom.attempts.formats import format_of
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.validation import validate_file
 from labctl.classroom.grader import code_process
@@ -18,6 +19,7 @@ from labctl.console.console import Console
 from labctl.errors import ASKED_FALSE, DONE
 from labctl.execution.sandbox import Sandbox
 from labctl.i18n.text import text
+from labctl.system import revision
 from tests.labctl.assignments.solutions import CORRECT_RULES
 from tests.labctl.classroom.handing_in import with_valid_hash_chain
 
@@ -145,6 +147,15 @@ def test_coding_stage_scores_only_if_its_recorded_results_pass_a_replay(
     actual_score, notes = graded(forged_submission(genuine_work, tmp_path, **changes))
     assert actual_score == score
     assert note in notes
+
+
+def test_check_is_stored_with_its_revision_which_older_graders_must_know(genuine_work):
+    (event,) = code_files.decisive_checks(genuine_work.records)
+    assert event.revision == revision.LATEST
+    records = [genuine_work.records[0]._replace(event=event)]
+    assert (
+        format_of(genuine_work.origin, records, has_partners=False, has_copy=False) > 6
+    )
 
 
 def test_superseded_code_checks_are_not_replayed(genuine_work):

@@ -47,6 +47,15 @@ def test_only_a_new_or_marked_command_departs_and_is_marked_once(stored, applies
     assert recorded == (["# revision 3"] if applies else [])
 
 
+def test_limit_disables_later_departures_for_a_new_command():
+    recorded = []
+    with revision.limited_to(2), revision.running(None, recorded.append):
+        assert Departure.LIMITS_WAITS.applies()
+        assert not Departure.AWAITS_BACKOFF.applies()
+    assert recorded == ["# revision 2"]
+    assert Departure.AWAITS_BACKOFF.is_enabled()
+
+
 @pytest.mark.system
 def test_one_new_line_gives_a_marker_and_raises_both_formats():
     number = max(RELEASED_DEPARTURES) + 1
