@@ -42,4 +42,7 @@ def _report_failed_import(error: Exception) -> None:
 
 
 if __name__ == "__main__":
+    # Like the `labctl` command, do not let a student's file import its neighbours.
+    if not sys.flags.safe_path:
+        del sys.path[0]
     main()

@@ -3,8 +3,11 @@
 The lab cannot know the code's reasons, and never offers ZooKeeper's in their place.
 """
 
+from pathlib import PurePath
+
 from labctl.events.ballots import Ballot, Ballots
-from labctl.i18n.text import Text, text_or_literal
+from labctl.i18n.text import Text
+from labctl.usercode.failures import describe_failure
 from node.events import ElectionDecided
 from node.service_events import ElectionCodeFailed
 from node.zxid import show
@@ -12,7 +15,8 @@ from node.zxid import show
 
 def failure_text(event: ElectionCodeFailed) -> Text:
     """Say how the student's code failed."""
-    return text_or_literal(f"code.{event.kind}", event.detail, event._asdict())
+    call = PurePath(event.call).name  # a method, or the file in a temporary folder
+    return describe_failure(event.kind, call, event.detail)
 
 
 def stop_text(sid: int, event: ElectionCodeFailed) -> Text:

@@ -4,7 +4,7 @@ import ast
 from collections.abc import Mapping
 from typing import NoReturn
 
-from labctl.i18n.text import Text
+from labctl.usercode.failures import describe_failure
 from labctl.usercode.source import CodeError, Source
 from node.usercode.runner import Runner, compile_file
 
@@ -34,7 +34,7 @@ class Program(Runner):
             error.printed = tuple(self.printed)
             raise error
         cause = self._failure_of(what, error)
-        params = {"call": cause.call, "detail": cause.detail}
-        failure = CodeError(Text(f"code.{cause.kind}", params), cause.line)
+        message = describe_failure(cause.kind, cause.call, cause.detail)
+        failure = CodeError(message, cause.line)
         failure.printed = tuple(self.printed)
         raise failure from error

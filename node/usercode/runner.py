@@ -21,7 +21,7 @@ from node.usercode.budget import TICK_NAME, Budget, OutOfSteps, instrument
 STEPS_MAX = 100_000  # loop iterations and function calls, in one call of ours
 # With these, the same file would not always give the same result.
 UNREPEATABLE_MODULES = dict.fromkeys(("time", "datetime", "secrets", "uuid"))
-_MODULE_NAME = "student"
+MODULE_NAME = "student"
 _PRINTED_MAX = 10  # lines
 _WIDTH_MAX = 200  # characters of a message or a printed line
 
@@ -72,7 +72,8 @@ class Runner:
 
     def restart(self) -> None:
         """Forget all global variables, and run the file's top level again."""
-        self._module = ModuleType(_MODULE_NAME)
+        self._module = ModuleType(MODULE_NAME)
+        self._module.__package__ = ""
         self.names = vars(self._module)
         self.names.update(__builtins__=self._builtins, __file__=self.filename)
         self.call(self.filename, exec, self._code, self.names)
@@ -83,8 +84,8 @@ class Runner:
         self._random.seed(self.seed)
         self.printed.clear()
         # `dataclass`, `typing` and `pickle` look a class's module up by its name.
-        shadowed = sys.modules.get(_MODULE_NAME)
-        sys.modules[_MODULE_NAME] = self._module
+        shadowed = sys.modules.get(MODULE_NAME)
+        sys.modules[MODULE_NAME] = self._module
         try:
             result = function(*args)
         except KeyboardInterrupt:
@@ -92,9 +93,9 @@ class Runner:
         except BaseException as error:  # noqa: BLE001  (also SystemExit)
             self._raise_code_error(what, self._budget.interruption or error)
         finally:
-            sys.modules.pop(_MODULE_NAME, None)
+            sys.modules.pop(MODULE_NAME, None)
             if shadowed is not None:
-                sys.modules[_MODULE_NAME] = shadowed
+                sys.modules[MODULE_NAME] = shadowed
         if self._budget.interruption is not None:  # a bare `except:` swallowed it
             self._raise_code_error(what, self._budget.interruption)
         return result

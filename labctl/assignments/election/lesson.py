@@ -57,7 +57,7 @@ def lesson(source: Source, scenario: Scenario, run: ElectionRun) -> Failure:
 
 
 def _mistake(kind: str, record: events.Record, election: Election) -> Failure:
-    """Explain a wrong decision, a flood or an exception."""
+    """Explain a wrong vote or decision, a flood or an exception."""
     event = record.event
     before = election[: election.index(record) + 1]
     params = {"sid": record.node, **event._asdict()}
@@ -67,6 +67,9 @@ def _mistake(kind: str, record: events.Record, election: Election) -> Failure:
         params["why"] = failure_text(event)
         if kind == ERROR and event.kind == "decided-twice":
             hint = Text("election.hint.decided-twice")
+    elif isinstance(event, events.VoteChanged):
+        line = _line_of(record)
+        outcome = Text("election.zab.vote", {"rule": Text("election.zab.history")})
     else:
         line = _line_of(record)
         params["have"] = len(event.votes)

@@ -1,4 +1,4 @@
-"""The properties of a decision that chapter 16 states, judged from a server's events.
+"""The properties that chapter 16 states, judged from one server's events.
 
 They hold for ZooKeeper's election too, and ask nothing about how the code works.
 """
@@ -6,12 +6,21 @@ They hold for ZooKeeper's election too, and ask nothing about how the code works
 from collections.abc import Sequence
 
 from labctl.events.states import LEADING, LOOKING
-from node.events import ElectionDecided, ElectionStarted, NotificationReceived, Record
+from labctl.system.revision import Departure
+from node.events import (
+    ElectionDecided,
+    ElectionStarted,
+    NotificationReceived,
+    Record,
+    VoteChanged,
+)
+from node.rules import Vote
 from node.service_events import ElectionCodeFailed
 
 NO_MAJORITY = "no-majority"
 MIXED_ROUNDS = "mixed-rounds"
 OLDER_HISTORY = "older-history"
+OLDER_VOTE = "older-vote"
 FLOODS = ("vote-flood", "timer-flood")
 ERROR = "error"
 
@@ -32,12 +41,29 @@ def violation_in(election: Election) -> tuple[str, Record] | None:
                 received.append(event)
             case ElectionCodeFailed(kind=kind):
                 return (kind if kind in FLOODS else ERROR), record
+            case VoteChanged() if Departure.JUDGES_VOTES.is_enabled():
+                vote = _vote_as_received(event, received)
+                if _breaks_history(election[0].event, received, vote):
+                    return OLDER_VOTE, record
             case ElectionDecided():
                 if kind := _judge_decision(election[0].event, received, event):
                     return kind, record
             case _:
                 pass
     return None
+
+
+def _vote_as_received(
+    change: VoteChanged, received: Sequence[NotificationReceived]
+) -> Vote:
+    """Return the new vote, with no newer history than its candidate was said to have.
+
+    Otherwise a server could put its own history into a vote for any candidate.
+    """
+    sent = (change.new_epoch, change.new_zxid)
+    heard = [(r.peer_epoch, r.zxid) for r in received if r.leader == change.new_leader]
+    epoch, zxid = min(sent, max(heard, default=sent))
+    return Vote(change.new_leader, zxid, epoch)
 
 
 def _judge_decision(
@@ -60,5 +86,17 @@ def _judge_decision(
     rounds = {vote.round for vote in votes}
     if not any(is_majority({v.sender for v in votes if v.round == r}) for r in rounds):
         return MIXED_ROUNDS
-    is_older = (decision.peer_epoch, decision.zxid) < (start.peer_epoch, start.zxid)
-    return OLDER_HISTORY if is_older and leader != me and not decided else ""
+    chosen = Vote(leader, decision.zxid, decision.peer_epoch)
+    return OLDER_HISTORY if _breaks_history(start, received, chosen) else ""
+
+
+def _breaks_history(
+    start: ElectionStarted, received: Sequence[NotificationReceived], vote: Vote
+) -> bool:
+    """Return whether a server backs a peer whose history is older than its own.
+
+    A server may join a peer's decision, whose zxid is as old as that election.
+    """
+    is_joining = any(r.leader == vote.leader and r.state != LOOKING for r in received)
+    is_older = (vote.peer_epoch, vote.zxid) < (start.peer_epoch, start.zxid)
+    return is_older and vote.leader != start.leader and not is_joining

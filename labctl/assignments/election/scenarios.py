@@ -1,11 +1,14 @@
 """The runs that a student's election must survive, stage by stage.
 
 A scenario needs only what its stage and the earlier ones have introduced. Submissions
-store the code's actions under these names, so a released scenario must not change.
+store the code's actions under these names, so a released scenario must not change,
+and a new one needs a departure.
 """
 
 from random import Random
 from typing import NamedTuple
+
+from labctl.system.revision import Departure
 
 STAGES = ("agree", "arrive-late", "elect-again", "lose-votes", "meet-zookeeper")
 AGREE, ARRIVE_LATE, ELECT_AGAIN, LOSE_VOTES, MEET_ZOOKEEPER = STAGES
@@ -63,7 +66,7 @@ _LEFT_OVER_VOTE = (
     "up --nodes 5; kill 2,3,4,5; pause 1; start 4,5; kill 4; resume 1; start 2"
 )
 
-SCENARIOS = (
+_COMMON = (
     _scenario(AGREE, "two of two", "up --nodes 2"),
     _scenario(AGREE, "three of four", "up --nodes 4"),
     _scenario(ARRIVE_LATE, "the third server", "up; restart 1"),
@@ -119,3 +122,78 @@ SCENARIOS = (
     _scenario(MEET_ZOOKEEPER, "it changes rounds", _LEFT_OVER_VOTE, nodes="5"),
     *(random_scenario(seed, is_mixed=True) for seed in (4, 5, 6)),
 )
+
+# Each catches a mistake that passes all of the above: see `make code-mutants`.
+_RARE = (
+    _scenario(
+        ELECT_AGAIN,
+        "an older epoch in a newer round",
+        "up; kill 1,2; pause 3; start 1,2; kill 1,2; resume 3; wait 2s; start 1",
+    ),
+    _scenario(
+        ELECT_AGAIN,
+        "a shorter log asks first",
+        'up; kill 3; do "create /a 1"; kill 1,2; start 3; wait 2s; start 1',
+    ),
+    _scenario(LOSE_VOTES, "two candidates ask", "up --nodes 4; kill 3; restart 1"),
+    _scenario(
+        LOSE_VOTES,
+        "the majority has a broken link",
+        "up --nodes 4; cut 4-1; partition leader / rest",
+    ),
+    _scenario(
+        LOSE_VOTES,
+        "a vote of an older round",
+        f"up --nodes 4; {_lose('2->4', 4)}; kill 1,4; start down",
+        "heal --all; kill leader",
+    ),
+    _scenario(
+        LOSE_VOTES,
+        "votes wait for a paused server",
+        'up --nodes 4; pause 2; pause 1; delay "1->*" 50ms',
+        "pause 3; resume 1; resume 3",
+    ),
+    _scenario(
+        LOSE_VOTES,
+        "the leader of five returns",
+        'up --nodes 5; delay "1->*" 50ms; heal --all; kill leader; start down',
+    ),
+    _scenario(
+        MEET_ZOOKEEPER,
+        "a paused leader returns",
+        "up --nodes 5; pause 3; resume 3",
+        nodes="1,2,3",
+    ),
+    _scenario(
+        MEET_ZOOKEEPER,
+        "it hears votes for others",
+        "up --nodes 5; restart 2; kill leader; kill 5,4,1; start down --together",
+        nodes="4",
+    ),
+    _scenario(
+        MEET_ZOOKEEPER,
+        "it stands while others agree",
+        "up --nodes 5; kill leader; start down --together; kill 2,3,5; start 2",
+        f"start down; {_lose('2->*', 4)}; partition leader / rest; heal --all",
+        nodes="4",
+    ),
+    _scenario(
+        MEET_ZOOKEEPER,
+        "its changed vote is needed",
+        "up --nodes 5; pause 5; kill 2,5,3; pause 4; start 3; heal --all",
+        nodes="1",
+    ),
+    _scenario(
+        MEET_ZOOKEEPER,
+        "it must say that it leads",
+        f"up --nodes 5; {_lose('1->5', 3)}; kill leader; kill 2",
+        nodes="2,3,5",
+    ),
+)
+
+SCENARIOS = tuple(sorted(_COMMON + _RARE, key=lambda item: STAGES.index(item.stage)))
+
+
+def enabled_scenarios() -> tuple[Scenario, ...]:
+    """Return the runs of the revision that is being checked, stage by stage."""
+    return SCENARIOS if Departure.PLAYS_RARE_ELECTIONS.is_enabled() else _COMMON

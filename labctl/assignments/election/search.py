@@ -5,7 +5,7 @@ from contextlib import closing
 
 from labctl.assignments.election.lesson import lesson
 from labctl.assignments.election.properties import ERROR
-from labctl.assignments.election.scenarios import SCENARIOS, STAGES, Scenario
+from labctl.assignments.election.scenarios import STAGES, Scenario, enabled_scenarios
 from labctl.assignments.election.tape import Player
 from labctl.assignments.election.trial import GRACE, ElectionRun, RecordingLabs, play
 from labctl.assignments.report import Answers, Report, Status
@@ -26,41 +26,44 @@ _STAND_IN = Source(f"class {CLASS_NAME}(object): ...", "recorded.py")
 def check(source: Source, progress: Progress) -> Report:
     """Check a file; a failure is shrunk and explained."""
     method_lines(source)
-    labs = RecordingLabs(source, SCENARIOS)
+    scenarios = enabled_scenarios()
+    labs = RecordingLabs(source, scenarios)
     tapes = {}
     commands = 0
-    progress(0, len(SCENARIOS))
+    progress(0, len(scenarios))
     preload_commands()
-    with closing(labs), mapped(labs.play, SCENARIOS) as outcomes:
-        for scenario, (run, tape) in zip(SCENARIOS, outcomes, strict=True):
+    with closing(labs), mapped(labs.play, scenarios) as outcomes:
+        for scenario, (run, tape) in zip(scenarios, outcomes, strict=True):
             if run.trial.harm:
                 break
             tapes[scenario.name] = tape
             commands += len(run.trial.played)
-            progress(len(tapes), len(SCENARIOS))
+            progress(len(tapes), len(scenarios))
     if run.trial.harm is None:
-        tried = Text("election.tried", {"runs": len(SCENARIOS), "commands": commands})
+        tried = Text("election.tried", {"runs": len(scenarios), "commands": commands})
         report = _report(Status.PASSED, STAGES, tapes)
         next_step = Text("election.next", {"file": source.filename})
         return report._replace(
             headline=Text("election.kept"), search_summary=tried, next_step=next_step
         )
-    failure = lesson(source, scenario, _shrink(source, scenario, run))
+    failure = lesson(source, scenario, shrink(source, scenario, run))
     status = Status.ERROR if failure.kind == ERROR else Status.FAILED
     return _report(status, _stages_before(scenario), tapes)._replace(failure=failure)
 
 
 def replay(answers: Answers, progress: Progress) -> Report:
     """Repeat a check from its tapes; a stage passes if all of its runs do."""
-    for done, scenario in enumerate(SCENARIOS):
-        progress(done, len(SCENARIOS))
+    scenarios = enabled_scenarios()
+    for done, scenario in enumerate(scenarios):
+        progress(done, len(scenarios))
         player = Player(answers.get(scenario.name))
         if play(_STAND_IN, player.load, scenario).trial.harm:
             return _report(Status.FAILED, _stages_before(scenario), answers)
     return _report(Status.PASSED, STAGES, answers)
 
 
-def _shrink(source: Source, scenario: Scenario, run: ElectionRun) -> ElectionRun:
+def shrink(source: Source, scenario: Scenario, run: ElectionRun) -> ElectionRun:
+    """Return a run with the same failure, and as few commands as could be found."""
     runs = {_without_grace(run.trial.commands): run}
 
     def run_of(commands: tuple[str, ...]) -> ElectionRun:

@@ -7,16 +7,24 @@ calls, without their arguments. Few of them differ, and each is stored once.
 import json
 from typing import Any, NamedTuple
 
+from labctl.assignments.borrowing import BorrowingDetector
 from labctl.simlab.election import StoredElection
 from node.rules import Vote
 from node.usercode.actions import Action, ElectionCode, Lab
 from node.usercode.runner import CodeFailure
+
+_SOLUTIONS = (
+    "node.election.machine.Election",
+    "node.rules.is_quorum",
+    "node.rules.vote_beats",
+)
 
 
 class Recorder:
     """Loads the code for each server of a run, and notes the result of every call."""
 
     def __init__(self) -> None:
+        self.detector = BorrowingDetector(_SOLUTIONS)
         self._results: dict[str, int] = {}  # as JSON, with their numbers
         self._calls: list[int] = []
 
@@ -45,7 +53,8 @@ class _RecordedCode(NamedTuple):
     recorder: Recorder
 
     def call(self, method: str, *args: Any) -> list[Action]:
-        actions = self.code.call(method, *args)
+        with self.recorder.detector.watching():
+            actions = self.code.call(method, *args)
         self.recorder.add(actions)
         return actions
 

@@ -56,7 +56,9 @@ class RecordingLabs:
         lab = self._labs[key]
         lab.election_loader = Recorder()
         run = _Runner(lab, scenario).play()
-        return run, lab.election_loader.tape  # `up` may have replaced the recorder
+        recorder = lab.election_loader  # `up` may have replaced it
+        recorder.detector.raise_if_borrowed()
+        return run, recorder.tape
 
     def close(self) -> None:
         """Remove the labs."""

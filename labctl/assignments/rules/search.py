@@ -5,6 +5,7 @@ from contextlib import closing
 from itertools import product
 from typing import Any, NamedTuple
 
+from labctl.assignments.borrowing import BorrowingDetector
 from labctl.assignments.report import Answers, Failure, Report, Status, error_report
 from labctl.assignments.rules.blame import differs, is_suspect
 from labctl.assignments.rules.built_scenarios import build_scenarios
@@ -159,9 +160,12 @@ def _passing_report(student: StudentRules, commands: int, answers: Answers) -> R
 
 def _call_with_samples(student: StudentRules) -> list[RuleCall]:
     """Call each of the student's functions with typical arguments."""
-    for name, args in _sample_calls():
-        if name in student.written:
-            student.ask(name, *args)
+    detector = BorrowingDetector(f"node.rules.{name}" for name in student.written)
+    with detector.watching():
+        for name, args in _sample_calls():
+            if name in student.written:
+                student.ask(name, *args)
+    detector.raise_if_borrowed()
     return list(student.asked)
 
 

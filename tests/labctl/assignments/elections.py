@@ -57,16 +57,16 @@ WRONG = {
         "arrive-late",
         "no-majority",
     ),
-    "only-ids": (edited(RANK, "vote.leader"), "elect-again", "older-history"),
+    "only-ids": (edited(RANK, "vote.leader"), "elect-again", "older-vote"),
     "no-zxid": (
         edited(RANK, "(vote.peer_epoch, vote.leader)"),
         "elect-again",
-        "older-history",
+        "older-vote",
     ),
     "zxid-first": (
         edited(RANK, "(vote.zxid, vote.peer_epoch, vote.leader)"),
         "elect-again",
-        "older-history",
+        "older-vote",
     ),
     "old-ballots": (
         edited(
@@ -94,3 +94,81 @@ WRONG = {
 # Earlier versions of the right files. Their first line is "# STAGE KIND".
 for _name, _source in _read("wrong").items():
     WRONG[_name] = (_source, *_source.split()[1:3])
+WRONG["made-up-votes"] = (
+    WRONG["like-raft-no-history"][0]
+    .replace("term, vote)\n", "term, self.mine._replace(leader=sender))\n")
+    .replace("vote == self.mine", "vote.leader == self.lab.me and self.mine"),
+    "elect-again",
+    "older-vote",
+)
+
+# By the run that catches it: a right file, its old and new text, and the failure.
+RARELY_WRONG = {
+    "an older epoch in a newer round": (
+        "backs-off",
+        "max(self.mine, vote, key=rank)",
+        "vote",
+        "older-vote",
+    ),
+    "a shorter log asks first": ("like-raft", " v.zxid", "", "older-vote"),
+    "two candidates ask": (
+        "like-raft",
+        "(*history(vote), sender) > (*history(self.voted), self.voted.leader)",
+        "sender > self.voted.leader",
+        "older-vote",
+    ),
+    "the majority has a broken link": (
+        "backs-off",
+        "self.votes = {}  # a new election",
+        "",
+        "no-majority",
+    ),
+    "a vote of an older round": (
+        "backs-off",
+        "round < self.round",
+        "False",
+        "mixed-rounds",
+    ),
+    "a paused leader returns": (
+        "ticking",
+        'elif state == "LOOKING"',
+        "else",
+        "vote-flood",
+    ),
+    "it hears votes for others": (
+        "like-raft",
+        "vote == self.mine == self.voted",
+        "True",
+        "no-majority",
+    ),
+    "votes wait for a paused server": (
+        "like-raft",
+        " or term < self.term",
+        "",
+        "mixed-rounds",
+    ),
+    "the leader of five returns": (
+        "like-raft",
+        "None\n        self.term += 1",
+        "None\n        self.term -= 1",
+        "error",
+    ),
+    "it stands while others agree": (
+        "like-raft",
+        "vote == self.mine ==",
+        "self.mine ==",
+        "no-majority",
+    ),
+    "its changed vote is needed": (
+        "backs-off",
+        "= vote\n                self.tell_all()",
+        "= vote",
+        "no-leader",
+    ),
+    "it must say that it leads": (
+        "like-raft",
+        "decide(self.mine)",
+        "decide(self.mine); return",
+        "no-leader",
+    ),
+}

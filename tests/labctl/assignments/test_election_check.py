@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 
 from labctl.assignments.check import check, track_of
+from labctl.assignments.election.lesson import lesson
 from labctl.assignments.election.properties import decision_in, violation_in
 from labctl.assignments.election.scenarios import SCENARIOS, STAGES, random_scenario
 from labctl.assignments.election.tape import Recorder
@@ -19,12 +20,14 @@ from labctl.console.console import Console
 from labctl.execution.sandbox import Sandbox
 from labctl.i18n.text import LANGUAGES, text
 from labctl.simlab.election import StoredElection
+from labctl.system.revision import limited_to
 from labctl.usercode.source import Source
 from node.events import ElectionStarted
 from tests.labctl.assignments.elections import (
     EAGER,
     FOLDER,
     ON_BALLOT,
+    RARELY_WRONG,
     RIGHT,
     WRONG,
     edited,
@@ -57,7 +60,9 @@ def test_right_election_passes_every_stage(name):
 
 @pytest.mark.system
 def test_command_suggested_after_a_pass_finds_the_file(sandbox, monkeypatch):
-    monkeypatch.setattr("labctl.assignments.election.search.SCENARIOS", SCENARIOS[:1])
+    monkeypatch.setattr(
+        "labctl.assignments.election.scenarios.SCENARIOS", SCENARIOS[:1]
+    )
     path = Path("class", FILE)
     path.parent.mkdir()
     path.write_text(EAGER, encoding="utf-8")
@@ -65,13 +70,35 @@ def test_command_suggested_after_a_pass_finds_the_file(sandbox, monkeypatch):
     assert output.split()[-3:] == ["up", "--election", str(path)]
 
 
-@pytest.mark.full(in_system=["half", "only-zxids", "silent-after", "old-ballots"])
+@pytest.mark.full(
+    in_system=["half", "only-zxids", "silent-after", "old-ballots", "made-up-votes"]
+)
 @pytest.mark.parametrize("name", WRONG)
 def test_wrong_election_fails_at_the_stage_of_its_mistake(name):
     source, stage, kind = WRONG[name]
     report = check(Source(source, FILE))
     assert (STAGES[len(report.stages)], report.failure.kind) == (stage, kind)
     assert report.failure.line > 0
+
+
+@pytest.mark.system
+@pytest.mark.parametrize("name", RARELY_WRONG)
+def test_rare_run_still_catches_the_mistake_that_it_was_added_for(name):
+    design, old, new, kind = RARELY_WRONG[name]
+    (scenario,) = (scenario for scenario in SCENARIOS if scenario.name == name)
+    source = Source(RIGHT[design].replace(old, new), FILE)
+    assert play(source, StoredElection, scenario).trial.harm.kind == kind
+
+
+@pytest.mark.system
+def test_older_vote_is_a_mistake_only_since_its_revision():
+    source = Source(WRONG["only-ids"][0], FILE)
+    (scenario,) = (item for item in SCENARIOS if item.name == "a newer epoch")
+    assert play(source, StoredElection, scenario).trial.harm.kind == "older-vote"
+    with limited_to(3):
+        failure = lesson(source, scenario, play(source, StoredElection, scenario))
+    assert "n1 decided for n2, whose history is older" in text(failure.summary, "en")
+    assert "Zab prevented the harm: n1 served no client" in text(failure.note, "en")
 
 
 @pytest.mark.full
@@ -132,11 +159,11 @@ def test_failure_shows_property_line_and_votes_and_is_kept_as_a_lab(sandbox):
     for expected in (
         "✓ stage 2 of 5, Arrive late",
         "→ stage 3 of 5, Elect again: leaders die",
-        "History: n1 decided for n2, whose history is older than its own",
-        f"{FILE}:{line_of(source, 'self.lab.decide')}",
+        "History: n1 voted for n2, whose history is older than its own",
+        f"{FILE}:{line_of(source, 'self.lab.send')}",
         "n1, since on_start with epoch 2",
         "from n2: LOOKING, round 1, for n2 (epoch 1, zxid 0x0)",
-        "Zab prevented the harm: n1 served no client",
+        "only Zab saves that write",
     ):
         assert expected in result.out
     commands = [" ".join(entry.args) for entry in sandbox.commands[1:]]
@@ -216,7 +243,8 @@ def test_grader_runs_the_file_only_with_run_code(sandbox, tmp_path):
 def test_stored_answers_still_pass():
     """Submissions hold such answers, so no change may alter the check's runs."""
     answers = json.loads((FOLDER / "eager-answers.json").read_bytes())
-    assert TRACK.replay(answers, no_progress).stages == STAGES
+    with limited_to(3):
+        assert TRACK.replay(answers, no_progress).stages == STAGES
 
 
 @pytest.mark.parametrize(
