@@ -15,7 +15,7 @@ PATH_HINT = command -v labctl >/dev/null || \
 unexport PYTHONDONTWRITEBYTECODE
 
 .PHONY: up play down site check test test-system test-full \
-  fix docs docs-site pictures windows macos mutants clean
+  fix docs docs-site pictures windows macos mutants code-mutants clean
 
 # --- Use the lab
 
@@ -86,6 +86,9 @@ macos: $(DEV)  ## run the end-to-end tests with Linux-only features disabled
 
 mutants: $(DEV)  ## run mutation tests on the node
 	PYTHONHASHSEED=0 $(BIN)/python -m tests.mutation $(ARGS)
+
+code-mutants: $(DEV)  ## run mutation tests on the check of students' code
+	$(BIN)/python -m tests.mutation.assignments $(ARGS)
 
 clean:
 	rm -rf .venv node_modules .pytest_cache .mypy_cache .ruff_cache .import_linter_cache
