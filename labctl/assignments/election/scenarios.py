@@ -189,6 +189,12 @@ _RARE = (
         f"up --nodes 5; {_lose('1->5', 3)}; kill leader; kill 2",
         nodes="2,3,5",
     ),
+    _scenario(
+        MEET_ZOOKEEPER,
+        "it answers with the leader that it joined",
+        "up --nodes 4; pause 4; pause 3; heal --all",
+        nodes="1,2,3",
+    ),
 )
 
 SCENARIOS = tuple(sorted(_COMMON + _RARE, key=lambda item: STAGES.index(item.stage)))

@@ -171,4 +171,10 @@ RARELY_WRONG = {
         "decide(self.mine); return",
         "no-leader",
     ),
+    "it answers with the leader that it joined": (
+        "backs-off",
+        ", self.vote = True, vote",
+        " = True",
+        "left-out",
+    ),
 }
