@@ -175,6 +175,7 @@ def start(
     options: StartOptions, console: Console, perform: Callable[[Sequence[str]], None]
 ) -> None:
     """Start an exercise, or resume it at its current step."""
+    options = options._replace(name=attempt.exercise_name(options.name))
     if options.again:
         earlier_work.keep_attempt(library.find(options.name).id, console)
     active, is_new = attempt.begin(options)

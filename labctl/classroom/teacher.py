@@ -89,7 +89,7 @@ def grade_all(paths: Sequence[Path], options: GradeOptions, console: Console) ->
             layout = "canvas" if roster.from_canvas else "moodle"
         book = Gradebook(roster, graded, skipped, layout)
         _write_gradebook(book, graded, options, console)
-        all_graded = all_graded and book.has_every_score
+        all_graded = all_graded and book.has_every_score and book.is_importable
     else:
         _write_report(graded, downloads, options, console)
     for message in unknown_copies.differences(graded, regrade=options.regrade):
@@ -232,16 +232,21 @@ def _write_gradebook(
         report(message)
     params = {
         "students": len(book.rows),
-        "graded": sum(bool(row.exercises) for row in book.rows),
+        "graded": sum(bool(row.exercises & {*book.exercises}) for row in book.rows),
         "unassigned": len(book.files.unassigned),
         "damaged": sum(result.why is not None for result in graded),
         "copies": sum(bool(result.copies) for result in graded),
         "misnamed": book.files.misnamed_count,
-        "excusals": book.replaced_excusal_count,
-        "lowered": book.lowered_count,
         "layout": book.layout.capitalize(),
     }
-    report(Text("book.sum", params))
+    summary = Text("book.sum", params)
+    if book.columns:
+        counts = {
+            "excusals": book.replaced_excusal_count,
+            "lowered": book.lowered_count,
+        }
+        summary = Text("book.sum.compared", {"summary": summary, **counts})
+    report(summary)
 
 
 def _skipped_message(file: Skipped) -> Text:

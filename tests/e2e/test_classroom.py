@@ -31,7 +31,7 @@ def test_student_completes_an_exercise_and_it_is_graded(cli: Cli) -> None:
     failed_check_run = cli.run("ex", "check")
     assert failed_check_run.returncode == 1
     assert "·      The leader was killed (not reached yet)" in failed_check_run.stdout
-    assert "down, but needed at this point: n1" in failed_check_run.stdout
+    assert "stopped n1, which had to keep running" in failed_check_run.stdout
     assert cli.run("ex", "next").returncode == 1
     assert "costs 0.25" in cli.ok("ex", "hint")
 

@@ -55,7 +55,7 @@ from labctl.classroom.journal import (
 from labctl.classroom.scoring.marking import Marks, mark
 from labctl.config.capabilities import VirtualTime, has
 from labctl.console.console import Console
-from labctl.errors import CONFLICT, NO_MATCH, LabError
+from labctl.errors import CONFLICT, NO_MATCH, LabError, UnknownExercise
 from labctl.events.lab_events import ClientDid, LabOpened
 from labctl.events.order import causal_order
 from labctl.events.recorder import FILE, Recorder, read_events
@@ -170,6 +170,17 @@ def locked(command: str) -> Iterator[None]:
 def files_folder(exercise: Exercise) -> Path:
     """Return the folder for the student's copy of the exercise's files."""
     return classroom() / exercise.id / "files"
+
+
+def exercise_name(name: str) -> str:
+    """Return `name`, or its file if only an attempt that was begun by file has it."""
+    try:
+        library.path_of(name)
+    except UnknownExercise:
+        if earlier := stored_attempts().get(name):
+            return earlier.path
+        raise
+    return name
 
 
 def begin(options: StartOptions) -> tuple[Attempt, bool]:

@@ -246,7 +246,7 @@ class _Diagnosis:
                     return _means(task, mismatch)
                 return _skipped(tasks[0] if task in tasks else task)
         if change.kind == STOP and not self.window.cluster.peers[change.sids[0]].up:
-            return Text("blocked.down", {"nodes": tuple(change.sids)})
+            return _wrongly_stopped(mismatch, tasks)
         if not tasks or mismatch.record not in self.window.records:
             return Text("blocked.extra", {"command": mismatch.command})
         if change.kind == BACKGROUND:  # its server matters too
@@ -287,6 +287,14 @@ def _is_part(change: Change, planned: Change) -> bool:
 
 def _skipped(task: Task) -> Text:
     return Text("blocked.skipped", {"command": join_command(task.command)})
+
+
+def _wrongly_stopped(made: RecordedChange, tasks: Sequence[Task]) -> Text:
+    params = {"used": made.command, "nodes": tuple(made.change.sids)}
+    if tasks and STOP in tasks[0].server_changes:
+        params["command"] = join_command(tasks[0].command)
+        return Text("blocked.down.instead", params)
+    return Text("blocked.down", params)
 
 
 def _means(task: Task, made: RecordedChange) -> Text:

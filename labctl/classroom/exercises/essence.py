@@ -14,6 +14,7 @@ from labctl.classroom.exercises.exercise import (
     Variables,
     placeholders_in,
 )
+from labctl.classroom.exercises.wording import questions_of
 from labctl.classroom.scoring import answers
 from labctl.classroom.scoring.matching import UnresolvedVariable
 
@@ -44,6 +45,18 @@ def is_same_task(one: Exercise, other: Exercise, seed: int) -> bool:
     if _instructions(one, seed) != _instructions(other, seed):
         return False
     return all(map(_is_same_goal, one.steps, other.steps))
+
+
+def changed_answers(one: Exercise, other: Exercise, seed: int) -> set[str]:
+    """Return the mark ids of the answers that differ in two versions of one task."""
+    variables = one.variables_for(seed)
+    others = questions_of(other)
+    return {
+        mark_id
+        for mark_id, question in questions_of(one).items()
+        if _question_marking(question, variables).answer
+        != _question_marking(others[mark_id], variables).answer
+    }
 
 
 def _instructions(exercise: Exercise, seed: int) -> object:

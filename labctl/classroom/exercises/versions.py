@@ -9,10 +9,11 @@ from pathlib import Path
 from typing import NamedTuple
 
 from labctl.classroom.exercises import library
-from labctl.classroom.exercises.essence import is_same_task, marking_of
+from labctl.classroom.exercises.essence import changed_answers, is_same_task, marking_of
 from labctl.classroom.exercises.exercise import Exercise
 from labctl.classroom.exercises.folders import versions
 from labctl.classroom.exercises.origin import Origin
+from labctl.classroom.exercises.wording import reworded_questions
 
 
 class Begun(NamedTuple):
@@ -40,9 +41,30 @@ def matching_version(begun: Begun) -> Exercise | None:
 
 
 def corrected_version(begun: Begun) -> Exercise | None:
-    """Return the newest version that asks the same of the student as their copy."""
+    """Return the newest version that asks the same of the student as their copy.
+
+    A reworded question is the same only if it keeps the answer that the teacher last
+    gave to the student's wording.
+    """
     if not begun.copy:
         return None
+    given = from_copy(begun, library.path_of(begun.name))
+    last_with_wording = given
+    candidates = []
+    for exercise in _versions_of_task(begun):
+        candidates.append(exercise)
+        if not reworded_questions(given, exercise):
+            last_with_wording = exercise
+            break
+    for exercise in candidates:
+        changed = changed_answers(last_with_wording, exercise, begun.seed)
+        if not changed & reworded_questions(given, exercise):
+            return exercise
+    return None
+
+
+def _versions_of_task(begun: Begun) -> Iterator[Exercise]:
+    """Yield the versions with the copy's task, however worded, newest first."""
     for path in _candidates(begun, newest_first=True):
         given = from_copy(begun, path)
         common = library.load_cached(path, begun.variant)
@@ -52,8 +74,7 @@ def corrected_version(begun: Begun) -> Exercise | None:
         else:
             drawn = common
         if is_same_task(drawn, given, begun.seed):
-            return library.with_rules_of(begun.origin, drawn)
-    return None
+            yield library.with_rules_of(begun.origin, drawn)
 
 
 def from_copy(begun: Begun, path: Path) -> Exercise:

@@ -6,6 +6,8 @@ The report in a submission is untrusted text. It is shown, and decides no mark.
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
+from labctl.assignments.check import TRACKS
+from labctl.assignments.rules.track import TRACK as RULES_TRACK
 from labctl.assignments.track import filename_of
 from labctl.classroom.attempts.code_files import attached_file, last_checks
 from labctl.classroom.journal import CodeChecked, events_of
@@ -33,9 +35,18 @@ def code_reasons(marks: Marks, records: Sequence[Record]) -> dict[str, CodeReaso
             spec = check.form["code"]
             reason = _reason(spec["track"], spec["stage"], records)
             if reason.report and reason in reasons.values():
-                reason = CodeReason(Text("feedback.code.same"))
+                reason = _repeated(spec["track"], spec["stage"], records)
             reasons[mark_id] = reason
     return reasons
+
+
+def _repeated(track: str, stage: str, records: Sequence[Record]) -> CodeReason:
+    """Refer to a report that is already shown, and say whether the stage was run."""
+    passed = last_checks(records)[track].stages
+    later_stages = TRACKS[track].stages[len(passed) + 1 :]
+    if stage in later_stages and track != RULES_TRACK.name:  # rules run together
+        return CodeReason(Text("feedback.code.not-run"))
+    return CodeReason(Text("feedback.code.same"))
 
 
 def _reason(track: str, stage: str, records: Sequence[Record]) -> CodeReason:

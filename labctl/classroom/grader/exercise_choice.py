@@ -6,6 +6,7 @@ from typing import NamedTuple
 from labctl.classroom.attempts.submission import Refused, Submission
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.copies import UnknownCopy
+from labctl.classroom.exercises.essence import changed_answers, marking_of
 from labctl.classroom.exercises.exercise import Exercise
 from labctl.classroom.exercises.folders import is_bundled, versions
 from labctl.classroom.exercises.versions import (
@@ -14,6 +15,7 @@ from labctl.classroom.exercises.versions import (
     from_copy,
     matching_version,
 )
+from labctl.classroom.exercises.wording import changed_texts
 from labctl.errors import LabError
 from labctl.i18n.text import Text
 from labctl.system.yaml_lines import YamlError, check_depth
@@ -26,8 +28,10 @@ class Choice(NamedTuple):
     """The exercise that marks a submission."""
 
     exercise: Exercise
-    remark: Text | None = None
+    remarks: tuple[Text, ...] = ()
     archived: Path | None = None  # the file, if a regrade used an archived version
+    is_corrected: bool = False  # it marks otherwise than the student's copy
+    corrected_answers: frozenset[str] = frozenset()  # mark ids
 
 
 class Declined(Refused):
@@ -53,14 +57,7 @@ def choose_exercise(submission: Submission, *, regrade: bool) -> Choice:
     exercise = matching_version(begun)
     if regrade and (corrected := corrected_version(begun)):
         is_same = exercise is not None and exercise.source == corrected.source
-        remark = Text("conduct.regraded", {"version": corrected.version})
-        if corrected.version != max(versions(path)):
-            archived = versions(path)[corrected.version]
-            remark = Text("conduct.regraded.older", {"path": archived})
-            return Choice(corrected, remark, archived)
-        if is_same:
-            return Choice(corrected)
-        return Choice(corrected, remark)
+        return _regraded(begun, corrected, path, is_same=is_same)
     if exercise:
         return Choice(exercise)
     if is_bundled(path):
@@ -68,6 +65,28 @@ def choose_exercise(submission: Submission, *, regrade: bool) -> Choice:
         raise Refused("other-bundled", **params)
     key = "other-task" if regrade else "other-exercise"
     raise Declined(key, UnknownCopy(begun.copy, path))
+
+
+def _regraded(
+    begun: Begun, corrected: Exercise, path: Path, *, is_same: bool
+) -> Choice:
+    """Return the choice of a corrected version, and how it differs from the copy."""
+    given, seed = from_copy(begun, path), begun.seed
+    remarks = []
+    archived = None
+    if corrected.version != max(versions(path)):
+        archived = versions(path)[corrected.version]
+        remarks.append(Text("conduct.regraded.older", {"path": archived}))
+    elif not is_same:
+        remarks.append(Text("conduct.regraded", {"version": corrected.version}))
+    # Even one letter can change a question's meaning, so the teacher sees each change.
+    for _, before, after in changed_texts(given, corrected):
+        lang = "zh" if before.en == after.en else "en"
+        old, new = (repr(words.render(lang, {})) for words in (before, after))
+        remarks.append(Text("conduct.reworded", {"old": old, "new": new}))
+    is_corrected = marking_of(given, seed) != marking_of(corrected, seed)
+    answers = frozenset(changed_answers(given, corrected, seed))
+    return Choice(corrected, tuple(remarks), archived, is_corrected, answers)
 
 
 def _check_copy(begun: Begun, path: Path) -> None:

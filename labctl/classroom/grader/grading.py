@@ -90,6 +90,8 @@ class Graded(NamedTuple):
     correction: Correction | None = None  # that was not applied
     code_reasons: Mapping[str, CodeReason] = {}  # of lost stages, by the mark's id
     unfinished: Mapping[str, UnfinishedStep] = {}  # by the step's id
+    is_corrected: bool = False  # marked otherwise than by the student's copy
+    corrected_answers: frozenset[str] = frozenset()  # mark ids
 
     @property
     def score(self) -> float:
@@ -315,6 +317,8 @@ def _score(
         lang=lang,
         student_evidence=student_evidence,
         archived=choice.archived,
+        is_corrected=choice.is_corrected,
+        corrected_answers=choice.corrected_answers,
         is_fully_rerun=is_fully_rerun,
         unfinished=unfinished_steps(marks, records),
     )
@@ -323,8 +327,7 @@ def _score(
 def _version_remarks(
     submission: Submission, choice: Choice, marks: Marks
 ) -> Iterator[Text]:
-    if choice.remark:
-        yield choice.remark
+    yield from choice.remarks
     if submission.release not in ("", VERSION):
         yield Text("conduct.release", {"release": submission.release})
     is_unverified = not submission.copy and not is_bundled(choice.exercise.folder)

@@ -1,16 +1,18 @@
 """Explains a submission's unfinished steps: what was run, and what went wrong."""
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from typing import NamedTuple
 
 from labctl.classroom.attempts.commands import RecordedCommand, commands_by_id
 from labctl.classroom.attempts.obstacles import find_obstacle
 from labctl.classroom.exercises.exercise import Step
-from labctl.classroom.journal import events_of
+from labctl.classroom.journal import events_of, is_journal_record
 from labctl.classroom.scoring.marking import Marks, Window, split
+from labctl.classroom.scoring.states import NO_LAB, state_after
 from labctl.errors import LabError
 from labctl.events.lab_events import ClientDid, LabOpened
+from labctl.events.settled import serving
 from labctl.i18n.quoting import join_command
 from labctl.i18n.text import Text
 from node.events import Record
@@ -38,12 +40,22 @@ def unfinished_steps(
         if step.needs_lab and name in names:
             # Events that cannot be explained must not cost the student their marks.
             with suppress(LabError, LookupError, TypeError, ValueError):
-                commands = tuple(map(_line, commands_by_id(window.records).values()))
+                commands = tuple(_lines(window, records))
                 steps[name] = UnfinishedStep(commands, _cause(step, window, marks))
     return steps
 
 
-def _line(command: RecordedCommand) -> Text:
+def _lines(window: Window, records: Sequence[Record]) -> Iterator[Text]:
+    commands = commands_by_id(window.records)
+    cluster = NO_LAB
+    for record in records:
+        if record.id in commands:
+            yield _line(commands[record.id], was_serving=bool(serving(cluster)))
+        if not is_journal_record(record):
+            cluster = state_after(cluster, record)
+
+
+def _line(command: RecordedCommand, *, was_serving: bool) -> Text:
     line = join_command(("labctl", *command.words))
     for typed in command.lines:
         if not typed.startswith("#"):  # such as a revision's marker
@@ -55,6 +67,8 @@ def _line(command: RecordedCommand) -> Text:
     )
     if errors:
         return Text("feedback.command.failed", {"command": line, "errors": errors})
+    if not command.effects and command.name in ("do", "sh") and not was_serving:
+        return Text("feedback.command.unserved", {"command": line})
     if not command.effects and command.name != "wait":
         return Text("feedback.command.refused", {"command": line})
     return Text("as-is", {"text": line})

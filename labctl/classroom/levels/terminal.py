@@ -30,6 +30,7 @@ def confirm_lab_replacement(
 ) -> None:
     """Ask before replacing a lab, unless the previous level created it."""
     folder = lab_folder(lab)
+    name = attempt.exercise_name(name)
     if sure or not library.find(name).puzzle or not (folder / "lab.json").exists():
         return
     with suppress(LabError):

@@ -55,6 +55,13 @@ class Gradebook:
         self._named_columns = named_columns(roster, self._titles(graded))
         self._stray_files = stray_files(graded)
         self.columns = self._find_columns()
+        self._is_gradebook = (
+            self._uses_export
+            and not worksheet_column(roster)
+            and any(assignment_columns(roster))
+        )
+        self._stray_exercises = self._find_stray_exercises(graded)
+        self.exercises = sorted(self.maxima.keys() - self._stray_exercises)
         self._likely_columns = {
             name: self._find_likely_columns(name) for name in self.exercises
         }
@@ -63,12 +70,19 @@ class Gradebook:
             self._add_row_remarks(row)
             self._remark_on_exported_grades(row)
             self._remark_on_likely_columns(row)
+            for name in self._stray_exercises:
+                self._remark_on_strays(row, name, written=None)
 
     @property
     def has_every_score(self) -> bool:
         """Whether the file gives every score to all the students that it is for."""
         files = self.files
         return not (files.unassigned or files.uncredited or self.withheld_count)
+
+    @property
+    def is_importable(self) -> bool:
+        """Whether no column is known to hold grades in another unit than its scores."""
+        return not any(map(self._unit_warning, self.exercises))
 
     def _worksheet_exercise(self, graded: Sequence[Graded], index: RosterIndex) -> str:
         """Return the exercise that most of a worksheet's files are for, or ""."""
@@ -98,6 +112,13 @@ class Gradebook:
             if column and self._uses_export:
                 columns[name] = column
         return columns
+
+    def _find_stray_exercises(self, graded: Sequence[Graded]) -> list[str]:
+        """Return the exercises for which stray files alone would add a column."""
+        assigned = {x.exercise for x in graded if x.marks and not self._is_stray(x)}
+        if not (self._is_gradebook and assigned):
+            return []
+        return sorted(self.maxima.keys() - assigned - self.columns.keys())
 
     def _find_likely_columns(self, exercise: str) -> list[Column]:
         """Return where scores without a column of their own may be imported."""
@@ -152,7 +173,7 @@ class Gradebook:
             if is_excusal(column.cell_of(row.student))
         }
         accounted_for = {*row.exercises, *damaged, *excused}
-        if absent_ids := tuple(sorted(self.maxima.keys() - accounted_for)):
+        if absent_ids := tuple(sorted({*self.exercises} - accounted_for)):
             # A damaged file that names no exercise may be any of these.
             key = "book.unscored" if "" in damaged else "book.missing"
             row.remarks.append(Text(key, {"ids": tuple(map(public_name, absent_ids))}))
@@ -171,15 +192,14 @@ class Gradebook:
                 self._add_change(row, Text("book.replaced", params))
                 self.replaced_excusal_count += is_excusal(cell)
                 self.lowered_count += exported is not None and exported > score
-            self._remark_on_strays(row, name)
+            self._remark_on_strays(row, name, number_in(self.cell(row, name)))
 
     def _add_change(self, row: Row, remark: Text) -> None:
         row.remarks.append(remark)
         self.changes.append(remark)
 
-    def _remark_on_strays(self, row: Row, exercise: str) -> None:
+    def _remark_on_strays(self, row: Row, exercise: str, written: float | None) -> None:
         """Name each file whose score is held back, unless the cell has that score."""
-        written = number_in(self.cell(row, exercise))
         for result in (*row.files.get(exercise, ()), *row.shared.get(exercise, ())):
             score = self._scaled_score(result)
             if self._is_stray(result) and score != written:
@@ -265,48 +285,70 @@ class Gradebook:
         if self.unconfirmed_count:
             yield Text("book.partner.count", {"count": self.unconfirmed_count})
         for name in self.exercises:
-            params: dict[str, object] = {"exercise": name}
-            params["own"] = f"{self.maxima[name]:g}"
             if len(max_scores := self.files.max_scores[name]) > 1:
                 each = tuple(f"{points:g}" for points in sorted(max_scores))
                 most = f"{self.maximum(name):g}"
-                yield Text("book.maxima", {**params, "each": each, "most": most})
-            if column := self.columns.get(name):
-                yield from self._unit_notices(name, column, params)
-            elif self._uses_export and self._named_columns[name]:
-                yield Text("book.no-points", params)
+                yield Text(
+                    "book.maxima", {"exercise": name, "each": each, "most": most}
+                )
+            if name == self._only_exercise:
+                yield from self._worksheet_notices(name)
+            if warning := self._unit_warning(name):
+                yield warning
+            elif column := self.columns.get(name):
+                yield from self._scale_notices(name, column)
             else:
                 yield from self._no_column_notices(name)
+
+    def _worksheet_notices(self, exercise: str) -> Iterator[Text]:
+        """Warn if too few students' files say which exercise a worksheet is for."""
+        count = sum(exercise in row.exercises for row in self.rows)
+        if 2 * count <= len(self.rows):
+            counts = {"count": count, "students": len(self.rows)}
+            yield Text("book.worksheet", {"exercise": public_name(exercise), **counts})
 
     def _no_column_notices(self, exercise: str) -> Iterator[Text]:
         rows = [row for row in self.rows if exercise not in row.exercises]
         left_out = sum(bool(self.would_erase(row)) for row in rows)
         params = {"exercise": exercise, "name": public_name(exercise)}
+        if self._is_gradebook:
+            own = f"{self.maxima[exercise]:g}"
+            yield Text("book.unmatched", {**params, "own": own})
         if left_out and self._likely_columns[exercise]:
             yield Text("book.guarded", {**params, "count": left_out})
         if count := len(rows) - left_out:
             yield Text("book.no-column", {**params, "count": count})
 
-    def _unit_notices(
-        self, exercise: str, column: Column, params: dict[str, object]
-    ) -> Iterator[Text]:
-        """Say how scores were scaled, or that they do not fit the exported grades."""
+    def _scale_notices(self, exercise: str, column: Column) -> Iterator[Text]:
+        """Say that scores were scaled, or that they could not be."""
+        own = self.maxima[exercise]
+        params = {"exercise": exercise, "own": f"{own:g}", "column": column.heading}
+        has_one_maximum = len(self.files.max_scores[exercise]) == 1
+        if not column.maximum:
+            yield Text("book.unscaled", params | {"remedy": self._scale_remedy()})
+        elif column.maximum != own and has_one_maximum:  # or `book.maxima` says so
+            yield Text("book.scaled", params | {"most": f"{column.maximum:g}"})
+
+    def _scale_remedy(self) -> Text:
+        return Text(f"book.mixed.{self.layout}")
+
+    def _unit_warning(self, exercise: str) -> Text | None:
+        """Return a warning if the scores do not fit the exported grades."""
+        params = {"exercise": exercise, "own": f"{self.maxima[exercise]:g}"}
+        column = self.columns.get(exercise)
+        if column is None:
+            is_named = self._uses_export and self._named_columns[exercise]
+            return Text("book.no-points", params) if is_named else None
         cells = {column.cell_of(row.student) for row in self.rows}
         cells -= {*_NO_GRADE.values(), _NOT_ASSIGNED}
         has_words = any(number_in(x) is None and not is_excusal(x) for x in cells)
         highest = max((number_in(cell) or 0 for cell in cells), default=0)
-        params = params | {"column": column.heading, "highest": f"{highest:g}"}
-        params["most"] = f"{self.maximum(exercise):g}"
+        params |= {"column": column.heading, "highest": f"{highest:g}"}
         if column.has_scale or has_words:
-            yield Text("book.words", params)
-        if self.maximum(exercise) != self.maxima[exercise]:
-            if (
-                len(self.files.max_scores[exercise]) == 1
-            ):  # or else `book.maxima` says so
-                yield Text("book.scaled", params)
-        elif not column.maximum and highest > self.maxima[exercise]:
-            params["remedy"] = Text(f"book.mixed.{self.layout}")
-            yield Text("book.mixed", params)
+            return Text("book.words", params)
+        if not column.maximum and highest > self.maxima[exercise]:
+            return Text("book.mixed", params | {"remedy": self._scale_remedy()})
+        return None
 
     def _scaled_score(self, result: Graded) -> float:
         """Scale a score to the column's maximum; a variant's maximum may differ."""

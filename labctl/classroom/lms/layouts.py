@@ -50,14 +50,11 @@ def render(book: Gradebook, lang: str) -> str:
 
 
 def _canvas_heading(book: Gradebook, exercise: str) -> str:
-    """Return a heading by which Canvas finds the assignment: its title, or its id."""
+    """Return the exported heading, which has the assignment's id, or else a new one."""
     column = book.columns.get(exercise)
     header = book.roster.header
     if column is None:
         return unused_heading(book.roster, exercise) if exercise in header else exercise
-    namesakes = sum(item.partition(" (")[0] == exercise for item in header)
-    if column.title == exercise and namesakes <= 1:
-        return exercise
     return safe_cell(column.heading)
 
 

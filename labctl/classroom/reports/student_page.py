@@ -79,9 +79,14 @@ class _Page:
         total = self._text("feedback.total", percent=f"{marks.percent:g}", **points)
         parts = [f"<h1>{escape(title)}</h1>", _paragraph(escape(subtitle))]
         parts.append(f"<p class=total>{total}</p>")
+        if self.result.is_corrected:
+            parts.append(_paragraph(self._text("feedback.corrected")))
         if marks.hints:
             cost = f"{marks.hints:g}"
             parts.append(_paragraph(self._text("feedback.hints", cost=cost)))
+        events = (event for mark in marks.marks for event in self._events(mark))
+        if example := next((event.name for event in events if event.name), ""):
+            parts.append(_paragraph(self._text("feedback.events", event=example)))
         for number, step in enumerate(self.exercise.steps, start=1):
             parts += self._step(number, step)
         if marks.score < marks.max_score:
@@ -157,6 +162,8 @@ class _Page:
 
     def _reasons(self, mark: Mark, *, has_events: bool) -> Iterator[Text]:
         yield from outcome(mark, self.lang, self.marks.variables)
+        if mark.id in self.result.corrected_answers:
+            yield Text("feedback.corrected.answer")
         if code_reason := self.result.code_reasons.get(mark.id):
             yield code_reason.summary
         elif mark.rerun != mark.recorded:

@@ -262,3 +262,53 @@ def test_newer_version_is_named_only_if_it_changes_the_score(box, folder):
     save(folder, EXERCISE.replace("answer: It is", "answer: lost"))
     assert "--regrade would give 3.5 of 5" in ok(box, "grade", WORK)
     assert graded(box, WORK)["with_regrade"]["score"] == 3.5
+
+
+def with_question(answer, suffix=""):
+    """Return the exercise with this answer, and `suffix` added to the question."""
+    data = exercise_data()
+    question = data["steps"][0]["predict"][1]
+    question["answer"] = answer
+    question["ask"] += suffix
+    return data
+
+
+@pytest.mark.parametrize("suffix", [" And after a crash?", "2"])
+def test_reworded_question_with_another_answer_regrades_nobody(box, folder, suffix):
+    save(folder, with_question("lost", suffix))
+    assert "cannot be regraded" in graded(box, WORK, "--regrade")["refused"]
+
+
+def test_new_question_with_the_old_answer_undoes_no_correction(box, folder):
+    save(folder / "archive/v1", EXERCISE)
+    corrected = save(folder / "archive/v2", with_question("lost"))
+    save(folder, with_question("kept", " And after a crash?"))
+    output = ok(box, "grade", WORK, "--regrade")
+    assert "3.5 of 5" in output
+    assert f"marked by {corrected}" in output
+    save(folder, with_question("lost", " Think first."))
+    assert "regraded by version 3" in ok(box, "grade", WORK, "--regrade")
+
+
+def test_typo_that_is_corrected_with_the_answer_regrades_and_is_shown(box, folder):
+    save(folder, with_question("lost", "s"))
+    output = ok(box, "grade", WORK, "--regrade")
+    assert "3.5 of 5" in output
+    assert "the student read" in output
+
+
+@pytest.mark.parametrize(("answer", "count"), [("lost", 1), ("kept", 0)])
+def test_feedback_mentions_a_correction(box, folder, answer, count):
+    save(folder, with_question(answer))
+    ok(box, "grade", WORK, "--regrade", "-o", "pages/")
+    page = Path("pages/ana.html").read_text(encoding="utf-8")
+    assert page.count("corrected this exercise") == count
+    assert page.count("corrected the answer") == count
+
+
+def test_attempt_that_was_begun_by_file_is_resumed_by_id(box, folder, monkeypatch):
+    monkeypatch.delenv("LABCTL_EXERCISES")
+    path = str(folder / "mine.yaml")
+    ok(box, "ex", "start", path, "--student", "Bo")
+    assert ok(box, "ex", "start", "mine") == ok(box, "ex", "start", path)
+    ok(box, "ex", "start", "mine", "--again")

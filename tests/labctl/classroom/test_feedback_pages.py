@@ -181,6 +181,7 @@ def test_picture_of_an_election_has_the_votes_and_circles_the_winner(box, wrong)
         assert "n2 (0, 0x0)" in labels
         assert circle.get("cx") == labels["n2"]
         assert f"e{circle.get('data-focus')} n2 ▲" in page
+    assert re.search(r"以 e\d+ 这类编号", page)
 
 
 @pytest.mark.system
@@ -189,7 +190,9 @@ def test_picture_of_an_election_has_the_votes_and_circles_the_winner(box, wrong)
     [
         (["up", "ex predict 2", "kill 1"], "only if you make it beforehand"),
         (["up"], "still to be run: labctl kill 1"),
-        (["up", "kill 9"], "labctl kill 9  # failed"),
+        (["up", "kill 9"], "labctl kill 9  # changed nothing"),
+        (["up", "kill 1 2", "do 'create /x 1'"], "no server was serving clients"),
+        (["up", "kill 3"], "the step asks for this instead: labctl kill 1"),
         (["up", "kill 1", "do 'create /x/y 1'"], "# create /x/y: NO_NODE"),
         (["up --nodes 2"], "this step needs 3"),
     ],
@@ -220,6 +223,7 @@ def test_lost_stage_of_code_has_the_report_of_the_last_check(box, body, reason):
     (report,) = re.findall("<pre>(.*?)</pre>", page, re.DOTALL)
     assert reason in report
     assert "reader.py:2" in report
+    assert "Not run: the check stops" in page
     assert not re.search("Lima|<script|ZeroDivision", page)
     assert "reader.py:2" in ok(box, "grade", "w.sub.gz", "--format", "gradescope")
 

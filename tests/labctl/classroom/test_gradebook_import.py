@@ -21,13 +21,14 @@ def desk(tmp_path_factory):
     return desk
 
 
-def gradebook(desk, export, options=""):
+def gradebook(desk, export, options="", code=0):
     """Return what `grade` prints, and the heading, cells and remarks that it writes."""
     (desk.folder / "export.csv").write_text(export, encoding="utf-8")
-    output = desk.ok(f"grade in --roster export.csv -o grades.csv {options}")
+    result = desk.run(f"grade in --roster export.csv -o grades.csv {options}")
+    assert result.code == code, result
     lines = (desk.folder / "grades.csv").read_text("utf-8-sig").splitlines()
     rows = list(csv.reader(lines))
-    return output, [row[-3] for row in rows], [row[-1] for row in rows]
+    return result.out, [row[-3] for row in rows], [row[-1] for row in rows]
 
 
 def canvas(heading, maximum, *cells):
@@ -55,7 +56,7 @@ def canvas(heading, maximum, *cells):
 )
 def test_canvas_scores_are_scaled_to_the_assignment(desk, maximum, expected):
     output, cells, _ = gradebook(desk, canvas(f"{NAME} (77)", maximum, ""))
-    assert cells == [NAME, *expected]
+    assert cells == [f"{NAME} (77)", *expected]
     notice = f"scaled from 10 points to {expected[0]}"
     assert (notice in output) == (expected[1] != "8")
 
@@ -102,7 +103,7 @@ def test_canvas_grades_are_not_copied_into_a_file_for_moodle(desk):
 def test_moodle_keeps_the_grades_of_students_without_work(desk, heading):
     export = f"Name,Assignment: {NAME} (Percentage),{heading}\n"
     export += "Ada,-,-\nBo,70 %,7.00\nCy,-,\nDi,,-1.00\nEd,,=1+1\n"
-    output, cells, _ = gradebook(desk, export)
+    output, cells, _ = gradebook(desk, export, code=9)
     assert cells == [NAME, "8", "7.00", "-", "-1.00", "'=1+1"]
     assert "no column" not in output
 
@@ -145,14 +146,14 @@ def test_moodle_percentages_reveal_the_maximum(desk, cells, score):
     ],
 )
 def test_scores_that_do_not_fit_the_column_come_with_a_warning(desk, export, remedy):
-    warning = gradebook(desk, export)[0].splitlines()[-2]
+    warning = gradebook(desk, export, code=9)[0].splitlines()[-2]
     assert "do not import" in warning
     assert remedy in warning
 
 
 def test_a_grade_known_only_as_a_percentage_is_not_erased(desk):
     export = f"Name,Assignment: {NAME} (Percentage)\nAda,-\nBo,70 %\nCy,-\n"
-    output, cells, _ = gradebook(desk, export)
+    output, cells, _ = gradebook(desk, export, code=9)
     assert cells == [NAME, "8", "-"]
     assert "Bo: left out of the file" in output
 
@@ -287,7 +288,9 @@ def test_a_file_in_another_weeks_download_replaces_no_grade(tmp_path, form):
     def cells(paths, code):
         result = desk.run(f"grade {paths} --roster export.csv")
         assert (result.code, "grade that file alone" in result.err) == (code, code == 9)
-        return [row[NAME] for row in csv.DictReader(result.out.splitlines())][1:]
+        return [row[f"{NAME} (77)"] for row in csv.DictReader(result.out.splitlines())][
+            1:
+        ]
 
     assert cells("one two", 9) == ["10", "10", "10", "0"]
     assert cells(f"two/{form.format('Ada', 0)}", 0) == ["0", "10", "10", "10"]
@@ -313,3 +316,32 @@ def test_a_title_matches_only_without_doubt(tmp_path, headings, titles, matched)
     (tmp_path / "export.csv").write_text(f"Name,{headings}\nAda,1,1\n")
     columns = named_columns(read_roster(tmp_path / "export.csv"), titles)
     assert [column.heading for column in columns["x"]] == matched
+
+
+def test_grades_that_were_not_compared_are_not_reported_as_unchanged(desk):
+    output, _, _ = gradebook(desk, "Name,Homework 1 (Real)\nAda,10\n")
+    assert f"no column of the export matches {NAME}" in output
+    assert "scores replace" not in output
+    assert "warning" not in gradebook(desk, "Name\nAda\n")[0]
+
+
+def test_a_stray_file_adds_no_column_to_a_gradebook(tmp_path):
+    desk = Desk(tmp_path / "desk")
+    for student, name in (("Ada", NAME), ("Bo", NAME), ("Cy", "kill-leader")):
+        hand_in(desk.folder / "in", name, student, idle_records(name))
+    export = "Name,Week 1 (Real),Week 2 (Real)\nAda,3,-\nBo,6,-\nCy,3,-\n"
+    output, cells, remarks = gradebook(desk, export, code=9)
+    assert cells == [NAME, "0", "0", "-"]
+    assert "grade that file alone" in remarks[-1]
+    assert "missing: kill-leader" not in output
+
+
+def test_scores_for_a_column_without_a_maximum_are_called_unscaled(desk):
+    assert "unscaled, out of 10" in gradebook(desk, moodle("4.00;"))[0]
+    assert "unscaled" not in gradebook(desk, moodle("4.00;40.00 %"))[0]
+
+
+def test_a_worksheet_with_few_files_names_the_exercise_that_it_assumes(desk):
+    assert f"taken to be for {NAME}" in gradebook(desk, WORKSHEET)[0]
+    only_ada = WORKSHEET.partition("Participant 2")[0]
+    assert "warning" not in gradebook(desk, only_ada)[0]

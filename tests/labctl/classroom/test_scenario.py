@@ -126,7 +126,7 @@ def test_a_typo_is_passed_over_and_a_mismatch_is_announced(student):
     warning = student.type("kill leader 5").splitlines()[-2]
     assert 'with "kill leader 5" you left the situation' in warning
     assert "labctl ex retry" in warning
-    assert "down, but needed at this point: n5\n" in student.type("ex check")
+    assert "stopped n5, which had to keep running" in student.type("ex check")
 
 
 @pytest.mark.slow

@@ -24,7 +24,7 @@ CAUSE_BY_MISTAKE = {  # a turn that is not here must not block anybody
     "leftover": "older than this step",
     "copied": "your exercise says",
     "no-lab": "needs is not running",
-    "down": "down, but needed",
+    "down": "which had to keep running",
     "skip": "left out|have not been run|older than this step",
     "swap": "left out",
     "twice": "extra command",
