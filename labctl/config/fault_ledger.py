@@ -21,6 +21,7 @@ from labctl.events.fault_kinds import (
     FaultKind,
     read_fault,
 )
+from labctl.events.lab_events import FaultSet
 from labctl.system import clock
 from labctl.system.atomic import load_or_create_secret, write_atomically
 from labctl.system.small_files import read_file
@@ -40,6 +41,15 @@ _V1_FIELDS = {"orders": "commands", "frozen": "paused"}
 _V1_KINDS = {"gates": LINK_FAULTS, "ills": NODE_FAULTS}
 
 TAP_DURATION_MS = 3000  # how long a tap stays open after each request
+
+
+def peer_of(command: Mapping[str, Any]) -> int | None:
+    """Return the node at the other end of a link command.
+
+    Its `to` is for the server, and so an id. Its name, such as `f1>3`, has the node.
+    """
+    number = str(command.get("id")).partition(">")[2].removeprefix("from")
+    return int(number) if number.isdecimal() else command.get("to")
 
 
 class Entry(NamedTuple):
@@ -75,7 +85,7 @@ class Entry(NamedTuple):
         links = set()
         for sid, kinds in self.commands.items():
             for command in kinds.get(LINK_FAULTS) or kinds.get(CONTAINER_FAULTS, []):
-                action, peer = command.get("action"), command.get("to")
+                action, peer = command.get("action"), peer_of(command)
                 if action == "unplug":
                     others = [other for other in sids if other != sid]
                     links |= {(sid, other) for other in others}
@@ -83,6 +93,11 @@ class Entry(NamedTuple):
                 elif action != "limit" and peer is not None:
                     links.add((peer, sid) if action == "ignore" else (sid, peer))
         return links
+
+    def as_event(self, sids: Collection[int]) -> FaultSet:
+        """Return what remains of the fault, in the form that a cluster state holds."""
+        links = tuple(f"{a}>{b}" for a, b in sorted(self.links(sids)))
+        return FaultSet(self.id, self.kind, tuple(self.commands), links, self.detail, 0)
 
     @property
     def has_expired(self) -> bool:
@@ -116,6 +131,10 @@ class Ledger:
     def active(self) -> list[Entry]:
         """Return the faults that have not expired, or have yet to be lifted."""
         return [entry for entry in self if entry.needs_lifting or not entry.has_expired]
+
+    def in_force(self) -> list[Entry]:
+        """Return the active faults that have reached their nodes."""
+        return [entry for entry in self.active() if entry.applied]
 
     def next_id(self, ids_in_use: Iterable[str] = ()) -> str:
         """Return an id that no fault of this lab ever had."""

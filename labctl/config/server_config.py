@@ -149,13 +149,19 @@ def by_trust(configs: Mapping[int, ServerConfig]) -> list[int]:
 
 
 def odd_nodes(configs: Mapping[int, ServerConfig]) -> tuple[int, ...]:
-    """Return the nodes that have another's id, or disagree with the most trusted."""
+    """Return the nodes that disagree with the most trusted, or have a wrong id."""
     order = by_trust(configs)
+    ids = Counter(c.server_id for c in configs.values() if not c.is_standalone)
+
+    def has_wrong_id(sid: int, config: ServerConfig) -> bool:
+        if config.server_id == sid or config.is_standalone:
+            return False
+        return config.own_line is None or ids[config.server_id] > 1
+
     return tuple(
         sid
         for sid, config in sorted(configs.items())
-        if not _agree(configs[order[0]], config)
-        or (config.server_id != sid and not config.is_standalone)
+        if not _agree(configs[order[0]], config) or has_wrong_id(sid, config)
     )
 
 

@@ -4,6 +4,7 @@ from collections.abc import Iterable, Mapping
 from types import MappingProxyType
 from typing import NamedTuple
 
+from labctl.events.node_ids import named_id
 from labctl.events.states import LOOKING
 from node import events
 
@@ -33,7 +34,7 @@ class Ballot(NamedTuple):
             return "newer epoch" if self.epoch > other.epoch else ""
         if self.zxid != other.zxid:
             return "newer zxid" if self.zxid > other.zxid else ""
-        return "higher id" if self.leader > other.leader else ""
+        return "higher id" if named_id(self.leader) > named_id(other.leader) else ""
 
 
 class VoteChange(NamedTuple):

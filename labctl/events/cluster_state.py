@@ -20,6 +20,7 @@ from labctl.events.log_comparison import (
     subtract_spans,
     union_spans,
 )
+from labctl.events.node_ids import IdHolder, NodeIds
 from labctl.events.quorum import Quorum, most_common
 from labctl.events.states import LEADING, LOOKING, STANDALONE
 from labctl.events.verdict import (
@@ -29,10 +30,11 @@ from labctl.events.verdict import (
     count_uncommitted,
     decide,
     links_of,
-    node_with_id,
 )
 from node import events, fault_events, service_events
 from node.groups import Groups, parse_groups
+from node.join_progress import JoinProgress
+from node.join_tracking import advance_progress
 
 _SERVING_EVENTS = (events.UpToDate, events.ServingClients)
 _HEALED_LINK_PATTERN = re.compile(r"(\d+)(->?)(\d+)")
@@ -74,6 +76,7 @@ class NodeState(NamedTuple):
     quorum: Quorum | None = None
     is_standalone: bool = False
     sync_limit_s: float = 0.0  # 0: unknown
+    progress: JoinProgress = JoinProgress()
 
     @property
     def status(self) -> str:
@@ -199,6 +202,7 @@ def _as_server(peer: NodeState, cluster: ClusterState) -> Server:
         quorum=peer.quorum,
         abstains=peer.is_standalone or bool(peer.quorum and not peer.voter),
         is_odd=peer.sid in cluster.odd,
+        progress=peer.progress,
         election_file=peer.ballots.code,
         sync_limit_s=peer.sync_limit_s,
     )
@@ -245,6 +249,7 @@ def advance(cluster: ClusterState, record: events.Record) -> ClusterState:
     peer = cluster.peers.get(record.node)
     if peer is None or lab_events.is_lab_event(record.event):
         return _apply_lab_event(cluster, record.event)
+    record = with_nodes(cluster, record)
     event = record.event
     if isinstance(event, events.NodeStopped):
         has_failed = event.exit_code != 0
@@ -258,11 +263,6 @@ def advance(cluster: ClusterState, record: events.Record) -> ClusterState:
     if isinstance(event, events.QuorumGrouped):
         return _with_groups(cluster, peer, parse_groups(event.lines))
     after = _advance_node(peer, with_epoch(cluster, record))
-    if cluster.server_ids and isinstance(
-        event, events.ElectionDecided | events.UpToDate
-    ):
-        servers = [_as_server(other, cluster) for other in cluster.peers.values()]
-        after = after._replace(leader=node_with_id(servers, event.leader))
     if cluster.faults:
         after = _track_held_commits(after, event, cluster.faults.values())
     after = _track_syncs(_track_losses(after, event), event, cluster.faults.values())
@@ -304,6 +304,17 @@ def _with_groups(
     return with_peer(cluster, peer._replace(quorum=peer.quorum._replace(groups=groups)))
 
 
+def with_nodes(cluster: ClusterState, record: events.Record) -> events.Record:
+    """Return a record that names nodes where its server has named ids."""
+    if not cluster.server_ids or lab_events.is_lab_event(record.event):
+        return record
+    holders = (
+        IdHolder(sid, cluster.server_id(sid), peer.up, peer.state == LEADING)
+        for sid, peer in cluster.peers.items()
+    )
+    return record._replace(event=NodeIds(holders, record.node).translate(record.event))
+
+
 def with_epoch(cluster: ClusterState, record: events.Record) -> events.Record:
     """Fill in a Java learner's epoch, which it does not log, from its leader's."""
     event = record.event
@@ -322,9 +333,12 @@ def _advance_node(peer: NodeState, record: events.Record) -> NodeState:
     peer = _track_unlogged(peer, event)
     ballots = advance_ballots(peer.ballots, record)
     log = advance_log(peer.log, event)
-    if ballots is peer.ballots and log is peer.log:
+    progress = advance_progress(peer.progress, record)
+    if progress.voted_ms and record.src.endswith(".java"):  # no event shows its resends
+        progress = progress._replace(voted_ms=0.0)
+    if ballots is peer.ballots and log is peer.log and progress is peer.progress:
         return peer
-    return peer._replace(ballots=ballots, log=log)
+    return peer._replace(ballots=ballots, log=log, progress=progress)
 
 
 def _track_held_commits(

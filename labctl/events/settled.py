@@ -5,13 +5,44 @@ partial partition may never settle; it counts as settled once nothing changes.
 """
 
 from collections.abc import Iterable
+from enum import Enum, auto
+from typing import NamedTuple
 
 from labctl.events.cluster_state import ClusterState, NodeState
 from labctl.events.states import LEADING, LOOKING
-from labctl.events.verdict import links_of
+from labctl.events.verdict import LOOP_MIN, links_of
 
 LinkSet = frozenset[tuple[int, int]]  # one-way links: (sender, receiver)
 NO_BLOCKED_LINKS: LinkSet = frozenset()
+
+
+class Goal(NamedTuple):
+    """What a command waits for; by default, that the ensemble has settled."""
+
+    starting: tuple[int, ...] | None = None  # these nodes must vote first, or exit
+    must_settle: bool = True
+    only_if_partial: bool = False  # else there is nothing left to wait for
+    stable_s: float = 0.0  # how long it must stay settled
+    extra_s: float = 0.0  # added to the time limit
+    # Only `labctl.faults.earlier_waits` reads the rest.
+    fault: str = ""  # the command's own
+    for_ms: int = 0
+    once_ignored_cuts: bool = False
+
+    @property
+    def is_start(self) -> bool:
+        """Whether the command starts nodes, so that no server has a loss to notice."""
+        return self.starting is not None
+
+
+class Ending(Enum):
+    """Why a wait has ended."""
+
+    DONE = auto()
+    AWAITS_TIMEOUT = auto()  # of a patient lab
+    AWAITS_EDIT = auto()  # the servers' files disagree
+    RESTLESS = auto()  # in a partial partition, which may never settle
+    FAILED = auto()
 
 
 def has_started_voting(cluster: ClusterState, sid: int) -> bool:
@@ -34,22 +65,6 @@ def settled(cluster: ClusterState, blocked: LinkSet = NO_BLOCKED_LINKS) -> bool:
     if groups is None:
         return _is_steady(cluster)
     return all(_is_group_settled(cluster, group) for group in groups)
-
-
-class SettledCheck:
-    """`settled` for a wait, which sees the same state at most of its polls."""
-
-    def __init__(self, blocked: LinkSet) -> None:
-        self._blocked = blocked
-        self._cluster: ClusterState | None = None
-        self._is_settled = False
-
-    def __call__(self, cluster: ClusterState) -> bool:
-        """Return whether the ensemble has reached a stable state."""
-        if cluster is not self._cluster:
-            self._is_settled = settled(cluster, self._blocked)
-            self._cluster = cluster
-        return self._is_settled
 
 
 def blocked_links(cluster: ClusterState) -> LinkSet:
@@ -85,6 +100,15 @@ def fingerprint(cluster: ClusterState) -> object:
     """Return the leader, epoch and serving nodes, to detect when they stop changing."""
     leader = cluster.leader()
     return (leader.sid, leader.epoch) if leader else None, serving(cluster)
+
+
+def roles(cluster: ClusterState) -> object:
+    """Return what changes as servers make progress; a turn of a loop is no progress."""
+    return [
+        (peer.sid, peer.status, peer.phase, peer.serving, peer.learners)
+        for peer in cluster.alive()
+        if peer.progress.failures < LOOP_MIN
+    ]
 
 
 def _is_group_settled(cluster: ClusterState, group: tuple[int, ...]) -> bool:

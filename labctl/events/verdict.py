@@ -18,10 +18,20 @@ from labctl.events.fault_kinds import Lose, Unplug
 from labctl.events.lab_events import FaultSet, QuorumRuleChanged, silent_host_of
 from labctl.events.quorum import Quorum, most_common
 from labctl.events.states import FOLLOWING, LEADING, LOOKING, STANDALONE
+from node.join_progress import JoinProgress
 from node.zxid import counter_of
 
 Link = tuple[int, int]  # sender, receiver
 NOTICEABLE_MS = 1000  # a slower write is worth a remark
+PATIENCE_S = 60.0  # no command waits for a longer timeout
+LOOP_MIN = 2  # so many roles in a row that end before the server serves are a loop
+_LOOP_MAX = 20  # and so many are no bad luck
+_CODE_LOOP_MAX = 4  # the same under a student's election
+_CODE_ELECTION_S = 10.0
+_REDIAL_S = 5.0  # a follower tries its leader's port for about this long
+_BACKOFF_MAX_S = 65.0  # until an unanswered server votes again, and then joins
+_OVERDUE_MS = 1600  # a server whose resends are further apart has waited 3 s
+_HARMLESS_MS = 20  # a tenth of an election's final wait
 _USUAL_SYNC_LIMIT_S = 10.0  # until a server has said what it runs with
 _BATCHES_IN_FLIGHT_MAX = 2  # as in node/requests.py
 _LEADER_WAIT_MS = 400  # a follower tries its new leader's port for this long
@@ -58,6 +68,7 @@ class Server(NamedTuple):
     is_odd: bool = False  # its files disagree with the others'
     sync_limit_s: float = 0.0  # 0: unknown
     election_file: str = ""  # a student's, which runs its election
+    progress: JoinProgress = JoinProgress()
 
     @property
     def server_id(self) -> int:
@@ -130,7 +141,22 @@ class UnheardVotes(NamedTuple):
 
 
 class Backoff(NamedTuple):
-    """Servers look for a leader, and no fault is in their way."""
+    """Servers look for a leader, and have not asked again since the way is clear."""
+
+    servers: tuple[int, ...]
+
+
+class Looping(NamedTuple):
+    """Servers take a role again and again, and lose it before they serve."""
+
+    servers: tuple[int, ...]
+    witness: int  # the rest is this server's report
+    progress: JoinProgress
+    epoch: int  # of its history
+
+
+class Unexplained(NamedTuple):
+    """Servers stay LOOKING, and nothing that the lab knows accounts for that."""
 
     servers: tuple[int, ...]
 
@@ -165,7 +191,8 @@ Stall = (
     | FullDisks
     | Abstentions
 )
-Wait = Stall | UnheardVotes | Hindered | Misconfigured | Undecided | Backoff
+Absence = Misconfigured | Undecided | Looping | Backoff | Unexplained
+Wait = Stall | UnheardVotes | Hindered | Absence
 
 
 class Uncounted(NamedTuple):
@@ -231,8 +258,13 @@ class Verdict(NamedTuple):
     committer: int | None  # the leader that can commit a write now
     in_contact: tuple[int, ...]  # with the committer, itself included
     obstacles: tuple[str, ...]  # the faults that keep a voter out
-    faults: tuple[str, ...]  # all that are active
+    faults: tuple[str, ...]  # those that are in the way of a server that is up
+    cut_off: tuple[int, ...]  # from a leader or a quorum, by a fault; observers too
+    odd: tuple[int, ...]  # the running servers whose files disagree; observers too
+    is_stepping: bool
     wait: Wait | None
+    timeout_s: float  # until every silence is noticed; 0: there is none
+    wait_s: float | None  # the longest time between two changes of role; None: unknown
     repair: Repair
     caveats: tuple[Caveat, ...]  # on a write that can commit
 
@@ -311,15 +343,8 @@ def _progress(verdict: Verdict) -> tuple[bool, ...]:
     return verdict.can_commit, verdict.quorum, verdict.is_stalled, bool(verdict.leaders)
 
 
-def node_with_id(servers: Iterable[Server], server_id: int) -> int:
-    """Return the running node that has this id; a leader, if several have."""
-    holders = [s for s in servers if s.up and s.server_id == server_id]
-    holders.sort(key=lambda server: server.state != LEADING)
-    return holders[0].sid if holders else server_id
-
-
 def _verdict_of(ensemble: "_Ensemble") -> Verdict:
-    quorum, faults = ensemble.quorum, ensemble.faults
+    quorum = ensemble.quorum
     voters = ensemble.voters.values()
     groups = [(leader, ensemble.backers(leader.sid)) for leader in ensemble.leaders]
     leader = next((leader for leader, sids in groups if ensemble.agree(sids)), None)
@@ -330,7 +355,7 @@ def _verdict_of(ensemble: "_Ensemble") -> Verdict:
         wait = ensemble.stall() or ensemble.unheard_votes()
     wait = wait or ensemble.undecided(committer)
     wait = wait or ensemble.hindered(committer) or ensemble.misconfigured(committer)
-    wait = wait or ensemble.backoff(committer)
+    wait = wait or ensemble.absence(committer)
     return Verdict(
         by=quorum,
         sync_limit_s=ensemble.sync_limit_s(wait),
@@ -347,8 +372,13 @@ def _verdict_of(ensemble: "_Ensemble") -> Verdict:
         committer=committer,
         in_contact=() if committer is None else ensemble.in_contact(committer),
         obstacles=ensemble.obstacles(ensemble.voters),
-        faults=tuple(fault.fault for fault in faults if not fault.what.effect.freezes),
+        faults=tuple(fault.fault for fault in ensemble.hindrances),
+        cut_off=ensemble.cut_off(committer),
+        odd=tuple(server.sid for server in ensemble.alive if server.is_odd),
+        is_stepping=ensemble.is_stepping,
         wait=wait,
+        timeout_s=ensemble.timeout_s(wait),
+        wait_s=ensemble.wait_s(wait),
         repair=ensemble.repair(wait) if committer is None else Repair(),
         caveats=() if committer is None else tuple(ensemble.caveats(committer)),
     )
@@ -400,6 +430,22 @@ def _may_defeat_any_election(fault: FaultSet) -> bool:
     return bool(is_slow) or effect.loses not in ("", "NOTIFICATION")
 
 
+def _silences(fault: FaultSet) -> bool:
+    effect = fault.what.effect
+    is_slow = max(effect.latency_ms, effect.fsync_ms) > PATIENCE_S * 1000
+    return is_slow or bool(effect.holds_from or effect.loses)
+
+
+def _is_looping(progress: JoinProgress, since_ms: float) -> bool:
+    is_recent = progress.failed_ms > since_ms and progress.resend_ms <= _OVERDUE_MS
+    return is_recent and progress.failures >= LOOP_MIN
+
+
+def _is_overdue(progress: JoinProgress) -> bool:
+    """Return False only for an election that is known to have just begun."""
+    return not progress.voted_ms or progress.resend_ms > _OVERDUE_MS
+
+
 def _distinct(faults: Iterable[FaultSet]) -> tuple[FaultSet, ...]:
     """Return one entry for each fault, ordered by id."""
     return tuple({fault.fault: fault for fault in sorted(faults)}.values())
@@ -429,6 +475,10 @@ class _Ensemble:
         leaders = [s for s in self.serving if s.state == LEADING and s.quorum == quorum]
         self.leaders = sorted(leaders, key=lambda leader: -leader.epoch)
         self.limit_ms = self.sync_limit_s(None) * 1000
+        self.alive = [server for server in self.servers.values() if server.is_running]
+        self.is_stepping = any(server.progress.is_stepping for server in self.alive)
+        self.longest_limit_s = max((s.sync_limit_s for s in self.alive), default=0.0)
+        self.hindrances = [fault for fault in faults if self._is_in_the_way(fault)]
         self.blocked = {
             message: {
                 link for fault in faults for link in self._blocked_by(fault, message)
@@ -474,7 +524,7 @@ class _Ensemble:
 
     def _filling(self, sid: int) -> list[FaultSet]:
         """Return the faults that make this voter's next disk write fail."""
-        server = self.voters[sid]
+        server = self.servers[sid]
         if server.up and server.syncs_left > 0:
             return []
         disks = (f for f in self.faults if f.what.effect.fails_writes)
@@ -625,7 +675,7 @@ class _Ensemble:
         if not absent or not self.suffice(self.running):
             return None
         suspects = []
-        for fault in sorted(self.faults):
+        for fault in sorted(self.hindrances):
             effect = fault.what.effect
             if effect.latency_ms or effect.loses:
                 links = [{*link} for link in links_of(fault)]
@@ -640,18 +690,19 @@ class _Ensemble:
 
     def misconfigured(self, committer: int | None) -> Misconfigured | None:
         """Return the servers that do not serve, if files disagree."""
-        running = [server for server in self.servers.values() if server.is_running]
-        absent = tuple(server.sid for server in running if not server.serving)
-        odd = tuple(s.sid for s in running if s.is_odd and s.state != STANDALONE)
+        odd = tuple(s.sid for s in self.alive if s.is_odd and s.state != STANDALONE)
+        if not odd:
+            return None
+        absent = tuple(server.sid for server in self._absent(committer))
         could_serve = committer is not None or self.suffice(self.running)
-        return Misconfigured(absent, odd) if absent and odd and could_serve else None
+        return Misconfigured(absent, odd) if absent and could_serve else None
 
     def undecided(self, committer: int | None) -> Undecided | None:
         """Return the servers that reach a quorum, and wait for a student's election."""
         file = next(filter(None, (s.election_file for s in self.running.values())), "")
         if not file or any(server.is_odd for server in self.running.values()):
             return None
-        if any(_may_defeat_any_election(fault) for fault in self.faults):
+        if any(_may_defeat_any_election(fault) for fault in self.hindrances):
             return None
         absent = []
         for sid, server in self.running.items():
@@ -661,16 +712,89 @@ class _Ensemble:
                 absent.append(sid)
         return Undecided(tuple(absent), file) if absent else None
 
-    def backoff(self, committer: int | None) -> Backoff | None:
-        """Return the servers that only have to ask again."""
-        if committer is None and self.obstacles(self.running):
+    def absence(self, committer: int | None) -> Absence | None:
+        """Return what their own reports say of servers that nothing known keeps out."""
+        if not self.suffice(self.running) or (
+            committer is None and self.obstacles(self.running)
+        ):
             return None
-        looking = tuple(
-            sid
-            for sid, server in self.running.items()
-            if server.state == LOOKING and not self.obstacles(self.running, of=sid)
+        absent = self._absent(committer)
+        if not absent or self.is_stepping:
+            return None
+        changed_ms = max(server.progress.changed_ms for server in self.alive)
+        if looping := [s for s in absent if _is_looping(s.progress, changed_ms)]:
+            # A leader knows why its epoch failed; its followers only see it close.
+            witness = min(looping, key=lambda s: s.progress.why in ("closed", "reset"))
+            sids = tuple(server.sid for server in looping)
+            return Looping(sids, witness.sid, witness.progress, witness.epoch)
+        looking = [s for s in absent if s.state == LOOKING and _is_overdue(s.progress)]
+        if not looking:
+            return None
+        sids = tuple(server.sid for server in looking)
+        if any(0 < server.progress.voted_ms < changed_ms for server in looking):
+            return Backoff(sids)
+        return Unexplained(sids)
+
+    def _absent(self, committer: int | None) -> list[Server]:
+        cut_off = self.cut_off(committer)
+        return [s for s in self.alive if not s.serving and s.sid not in cut_off]
+
+    def cut_off(self, committer: int | None) -> tuple[int, ...]:
+        """Return the absent servers that a fault keeps from a leader or a quorum."""
+
+        def is_cut_off(sid: int) -> bool:
+            near = [v for v in self.running if not self.obstacles({sid, v})]
+            if len(near) == len(self.running):
+                return False
+            return committer not in (None, *near) or not self.suffice(near)
+
+        if not self.hindrances:
+            return ()
+        return tuple(s.sid for s in self.alive if not s.serving and is_cut_off(s.sid))
+
+    def _is_in_the_way(self, fault: FaultSet) -> bool:
+        """Return whether a fault can change what the servers that are up achieve."""
+        effect = fault.what.effect
+        up = {sid for sid, server in self.servers.items() if server.up}
+        harmless_ms = min(_HARMLESS_MS, self.limit_ms / 100)
+        if effect.holds_from or effect.loses or effect.latency_ms > harmless_ms:
+            return any({*link} <= up for link in links_of(fault))
+        if effect.starves or effect.fails_writes or effect.fsync_ms > harmless_ms:
+            return not up.isdisjoint(fault.nodes)
+        return False
+
+    def timeout_s(self, wait: Wait | None) -> float:
+        """Return how long a silence can go unnoticed; 0 if nothing is silent."""
+        is_silent = (
+            isinstance(wait, Stall)
+            or any(server.paused for server in self.servers.values())
+            or any(_silences(fault) for fault in self.hindrances)
         )
-        return Backoff(looking) if looking and self.suffice(self.running) else None
+        return self.longest_limit_s if is_silent else 0.0
+
+    def wait_s(self, wait: Wait | None) -> float | None:
+        """Return how long no role can change before the wait is known to be in vain."""
+        notice_s = self.longest_limit_s if self.hindrances else self.timeout_s(wait)
+        absent = [server for server in self.alive if not server.serving]
+        reports = [server.progress for server in absent]
+        if any(server.is_odd for server in self.alive):
+            return _REDIAL_S + notice_s
+        match wait:
+            case Undecided() if any(p.failures >= _CODE_LOOP_MAX for p in reports):
+                return 0.0
+            # Java may say LOOKING long before it votes, and a role has its own timeout.
+            case Undecided() if all(
+                s.state == LOOKING and s.progress.voted_ms for s in absent
+            ):
+                return _CODE_ELECTION_S + notice_s
+            case Looping() if wait.progress.failures >= _LOOP_MAX:
+                return _REDIAL_S + notice_s
+            case Backoff():
+                return _BACKOFF_MAX_S
+            case Unexplained() if not all(progress.voted_ms for progress in reports):
+                return _BACKOFF_MAX_S  # they do not say when they last voted
+            case _:
+                return None
 
     def obstacles(
         self, sids: Collection[int], of: int | None = None

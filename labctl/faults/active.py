@@ -3,7 +3,7 @@
 from collections.abc import Container, Iterable, Iterator, Sequence
 from typing import Any, NamedTuple
 
-from labctl.config.fault_ledger import Ledger
+from labctl.config.fault_ledger import Ledger, peer_of
 from labctl.events.fault_kinds import (
     CLIENT_FAULTS,
     CONTAINER_FAULTS,
@@ -100,12 +100,6 @@ def merge_rows(rows: Iterable[FaultRow]) -> tuple[Fault, ...]:
     return tuple(sorted(merged, key=lambda fault: _creation_order(fault.id)))
 
 
-def blocked_links(lab: OpenLab) -> frozenset[tuple[int, int]]:
-    """Return the directions in which no message gets through."""
-    cut_rows = (row for row in fault_rows(lab) if row.action == "cut" and row.in_force)
-    return frozenset(row.link for row in cut_rows if row.link)
-
-
 def _merge_fault(name: str, rows: Sequence[FaultRow]) -> Fault:
     left_ms = [row.left_ms for row in rows if row.left_ms is not None]
     node_rows = [row for row in rows if row.command != CLIENT_FAULTS]
@@ -171,6 +165,6 @@ def _parse_row(sid: int, command: str, fields: dict[str, Any]) -> FaultRow:
         detail=str(fields.get("detail") or ""),
         left_ms=left_ms if isinstance(left_ms, int) else None,
         part_id=part_id,
-        to=None if is_node_wide else fields.get("to"),
+        to=None if is_node_wide else peer_of(fields),
         action=action if command in (LINK_FAULTS, CONTAINER_FAULTS) else "",
     )

@@ -25,14 +25,14 @@ from labctl.events.fault_kinds import (
     Partition,
     SlowDisk,
 )
-from labctl.events.settled import has_started_voting
+from labctl.events.settled import Goal, has_started_voting
 from labctl.faults.active import faults
 from labctl.faults.grammar import Link, links_between
 from labctl.faults.inject import LinkFaultSpec, heal, set_links
 from labctl.faults.node_faults import cut_power, set_node_fault
-from labctl.faults.outcome import CLOSE_GRACE_S, SETTLE_TIMEOUT_S, settle
 from labctl.faults.pausing import pause_nodes
 from labctl.faults.signals import end_processes
+from labctl.faults.waiting import CLOSE_GRACE_S, SETTLE_TIMEOUT_S, settle
 from labctl.i18n.text import Text
 from labctl.lab.monitor import EventMonitor
 from labctl.lab.next_start import next_files, record_starts
@@ -189,7 +189,7 @@ def run(lab: OpenLab, steps: Sequence[ChaosStep], for_ms: int) -> None:
             _heal_all(lab, monitor)
         what = Text("long-wait.start", {"nodes": lab.topology.sids})
         monitor.until(partial(_all_voting, monitor), SETTLE_TIMEOUT_S, what=what)
-        settle(lab, monitor, stable_s=CLOSE_GRACE_S)
+        settle(lab, monitor, Goal(stable_s=CLOSE_GRACE_S, once_ignored_cuts=True))
         params = {"n": len(steps), "leaderless": f"{timer.leaderless_max_s:.1f}"}
         lab.console.print(Text("chaos.over", {**params, "votes": monitor.elections}))
     lab.conclude()

@@ -6,10 +6,12 @@ node has undone it. So whichever step fails, `status` lists it and `heal` can en
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from contextlib import suppress
+from itertools import chain
 from typing import Any, NamedTuple
 
 from labctl.config.capabilities import Adopted, ContainerControl, has
 from labctl.config.fault_ledger import Entry, Ledger
+from labctl.config.starts import started_configs
 from labctl.console.console import Console
 from labctl.errors import PARTLY, USAGE, AdminUnheard, LabError
 from labctl.events.fault_kinds import CONTAINER_FAULTS, LinkFault
@@ -29,6 +31,7 @@ from labctl.runtimes.together import batches, for_each_node
 from labctl.shipped import python
 from labctl.system import clock
 from labctl.system.processes.spawn import spawn
+from labctl.system.revision import Departure
 
 BodiesByNode = Mapping[int, list[dict[str, Any]]]  # the commands for each node
 _LINK_DEFAULTS = {"from_type": "", "delay_ms": 0, "jitter_ms": 0, "times": 1}
@@ -167,9 +170,22 @@ def set_links(lab: OpenLab, spec: LinkFaultSpec) -> str:
         fault_id, spec.what.kind, spec.endpoints, links, spec.what.detail, spec.for_ms
     )
     bodies = _link_commands(fault_id, spec, () if spec.real else lab.topology.java)
+    if not spec.real:
+        _address_by_id(lab, bodies)
     inject(lab, fault, CONTAINER_FAULTS if spec.real else spec.what.carrier, bodies)
     lab.record_event(fault)
     return fault_id
+
+
+def _address_by_id(lab: OpenLab, bodies: BodiesByNode) -> None:
+    """Name each command's peer as the server knows it."""
+    configs = started_configs(lab.folder, lab.topology.sids)
+    for command in chain(*bodies.values()):
+        peer = configs.get(command["to"])
+        if peer is None or peer.own_line is None or peer.server_id == command["to"]:
+            continue
+        if Departure.TRANSLATES_IDS.applies():
+            command["to"] = peer.server_id
 
 
 def adapt_to_java(lab: OpenLab, spec: LinkFaultSpec) -> LinkFaultSpec:

@@ -1,6 +1,5 @@
 """The commands for link faults: partition, cut, hold, delay, heal."""
 
-import math
 import re
 from collections.abc import Sequence
 
@@ -19,10 +18,10 @@ from labctl.events.fault_kinds import (
     Partition,
     Unplug,
 )
-from labctl.events.settled import settled
+from labctl.events.settled import Goal, settled
 from labctl.events.verdict import Loss, awaited
 from labctl.faults import grammar
-from labctl.faults.active import NETWORK, Fault, blocked_links, fault_rows, faults
+from labctl.faults.active import NETWORK, Fault, fault_rows, faults
 from labctl.faults.client_targets import is_client_target, resolve_client, session_name
 from labctl.faults.inject import (
     LinkFaultSpec,
@@ -33,22 +32,20 @@ from labctl.faults.inject import (
 )
 from labctl.faults.matrix import print_faults
 from labctl.faults.outcome import (
-    CLOSE_GRACE_S,
     print_detections,
     print_fault_end,
     print_outcome,
     print_sides,
-    settle,
     skips_settling,
 )
 from labctl.faults.overlap import print_overlaps
 from labctl.faults.resuming import recall_paused_roles, refresh_resumed_nodes
+from labctl.faults.waiting import CLOSE_GRACE_S, settle
 from labctl.i18n.text import Text
 from labctl.lab.monitor import EventMonitor
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.status import candidates, verdict
 from labctl.runtimes.base import DOWN, UP
-from labctl.system import clock
 from labctl.system.revision import Departure
 
 MESSAGE_TYPES = (
@@ -196,33 +193,17 @@ def _disrupt(lab: OpenLab, spec: LinkFaultSpec, what: Text, why: Text) -> None:
     with lab.monitor() as monitor:
         fault = _inject(lab, monitor, spec, what, why)
         lab.unlock()
-        end = clock.monotonic() + (spec.for_ms / 1000 or math.inf)
-
-        def expired() -> bool:
-            entry = Ledger(lab.folder).get(fault)  # another command may heal the fault
-            return entry is None or (
-                clock.monotonic() > end and not entry.needs_lifting
-            )
-
         if not skips_settling(lab, monitor):
-            links = blocked_links(lab)
-            if not settle(lab, monitor, links, fault_ended=expired) and expired():
-                params = {"fault": fault}
-                if clock.monotonic() > end:
-                    over = Text("fault.over", params)
-                    monitor.note(None, over, action=Action.HEAL_FAULT)
-                else:
-                    monitor.note(None, Text("fault.healed-elsewhere", params))
-                links = blocked_links(lab)
-                settle(lab, monitor, links, stable_s=CLOSE_GRACE_S)
+            settle(lab, monitor, Goal(fault=fault, for_ms=spec.for_ms))
             print_detections(lab, monitor)
             if not monitor.losses:
                 lab.console.print(Text("noticed.nobody"))
             print_outcome(lab, monitor, even_if_unchanged=False)
-            print_sides(lab, monitor.cluster, links)
-        if not expired():
-            left_s = end - clock.monotonic()
-            print_fault_end(lab, fault, left_s if 0 <= left_s < math.inf else None)
+            print_sides(lab, monitor.cluster)
+        for entry in Ledger(lab.folder).active():
+            if entry.id == fault:
+                left_ms = None if entry.has_expired else entry.left_ms
+                print_fault_end(lab, fault, left_ms and left_ms / 1000)
     lab.conclude()
 
 
@@ -290,14 +271,14 @@ def _heal(
             refresh_resumed_nodes(lab, monitor, paused)
         _reset_damaged_connections(lab)
         lab.unlock()
-        still_blocked = blocked_links(lab)
+        monitor.follow_faults()
         only_client_faults = {row.command for row in rows} == {CLIENT_FAULTS}
         if not only_client_faults and not skips_settling(lab, monitor):
             was_real = any(row.command in (CONTAINER_FAULTS, NETWORK) for row in rows)
             extra_s = _TCP_RETRY_MAX_S if was_real else 0.0
-            settle(lab, monitor, still_blocked, stable_s=CLOSE_GRACE_S, extra_s=extra_s)
+            settle(lab, monitor, Goal(stable_s=CLOSE_GRACE_S, extra_s=extra_s))
         print_outcome(lab, monitor, even_if_unchanged=False)
-        print_sides(lab, monitor.cluster, still_blocked)
+        print_sides(lab, monitor.cluster)
         if remaining_ids := tuple(fault.id for fault in faults(lab)):
             lab.console.print(Text("heal.left", {"faults": remaining_ids}))
         elif settled(monitor.cluster):

@@ -38,9 +38,7 @@ def refresh_resumed_nodes(
     while clock.monotonic() < end:
         views = lab.look()
         if all(v.answer or not v.up for v in views if v.node.sid in sids):
-            monitor.cluster = state_from_views(lab.topology, views)._replace(
-                rule=monitor.cluster.rule
-            )
+            monitor.restate(state_from_views(lab.topology, views), views)
             return
         monitor.until(lambda _cluster: True, 0.2)
 

@@ -9,10 +9,9 @@ Invariants:
 - `cluster` is the start state advanced by exactly the released events, plus what the
   command declares (`mark_down`, `set_paused`, `apply`) and what nodes without events
   answer. An event is narrated against the state before it.
-- An earlier command's pause can end without an event. The node counts as running
-  again from its next change of state.
 - A command's monitor skips the lab's own events, because the command narrates its
-  actions itself. Its `cluster` therefore lacks the faults; the ledger has them.
+  actions itself. Its `cluster` takes the faults and the ends of pauses from the ledger,
+  whichever command has set them.
 - A note comes after all earlier events, and `until` succeeds only if its condition
   still holds once everything that was held back is released.
 - `expected` holds the nodes that should run. Any other exit is the command's doing.
@@ -23,10 +22,12 @@ from contextlib import contextmanager, suppress
 from math import inf
 from typing import NamedTuple
 
+from labctl.config.fault_ledger import Entry, Ledger
 from labctl.config.server_config import STANDALONE_ROLE
 from labctl.config.topology import Topology
 from labctl.console.line import STORY, Action, Line
 from labctl.errors import CONFLICT, TIMED_OUT, LabError, StartFailed
+from labctl.events.ballots import Ballots
 from labctl.events.cluster_state import (
     ClusterState,
     NodeState,
@@ -47,7 +48,7 @@ from labctl.events.order import ReorderBuffer, causal_order
 from labctl.events.states import LEADING, LOOKING
 from labctl.i18n.text import Text
 from labctl.lab.change_detector import ChangeDetector
-from labctl.lab.status import NodeView, shared_quorum
+from labctl.lab.status import NodeView, faults_in_force, shared_quorum
 from labctl.lab.wire_tap import Wiretap
 from labctl.narration.narrator.java import JavaLog
 from labctl.narration.narrator.narrate import narrate
@@ -66,7 +67,6 @@ from node.events import (
     NodeStopped,
     PeerLost,
     Record,
-    StateChanged,
     TxnsCommitted,
 )
 from node.members import PARTICIPANT
@@ -146,6 +146,62 @@ class EventMonitor:
         self.checked: set[str] = set()  # ids of starts, stops and outside actions
         self.narrated_early: set[str] = set()  # ids; see `narrate_pending`
         self.is_closed = False
+        self.entries: list[Entry] = []  # the ledger's faults, as `cluster` has them
+        self.pauses: dict[int, Entry] = {}  # by paused node
+        # What has ended while the command watched; its wait narrates these.
+        self.ended_pauses: dict[int, Entry] = {}
+        self.ended_cuts: list[Entry] = []
+        self.follows_ledger = False
+
+    def restate(self, cluster: ClusterState, views: Sequence[NodeView]) -> None:
+        """Go on from a state that is made of these answers, and add their faults."""
+        peers = dict(cluster.peers)
+        for view in views:
+            if view.answer and view.answer.lost:
+                lost = frozenset(view.answer.lost)
+                peers[view.node.sid] = peers[view.node.sid]._replace(lost=lost)
+        faults = {**cluster.faults, **faults_in_force(views)}
+        self.cluster = cluster._replace(
+            peers=peers, faults=faults, rule=self.cluster.rule
+        )
+        self.entries = Ledger(self.runtime.folder).in_force()
+        self.pauses |= {sid: entry for entry in self.entries for sid in entry.paused}
+        self.follows_ledger = True
+
+    def follow_faults(self) -> None:
+        """Bring a command's state up to date with the ledger."""
+        if not self.follows_ledger:
+            return
+        entries = Ledger(self.runtime.folder).in_force()
+        if entries != self.entries:
+            self._replace_faults(entries)
+        for sid, pause in [*self.pauses.items()]:
+            if sid not in self.expected or not self.cluster.peers[sid].paused:
+                del self.pauses[sid]
+            elif (
+                pause not in entries and self.runtime.process_state(sid).condition == UP
+            ):
+                Departure.WAITS_BY_VERDICT.applies()
+                self.set_paused(sid, paused=False)
+                self.ended_pauses[sid] = pause
+
+    def _replace_faults(self, entries: list[Entry]) -> None:
+        faults = dict(self.cluster.faults)
+        for old in self.entries:
+            if all(old.id != entry.id for entry in entries):
+                faults.pop(old.id, None)
+                if old.what.effect.disconnects:
+                    self.ended_cuts.append(old)
+        for entry in entries:
+            self.pauses |= dict.fromkeys(entry.paused, entry)
+            if entry not in self.entries and not entry.paused:
+                faults[entry.id] = entry.as_event(self.cluster.peers)
+        self.cluster, self.entries = self.cluster._replace(faults=faults), entries
+
+    def ends_within(self, faults: Collection[str], seconds: float) -> bool:
+        """Return whether a pause, or one of these faults, ends by itself so soon."""
+        relevant = (e for e in self.entries if e.paused or e.id in faults)
+        return any((entry.left_ms or inf) <= seconds * 1000 for entry in relevant)
 
     def add_listener(self, listener: ShowLine) -> None:
         """Pass every line to this function too."""
@@ -226,6 +282,7 @@ class EventMonitor:
             if self.hooks.is_gone():
                 raise LabError.of("lab.gone", CONFLICT, lab=self.lab)
             self._check_liveness()
+            self.follow_faults()
             now = clock.monotonic()
             if not done(self.cluster):
                 stable_since_s = None
@@ -288,11 +345,12 @@ class EventMonitor:
         self.cluster = with_node_down(self.cluster, sid)
 
     def apply(self, record: Record) -> None:
-        """Bring the state up to date with an event that this command has recorded."""
+        """Bring the state up to date with an event."""
         self.cluster = advance(self.cluster, record)
 
     def set_paused(self, sid: int, *, paused: bool) -> None:
         """Note that the node was paused or resumed."""
+        self.ended_pauses.pop(sid, None)
         self.cluster = with_pause(self.cluster, sid, paused=paused)
 
     def close(self) -> None:
@@ -359,7 +417,6 @@ class EventMonitor:
 
     def _release_records(self, now_ms: float) -> None:
         for record in self.buffer.release(now_ms):
-            self._notice_end_of_pause(record)
             line = self._line_for(record)
             if isinstance(record.event, NodeEnded):
                 sid = record.event.sid
@@ -377,24 +434,13 @@ class EventMonitor:
                 self.code_failures.append(record)
             if isinstance(record.event, NodeStarted):
                 self.exceptions.pop(record.node, None)
-            self.cluster = advance(self.cluster, record)
+            self.apply(record)
             tails = self.start.tails  # another command may add a node meanwhile
             if isinstance(record.event, NodeAdded) and record.event.sid not in tails:
                 tails[record.event.sid] = node_tail(self.runtime, record.event.sid)
             if line is not None:
                 self.hooks.show(line, record)
             self.hooks.on_record(record)
-
-    def _notice_end_of_pause(self, record: Record) -> None:
-        if not self.before or not isinstance(record.event, StateChanged):
-            return
-        sid = record.node
-        at_start = self.start.cluster.peers.get(sid)
-        if not (at_start and at_start.paused and self.cluster.peers[sid].paused):
-            return
-        has_resumed = self.runtime.process_state(sid).condition == UP
-        if has_resumed and Departure.NOTICES_ENDED_PAUSES.applies():
-            self.set_paused(sid, paused=False)
 
     def _check_liveness(self) -> None:
         now = clock.monotonic()
@@ -464,6 +510,7 @@ def state_from_views(topology: Topology, views: Sequence[NodeView]) -> ClusterSt
             quorum=view.quorum,
             is_standalone=view.role == STANDALONE_ROLE,
             sync_limit_s=view.sync_limit_s,
+            ballots=Ballots(code=view.node.election_file),
         )
         if answer is not None:
             peer = peer._replace(
@@ -472,6 +519,7 @@ def state_from_views(topology: Topology, views: Sequence[NodeView]) -> ClusterSt
                 leader=answer.leader,
                 epoch=answer.epoch,
                 serving=answer.serving,
+                progress=answer.progress,
                 learners=frozenset(learners if answer.state == LEADING else ()),
             )
         peers[sid] = peer

@@ -23,7 +23,7 @@ from labctl.console.line import STORY, WIRE, Action
 from labctl.errors import NO_MATCH, LabError
 from labctl.events.fault_kinds import EVERY_MESSAGE, Effect
 from labctl.events.lab_events import LabOpened, QuorumRuleChanged, network_fault
-from labctl.events.verdict import Undecided, Verdict
+from labctl.events.verdict import Looping, Undecided, Unexplained, Verdict
 from labctl.i18n.quoting import lab_option
 from labctl.i18n.text import Text
 from labctl.lab.admin import AdminClient, admin_client
@@ -47,6 +47,7 @@ from labctl.system import clock
 from labctl.system.home import default_runtime, lab_folder
 from labctl.system.lock import is_being_started, locked
 from labctl.system.ownership import remove_lab_folder
+from labctl.system.revision import Departure
 
 if TYPE_CHECKING:  # read-only commands need no narrator, which saves 60 modules
     from labctl.events.cluster_state import NodeState
@@ -98,8 +99,15 @@ class OpenLab:
         """Record what has happened without labctl, and name any silent host."""
         self.detector.check()
         self._follow_ports()
+        if self.topology.dynamic and clock.current_virtual():
+            self._mark_unplanned_roles()
         with suppress(LabError):  # the command reports a missing engine
             self.name_silent_hosts()
+
+    def _mark_unplanned_roles(self) -> None:
+        """Store the revision here, since a replay omits the looks that only report."""
+        if any(v.node.role != self.topology.node(v.node.sid).role for v in self.look()):
+            Departure.ASKS_FOR_MEMBERS.applies()
 
     def name_silent_hosts(self) -> None:
         """Say which hosts do not answer, once for each command."""
@@ -248,7 +256,7 @@ class OpenLab:
         self, start: "StartPoint", hooks: "Hooks", *, brief: bool
     ) -> "EventMonitor":
         """Create an event monitor; `brief` omits Java's routine log lines."""
-        from labctl.lab.monitor import EventMonitor
+        from labctl.lab.earlier_monitor import monitor_class
         from labctl.lab.wire_tap import Wiretap
         from labctl.narration.narrator.java import java_log
 
@@ -261,7 +269,7 @@ class OpenLab:
             java=java_log(self.console.release, brief=brief),
             tap=Wiretap(self.admin, self.runtime) if taps_wire else None,
         )
-        return EventMonitor(self.topology.lab, self.runtime, start, hooks)
+        return monitor_class()(self.topology.lab, self.runtime, start, hooks)
 
     def _is_gone(self) -> bool:
         """Return whether another command has taken the lab down."""
@@ -303,6 +311,7 @@ class OpenLab:
         start = StartPoint(tails, cluster, views, lab_tail=lab_tail)
         brief = self.console.level == STORY
         monitor = self.event_monitor(start, hooks, brief=brief)
+        monitor.restate(cluster, views)
         if show is None and self.console.summarizes:
             self._summarize(monitor)
         if self.console.on_event:
@@ -364,9 +373,13 @@ class OpenLab:
         has_oracle = "oraclePath" in self.topology.settings
         if not status.quorum or not all_serving or has_oracle or status.by.groups:
             return None
-        if Ledger(self.folder).active():
+        if status.faults or status.caveats or status.odd or not status.can_commit:
             return None
         spare = len(status.backers) - status.need
+        # Another leader uses other ports and timeouts, which nothing has tried yet.
+        is_edited = any(v.up and v.config and not v.config.is_original for v in views)
+        if spare and (is_edited or self.topology.election_file):
+            return Text("short.spare.untried", {"spare": spare})
         return Text("short.spare" if spare else "short.spare.none", {"spare": spare})
 
     def full_disk(self, views: Sequence[NodeView]) -> Text | None:
@@ -421,9 +434,10 @@ class OpenLab:
             if view.run.is_disconnected:
                 fault = network_fault(view.node.sid, ()).fault
                 return Text("next.heal", {**params, "fault": fault})
-        if active:
+        is_puzzling = status.odd or isinstance(status.wait, Looping | Unexplained)
+        if active and (status.faults or not is_puzzling):
             return Text("next.heal", {**params, "fault": active[-1].id})
-        if any(view.is_odd for view in views) or (status.rule and not status.quorum):
+        if is_puzzling or (status.rule and not status.quorum):
             return Text("next.why", params)
         if status.quorum and isinstance(self.runtime, Adopted):
             return Text("next.break.compose", params)

@@ -13,6 +13,7 @@ from labctl.config.topology import Node
 from labctl.events.verdict import Loss, count_uncommitted
 from labctl.lab.admin import LAB, QUERY_TIMEOUT_S, fetch_json
 from labctl.runtimes.admin_http import Exchange, over_tcp
+from node.join_progress import JoinProgress
 from node.zxid import counter_of, epoch_of
 
 _BODY_BYTES_MAX = 1 << 20
@@ -46,6 +47,9 @@ class NodeAnswer(NamedTuple):
     lost: tuple[Loss, ...] = ()
     uncommitted: int = 0
     diverged_at: int | None = None  # since this zxid, its digest is not the leader's
+    config_version: int = 0  # of its members; 0: those of its file, or it does not say
+    voters: tuple[int, ...] = ()
+    progress: JoinProgress = JoinProgress()
 
 
 def query_admin(node: Node, exchange: Exchange = over_tcp) -> NodeAnswer | None:
@@ -72,6 +76,8 @@ def query_srvr(node: Node, limit_s: float = QUERY_TIMEOUT_S) -> NodeAnswer | Non
         return None
     mode = re.search(r"^Mode: (\w+)", text, re.MULTILINE)
     zxid = re.search(r"^Zxid: 0x([0-9a-f]+)", text, re.MULTILINE)
+    if "Mode: read-only" in text:
+        return NodeAnswer(phase="read-only")
     if mode is not None and zxid is not None:
         last = int(zxid[1], 16)
         return NodeAnswer(
@@ -90,6 +96,8 @@ def _parse(document: dict[str, Any]) -> NodeAnswer:
     if not counter_of(last):  # a leader's mark for its new epoch: no transaction yet
         last = int(document["logged_zxid"])
     syncs_left = document.get("syncs_until_full")  # since 0.5.0
+    progress = document.get("progress", {})
+    known_fields = [name for name in JoinProgress._fields if name in progress]
     return NodeAnswer(
         lab=str(document["lab"]),
         node=int(document["node"]),
@@ -110,4 +118,7 @@ def _parse(document: dict[str, Any]) -> NodeAnswer:
         lost=tuple(Loss(*fields) for fields in document.get("lost", ())),
         uncommitted=uncommitted,
         diverged_at=document.get("diverged_at"),
+        config_version=int(document.get("config_version") or 0),
+        voters=tuple(document.get("voters", ())),
+        progress=JoinProgress(**{name: progress[name] for name in known_fields}),
     )

@@ -28,6 +28,7 @@ def recorded_answer(runtime: Runtime, sid: int) -> NodeAnswer | None:
         epoch=peer.current_epoch or peer.epoch,
         zxid=peer.log.last_committed,
         serving=peer.serving,
+        progress=peer.progress,
         seq=own[-1].seq,
         vote=peer.ballots.vote.candidate if peer.ballots.vote else None,
     )

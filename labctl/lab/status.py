@@ -11,7 +11,7 @@ from labctl.config.capabilities import (
     VirtualTime,
     has,
 )
-from labctl.config.fault_ledger import Ledger
+from labctl.config.fault_ledger import Ledger, peer_of
 from labctl.config.selectors import SelectableNode, select
 from labctl.config.server_config import ServerConfig, odd_nodes
 from labctl.config.starts import started_configs
@@ -24,15 +24,17 @@ from labctl.events.lab_events import (
     network_fault,
     syncs_allowed,
 )
+from labctl.events.node_ids import IdHolder, NodeIds
 from labctl.events.quorum import Quorum, most_common
 from labctl.events.states import FOLLOWING, LEADING, LOOKING, OBSERVING, STANDALONE
-from labctl.events.verdict import Server, Verdict, decide, node_with_id
+from labctl.events.verdict import Server, Verdict, decide
 from labctl.i18n.text import Text
 from labctl.lab import probe
 from labctl.lab.admin import TIMEOUT_S, transport_of
 from labctl.lab.spent_faults import used_up_client_faults
 from labctl.runtimes.base import DOWN, PAUSED, UP, NodeRun, Runtime
 from labctl.system.ports import LOOPBACK, is_port_in_use
+from labctl.system.revision import Departure
 from node.groups import parse_groups
 from node.members import OBSERVER, PARTICIPANT
 from node.zxid import show
@@ -108,6 +110,9 @@ def look(topology: Topology, runtime: Runtime) -> list[NodeView]:
     views = _query_nodes(topology, runtime, configs)
     if not has(topology.runtime, VirtualTime):
         views = [_with_recorded_state(view, runtime) for view in views]
+        views = [_with_recorded_progress(view, runtime) for view in views]
+    if topology.dynamic and not Departure.ASKS_FOR_MEMBERS.is_withheld():
+        views = _with_reported_roles(views)
     ledger = Ledger(runtime.folder)
     running = {view.node.sid for view in views if view.up}
     odd = odd_nodes({sid: config for sid, config in configs.items() if sid in running})
@@ -116,7 +121,7 @@ def look(topology: Topology, runtime: Runtime) -> list[NodeView]:
         for view in views
     ]
     if any(view.server_id != view.node.sid for view in views):
-        views = [_with_leading_node(view, views) for view in views]
+        views = [_with_nodes_for_ids(view, views) for view in views]
     leaders = [
         (v.answer.epoch, v.node.sid) for v in views if v.answer and v.state == LEADING
     ]
@@ -210,12 +215,43 @@ def _with_recorded_state(view: NodeView, runtime: Runtime) -> NodeView:
     return view._replace(run=run, answer=answer, is_silent=True)
 
 
-def _with_leading_node(view: NodeView, views: Sequence[NodeView]) -> NodeView:
-    """Replace the id that a server follows by the node that has this id."""
-    if view.answer is None or view.answer.leader is None:
+def _with_nodes_for_ids(view: NodeView, views: Sequence[NodeView]) -> NodeView:
+    """Replace the ids in a server's answer by the nodes that have them."""
+    if view.answer is None:
         return view
-    leader = node_with_id(map(_as_server, views), view.answer.leader)
-    return view._replace(answer=view.answer._replace(leader=leader))
+    holders = (
+        IdHolder(v.node.sid, v.server_id, v.up, v.state == LEADING) for v in views
+    )
+    translate = NodeIds(holders, view.node.sid).translate
+    answer = translate(view.answer)._replace(
+        lost=tuple(map(translate, view.answer.lost)),
+        progress=translate(view.answer.progress),
+    )
+    return view._replace(answer=answer)
+
+
+def _with_reported_roles(views: list[NodeView]) -> list[NodeView]:
+    """Take the roles from the newest configuration that a server has in force."""
+    answers = (view.answer for view in views if view.answer)
+    newest = max(answers, key=lambda answer: answer.config_version, default=None)
+    if newest is None or not newest.config_version:
+        return views
+    updated = []
+    for view in views:
+        role = PARTICIPANT if view.server_id in newest.voters else OBSERVER
+        updated.append(view._replace(node=view.node._replace(role=role)))
+    return updated
+
+
+def _with_recorded_progress(view: NodeView, runtime: Runtime) -> NodeView:
+    """Find in its events how a server that only answers `srvr` fails to join."""
+    if view.answer is None or view.answer.lab or view.answer.serving:
+        return view
+    from labctl.lab.recorded_state import recorded_answer
+
+    if recorded := recorded_answer(runtime, view.node.sid):
+        return view._replace(answer=view.answer._replace(progress=recorded.progress))
+    return view
 
 
 def _with_leader(view: NodeView, epoch: int, leader: int) -> NodeView:
@@ -247,14 +283,13 @@ def _with_recorded_leader(view: NodeView, runtime: Runtime) -> NodeView:
 def _with_faults(view: NodeView, ledger: Ledger, topology: Topology) -> NodeView:
     sid, sids = view.node.sid, topology.sids
     faults = []
-    for entry in ledger.active():
-        if entry.applied and sid in entry.commands:
-            pairs = sorted(entry.links(sids))
+    for entry in ledger.in_force():
+        if sid in entry.commands:
+            fault = entry.as_event(sids)
             if entry.what.effect.loses:  # only the sender knows its link's count
-                pairs = [pair for pair in pairs if pair[0] == sid]
-            links = tuple(f"{a}>{b}" for a, b in pairs)
-            nodes = tuple(entry.commands)
-            faults.append(FaultSet(entry.id, entry.kind, nodes, links, entry.detail, 0))
+                links = (link for link in fault.links if link.startswith(f"{sid}>"))
+                fault = fault._replace(links=tuple(links))
+            faults.append(fault)
     if view.run.is_disconnected and view.up:  # `labctl start` reconnects it
         faults.append(network_fault(sid, tuple(peer for peer in sids if peer != sid)))
     return view._replace(faults=tuple(faults))
@@ -264,7 +299,7 @@ def with_listing(
     view: NodeView, listing: Mapping[str, list[dict[str, Any]]]
 ) -> NodeView:
     """Complete a view with the progress of the faults that the node lists."""
-    rows = listing.get(LINK_FAULTS, [])
+    rows = [row | {"to": peer_of(row)} for row in listing.get(LINK_FAULTS, [])]
     withholding = tuple(
         row["to"]
         for row in rows
@@ -296,11 +331,17 @@ def verdict(
     views: Sequence[NodeView], rule: QuorumRuleChanged | None = None
 ) -> Verdict:
     """Return the verdict on the ensemble, from what its nodes report."""
+    faults = faults_in_force(views).values()
+    return decide(map(_as_server, views), shared_quorum(views), faults, rule)
+
+
+def faults_in_force(views: Sequence[NodeView]) -> dict[str, FaultSet]:
+    """Join the nodes' parts of each fault; return the faults by their ids."""
     faults: dict[str, FaultSet] = {}
     for part in sorted(fault for view in views for fault in view.faults):
         links = {*part.links, *faults.get(part.fault, part).links}
         faults[part.fault] = part._replace(links=tuple(sorted(links)))
-    return decide(map(_as_server, views), shared_quorum(views), faults.values(), rule)
+    return faults
 
 
 def _as_server(view: NodeView) -> Server:
@@ -330,6 +371,7 @@ def _as_server(view: NodeView) -> Server:
         withholding=view.withholding,
         syncs_left=syncs_left,
         lost=view.answer.lost,
+        progress=view.answer.progress,
         uncommitted=view.answer.uncommitted,
     )
 

@@ -19,7 +19,7 @@ def count_text(cluster: ClusterState, count_text: T, sids: Collection[int]) -> T
     groups = cluster.quorum.groups
     if groups is None:
         return count_text
-    won_groups = groups.groups_won(sids)
+    won_groups = groups.groups_won([*map(cluster.server_id, sids)])
     params = {
         "votes": tuple(sids),
         "won": ", ".join(map(str, won_groups)),

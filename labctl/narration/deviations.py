@@ -12,7 +12,7 @@ from node import events
 def deviation(cluster: ClusterState, sid: int, event: object) -> Text | None:
     """Return how this decision of node `sid` departs from the rules, if it does."""
     peer = cluster.peers[sid]
-    cluster, sid = cluster.seen_by(sid), cluster.server_id(sid)
+    cluster = cluster.seen_by(sid)
     match event:
         case events.ElectionDecided(how=events.BY_CODE):
             return None  # it need not follow these rules; `code check` judges it
@@ -36,9 +36,7 @@ def deviation(cluster: ClusterState, sid: int, event: object) -> Text | None:
         case events.LearnerLost():
             return _wrong_quorum_size(cluster, event.need, event.voters)
         case events.LeadershipLost(why=why) if why.endswith(("-quorum", "-acks")):
-            has_quorum = _is_simple_majority(cluster) and cluster.quorum.agree(
-                event.synced
-            )
+            has_quorum = _is_simple_majority(cluster) and cluster.agree(event.synced)
             if why == "no-quorum" and has_quorum:
                 return Text("deviation.gives-up")
             return _wrong_quorum_size(cluster, event.need, cluster.voter_count)

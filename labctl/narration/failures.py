@@ -4,7 +4,8 @@ import re
 from collections.abc import Sequence
 from typing import Any
 
-from labctl.events.cluster_state import ClusterState
+from labctl.events.cluster_state import ClusterState, with_nodes
+from labctl.events.verdict import links_of
 from labctl.i18n.text import Text, text_or_literal
 from node import events, login_events
 
@@ -45,6 +46,7 @@ def append_leader_port(
     if leader is None or leader.quorum_port in (0, attempt.port):
         return failure
     params = {"failure": failure, "leader": leader.sid, "port": leader.quorum_port}
+    params["id"] = cluster.server_id(leader.sid)
     return Text("LeaderLost.refused.elsewhere", params)
 
 
@@ -69,7 +71,7 @@ def _failures_of(
     settled: set[int | None] = set()  # peers whose earlier failures are out of date
     listening: set[int] = set()  # the same for failures at a leader's quorum port
     for record in reversed(records):
-        event = record.event
+        event = with_nodes(cluster, record).event
         if record.node == sid:
             if isinstance(event, _FRESH_STARTS):
                 break
@@ -103,7 +105,7 @@ def _parse_failure(
             return peer, _failure_text("why.failed.lost", own_sid, why, peer=peer)
         case events.PeerUnreachable(sid=peer, host=host, port=port, why=why):
             is_running = any(other.sid == peer for other in cluster.alive())
-            if is_running and not cluster.faults:
+            if is_running and not _has_fault_between(cluster, own_sid, peer):
                 params = {"peer": peer, "host": host, "port": port}
                 return peer, _failure_text("why.failed.dial", own_sid, why, **params)
         case events.LeaderUnreachable(why="refused" | "Connection refused"):
@@ -122,11 +124,21 @@ def _describe_refused_connect(
 ) -> Text | None:
     """Describe a refused connection to a leader that is listening; else None."""
     listeners = [peer.sid for peer in cluster.alive() if peer.quorum_port]
-    if attempt.leader not in listeners or cluster.faults:
+    if attempt.leader not in listeners or _has_fault_between(
+        cluster, own_sid, attempt.leader
+    ):
         return None
     params = {"peer": attempt.leader, "host": attempt.host, "port": attempt.port}
     failure = _failure_text("why.failed.dial", own_sid, attempt.why, **params)
     return append_leader_port(cluster, attempt, failure)
+
+
+def _has_fault_between(cluster: ClusterState, one: int, other: int) -> bool:
+    """Return whether a fault can explain a failed connection between two nodes."""
+    on_link = [
+        f for f in cluster.faults.values() if links_of(f) & {(one, other), (other, one)}
+    ]
+    return any(fault.fault in cluster.verdict().faults for fault in on_link)
 
 
 def _describe_refusal(peer: int, own_sid: int, event: Any) -> Text | None:

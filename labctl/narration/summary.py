@@ -13,6 +13,7 @@ from labctl.console.line import STORY, Action, Line
 from labctl.events.ballots import Ballot, reason_for
 from labctl.events.cluster_state import ClusterState, NodeState
 from labctl.events.lab_events import NodeEnded, NodePaused
+from labctl.events.node_ids import named_id
 from labctl.events.states import FOLLOWING, LEADING
 from labctl.i18n.text import CATALOG, ENGLISH, Text, text
 from labctl.narration.counting import FollowerCount
@@ -95,6 +96,7 @@ def comparison(winner: Ballot, loser: Ballot) -> Text:
     """Say why one vote beats another."""
     params = {
         "new_leader": winner.leader,
+        "id": named_id(winner.leader),
         "new_epoch": winner.epoch,
         "old_epoch": loser.epoch,
         "new_zxid": show(winner.zxid),

@@ -11,8 +11,8 @@ from operator import is_
 
 from labctl.console.line import Line
 from labctl.events.causes import latest_cause
-from labctl.events.cluster_state import ClusterState, advance, initial_state
-from labctl.events.lab_events import VerbGiven
+from labctl.events.cluster_state import ClusterState, advance, initial_state, with_nodes
+from labctl.events.lab_events import ConfigEdited, VerbGiven
 from labctl.events.recording import Recording
 from labctl.narration.narrator.java import JavaLog
 from labctl.narration.narrator.narrate import narrate
@@ -97,6 +97,18 @@ class Timeline:
         for record in self.recording.records[start:cursor]:
             cluster = advance(cluster, record)
         return cluster
+
+    def record(self, number: int) -> Record:
+        """Return a record, with nodes in the place of ids; numbers start at 1."""
+        record = self.recording.records[number - 1]
+        return (
+            with_nodes(self.at(number - 1), record) if self._has_other_ids else record
+        )
+
+    @cached_property
+    def _has_other_ids(self) -> bool:
+        edits = (r.event for r in self.recording.records)
+        return any(isinstance(e, ConfigEdited) and e.server_id != e.sid for e in edits)
 
     def line(self, number: int) -> Line | None:
         """Return the narration line of a record, if it has one; numbers start at 1."""

@@ -5,15 +5,17 @@ from functools import reduce
 from labctl.events.quorum import rule_text
 from labctl.events.verdict import (
     Caveat,
+    Looping,
     Misconfigured,
     SilentFollowers,
     SilentLeader,
     SlowCommits,
     Undecided,
+    Unexplained,
     Verdict,
     Wait,
 )
-from labctl.i18n.text import Text
+from labctl.i18n.text import Text, text_or_literal
 
 
 def verdict_lines(verdict: Verdict, start: Text | None = None) -> list[Text]:
@@ -89,7 +91,33 @@ def _finding_text(finding: Wait | Caveat, verdict: Verdict) -> Text:
         params["faults"] = tuple(f"{f.fault} ({f.what})" for f in faults)
     if isinstance(finding, SlowCommits):
         params["seconds"] = f"{finding.ms / 1000:g}"
+    if isinstance(finding, Looping):
+        params |= {"count": finding.progress.failures, "last": _last_failure(finding)}
     return Text(key, params)
+
+
+def _last_failure(loop: Looping) -> Text:
+    from labctl.narration.failures import failure_reason  # it loads all events
+
+    why, leader = loop.progress.why, loop.progress.failed_under
+    if leader is None:
+        reason = text_or_literal(f"loop.{why}", why)
+        return Text("loop.as-leader", {"reason": reason})
+    reason = failure_reason(why)
+    if why in ("silent", "refused"):
+        reason = Text(f"loop.{why}")
+    return Text("loop.as-follower", {"leader": leader, "reason": reason})
+
+
+def _loop_repair(loop: Looping, verdict: Verdict) -> Text:
+    from labctl.narration.failures import refused_epochs
+
+    params = {"sid": loop.witness, "leader": verdict.committer, "history": loop.epoch}
+    if (epochs := refused_epochs(loop.progress.why)) and verdict.can_commit:
+        has_newer_history = loop.epoch > verdict.epoch
+        key = "why.repair.two-histories" if has_newer_history else "why.repair.epoch"
+        return Text(key, {**params, **epochs})
+    return Text("why.repair.loop", params)
 
 
 def _joined(first: Text, second: Text) -> Text:
@@ -103,6 +131,8 @@ def repair_text(
     repair = verdict.repair
     if isinstance(verdict.wait, Undecided):
         return Text("why.repair.code", {"file": verdict.wait.file})
+    if isinstance(verdict.wait, Looping):
+        return _loop_repair(verdict.wait, verdict)
     if verdict.can_commit:
         return None
     if any(repair):
@@ -117,7 +147,11 @@ def repair_text(
         return Text("why.repair.files")
     if verdict.faults:
         return Text("why.repair.heal", {"faults": verdict.faults})
-    return Text("why.repair.connection") if joins_fail else Text("why.repair.wait")
+    if verdict.is_stepping:
+        return Text("why.repair.go")
+    if joins_fail:
+        return Text("why.repair.connection")
+    return None if isinstance(verdict.wait, Unexplained) else Text("why.repair.wait")
 
 
 def repair_commands(verdict: Verdict, start: Text | None = None) -> Text:

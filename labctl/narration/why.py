@@ -10,7 +10,7 @@ from labctl.events.cluster_state import ClusterState, NodeState
 from labctl.events.lab_events import FaultSet, NodeEnded, NodePaused, reporter_of
 from labctl.events.participants import participants
 from labctl.events.states import FOLLOWING, LEADING, LOOKING, STANDALONE
-from labctl.events.verdict import Backoff, Misconfigured, Undecided
+from labctl.events.verdict import Absence, Undecided
 from labctl.i18n.text import Text
 from labctl.narration.counting import count_text
 from labctl.narration.deviations import deviation, with_deviation
@@ -155,7 +155,6 @@ def _node_headline(
 def _headline(
     key: str, election: events.ElectionDecided, sid: int | None, leader: int | None
 ) -> Text:
-    # A vote names an id, which after an edit of myid may be another node's.
     params = {"have": len(election.votes), "sid": sid, "leader": leader}
     return Text(key, election._asdict() | params)
 
@@ -165,7 +164,7 @@ def _with_verdict(reason: Reason, cluster: ClusterState) -> Reason:
     verdict = cluster.verdict()
     waiting = wait_text(verdict)
     wait = verdict.wait
-    if isinstance(wait, Backoff | Misconfigured | Undecided) and reason.sid not in (
+    if isinstance(wait, Absence) and reason.sid not in (
         None,
         *wait.servers,
     ):
@@ -187,7 +186,7 @@ def _with_reach(reason: Reason, cluster: ClusterState, sid: int) -> Reason:
 
 def explain_event(timeline: Timeline, number: int, sid: int | None = None) -> Reason:
     """Explain why the event with this number happened."""
-    record = timeline.recording.records[number - 1]
+    record = timeline.record(number)
     cluster = timeline.at(number).seen_by(record.node)
     subject_sid = reporter_of(record) if sid is None else sid
     event = record.event
@@ -374,10 +373,14 @@ def _consequences(timeline: Timeline, sid: int, number: int) -> tuple[ChainStep,
     """Return the events from a node's election decision until it serves clients."""
     consequences = []
     for later_number in range(number + 1, timeline.end + 1):
-        record = timeline.recording.records[later_number - 1]
+        if not isinstance(
+            timeline.recording.records[later_number - 1].event, _RESULT_EVENTS
+        ):
+            continue
+        record = timeline.record(later_number)
         event = record.event
         subject = event.sid if isinstance(event, events.SyncPlanned) else record.node
-        if isinstance(event, _RESULT_EVENTS) and subject == sid:
+        if subject == sid:
             step = _chain_step(timeline, later_number)
             if step is not None and step.line.level == STORY:
                 consequences.append(step)
@@ -388,4 +391,4 @@ def _chain_step(timeline: Timeline, number: int) -> ChainStep | None:
     line = timeline.line(number)
     if line is None:
         return None
-    return ChainStep(number, timeline.recording.records[number - 1], line)
+    return ChainStep(number, timeline.record(number), line)

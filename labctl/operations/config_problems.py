@@ -32,7 +32,9 @@ def config_remarks(lab: OpenLab, views: Sequence[NodeView]) -> Iterator[Text]:
     has_strangers = any(
         {*v.quorum.voters} - {*lab.topology.sids} for v in views if v.up and v.quorum
     )
-    if failed or has_strangers or any(view.is_odd for view in views):
+    # The same mistake in every file makes no server odd.
+    is_edited = any(v.up and v.config and not v.config.is_original for v in views)
+    if failed or has_strangers or is_edited or any(view.is_odd for view in views):
         yield from problems_of(lab, [*running, *failed])
     if _keeps_files_in_containers(lab):
         yield from (edit_remedy(lab, sid) for sid in failed)

@@ -5,9 +5,9 @@ from collections.abc import Sequence
 from labctl.config.fault_ledger import Ledger
 from labctl.events.fault_kinds import NodeFault
 from labctl.faults import node_faults
-from labctl.faults.active import blocked_links
-from labctl.faults.outcome import print_outcome, settle, skips_settling
+from labctl.faults.outcome import print_outcome, skips_settling
 from labctl.faults.overlap import print_overlaps
+from labctl.faults.waiting import settle
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
 from labctl.operations import kill_start as change
@@ -52,7 +52,7 @@ def inject(lab: OpenLab, targets: Sequence[str], fault: NodeFault, for_ms: int) 
         exited_sids = tuple(sid for sid in up_sids if sid not in monitor.expected)
         if exited_sids:  # they had to write at once
             if not skips_settling(lab, monitor):
-                settle(lab, monitor, blocked_links(lab))
+                settle(lab, monitor)
             print_outcome(lab, monitor)
     params = {"fault": fault_id, "lab": lab.suffix, "s": f"{for_ms / 1000:g}"}
     if exited_sids:

@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Iterator, Sequence
 
 from labctl.config.capabilities import LocalServers, Provisioning, has
+from labctl.config.config_files import escape
 from labctl.config.lab_configs import config_bytes, config_text, is_utf16
 from labctl.config.server_files import ServerFiles, settings_in
 from labctl.config.starts import last_start, started_configs
@@ -22,6 +23,7 @@ from labctl.operations.config_problems import (
 from labctl.runtimes import servers
 from labctl.runtimes.base import DOWN
 from labctl.system.atomic import write_atomically
+from labctl.system.revision import Departure
 
 _LAB_KEYS = ("quorumlab.lab", "quorumlab.events")  # the lab hears a server by them
 _CHANGES_MAX = 20  # lines that a start shows of one file
@@ -146,6 +148,14 @@ def _lost_lab_lines(lab: OpenLab, sid: int, files: ServerFiles) -> Iterator[Text
     if not (start and settings and is_ours):
         return
     before = start.files.settings
+    planned = settings_in(generated_config(lab.runtime, sid))
+    is_local = has(lab.topology.runtime, LocalServers)
     for key in _LAB_KEYS:
-        if key in before and key not in settings:
-            yield Text("edit.lab-line", {"sid": sid, "line": f"{key}={before[key]}"})
+        value = settings.get(key)
+        if key not in before or value in (before[key], planned[key]):
+            continue
+        params = {"sid": sid, "line": f"{key}={escape(before[key])}"}
+        if value is None:
+            yield Text("edit.lab-line", params)
+        elif (is_local or value != "stderr") and Departure.GUARDS_LAB_LINES.applies():
+            yield Text("edit.lab-line.changed", params)

@@ -2,26 +2,24 @@
 
 from collections.abc import Sequence
 
-from labctl.config.fault_ledger import Entry, Ledger
+from labctl.config.fault_ledger import Entry
 from labctl.console.line import Action
 from labctl.errors import PARTLY, TIMED_OUT, LabError
-from labctl.events.settled import connected_groups
-from labctl.faults.active import blocked_links
+from labctl.events.settled import Goal
 from labctl.faults.node_faults import cut_power
 from labctl.faults.outcome import (
-    CLOSE_GRACE_S,
     print_detections,
     print_fault_end,
     print_obstacles,
     print_outcome,
     print_sides,
-    settle,
     skips_settling,
 )
 from labctl.faults.pausing import forget_pauses, pause_nodes, resume_nodes
 from labctl.faults.resuming import recall_paused_roles, refresh_resumed_nodes
 from labctl.faults.signals import end_processes
 from labctl.faults.stepping import is_step_mode
+from labctl.faults.waiting import CLOSE_GRACE_S, settle
 from labctl.i18n.text import Text
 from labctl.lab.monitor import EventMonitor
 from labctl.lab.open_lab import OpenLab
@@ -154,7 +152,7 @@ def stop_for_restart(lab: OpenLab, monitor: EventMonitor, sids: Sequence[int]) -
     if skips_settling(lab, monitor):
         return
     try:
-        settle(lab, monitor, blocked_links(lab))
+        settle(lab, monitor)
     except LabError as error:
         if error.code != TIMED_OUT or not Departure.RESTARTS_UNSETTLED.applies():
             raise
@@ -203,11 +201,8 @@ def _start_stopped_nodes(
         if sid not in down_sids:
             lab.note_skipped(monitor, sid)
     start_nodes(lab, monitor, down_sids, together=together)
-    if not down_sids or not lab.settles or is_step_mode(lab):
-        return
-    links = blocked_links(lab)
-    if connected_groups(monitor.cluster, links) is None:
-        settle(lab, monitor, links)
+    if down_sids and lab.settles and not is_step_mode(lab):
+        settle(lab, monitor, Goal(only_if_partial=True))
 
 
 def stop_nodes(
@@ -258,33 +253,17 @@ def _settle_and_report(
     pause: Entry | None = None,
     remark: Text | None = None,
 ) -> None:
-    """Narrate until any timed pause ends and the lab settles; print the status."""
-
-    def resumed() -> bool:
-        if pause is None:
-            return False
-        is_over = pause.has_expired or not Ledger(lab.folder).get(pause.id)
-        return is_over and not lab.nodes(PAUSED, among=pause.paused)
-
+    """Narrate until the lab settles, and print the status."""
     lab.unlock()
     if skips_settling(lab, monitor):
         return
-    links = blocked_links(lab)
-    has_settled = settle(lab, monitor, links, stable_s=stable_s, fault_ended=resumed)
-    if pause and not has_settled and resumed():
-        why = "NodeResumed.alone" if pause.has_expired else "NodeResumed.elsewhere"
-        for sid in pause.paused:
-            monitor.note(sid, Text("NodeResumed"), Text(why), Action.RESUME)
-            monitor.set_paused(sid, paused=False)
-        refresh_resumed_nodes(lab, monitor, pause.paused)
-        links = blocked_links(lab)
-        settle(lab, monitor, links, stable_s=CLOSE_GRACE_S)
+    settle(lab, monitor, Goal(stable_s=stable_s, fault=pause.id if pause else ""))
     print_detections(lab, monitor)
     if remark:
         lab.console.print(remark)
-    if pause and not resumed():
+    if pause and lab.nodes(PAUSED, among=pause.paused):
         left_s = (pause.until_ms - clock.now_ms()) / 1000
         print_fault_end(lab, pause.id, left_s if pause.until_ms else None)
     print_outcome(lab, monitor)
-    print_sides(lab, monitor.cluster, links)
+    print_sides(lab, monitor.cluster)
     lab.conclude()

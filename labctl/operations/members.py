@@ -22,7 +22,9 @@ from labctl.console.line import Action
 from labctl.errors import ASKED_FALSE, CONFLICT, USAGE, LabError
 from labctl.events.lab_events import NodeAdded
 from labctl.events.quorum import Quorum
-from labctl.faults.outcome import print_outcome, settle
+from labctl.events.settled import Goal
+from labctl.faults.outcome import print_outcome
+from labctl.faults.waiting import settle
 from labctl.i18n.text import Text
 from labctl.lab.monitor import EventMonitor, state_from_views
 from labctl.lab.open_lab import OpenLab
@@ -143,14 +145,15 @@ def _reconfigure(lab: OpenLab, monitor: EventMonitor, target: Topology) -> None:
         lab.console.print(Text("members.already"))
         return
     if {*staying_sids} <= {*lab.topology.java}:  # their logs do not say who votes now
-        state = state_from_views(target, lab.look())
-        monitor.cluster = state._replace(config=config.version)
+        views = lab.look()
+        state = state_from_views(target, views)
+        monitor.restate(state._replace(config=config.version), views)
     monitor.until(
         lambda cluster: cluster.config >= config.version,
         reconfig.LIMIT_S,
         what=Text("long-wait.config"),
     )
-    settle(lab, monitor, stable_s=0.3)
+    settle(lab, monitor, Goal(stable_s=0.3, once_ignored_cuts=True))
     print_outcome(lab, monitor)
 
 

@@ -35,11 +35,19 @@ def require_spare(lab: OpenLab, sid: int) -> None:
     views = lab.look()
     status = verdict(views)
     quorum = status.by
-    if not status.can_commit or not quorum.agree({*status.voters} - {sid}):
+    ids = {view.node.sid: view.server_id for view in views}
+    if (
+        any(node != ids[node] for node in ids)
+        and not Departure.TRANSLATES_IDS.applies()
+    ):
+        ids = {node: node for node in ids}
+    if not status.can_commit or not quorum.agree({*status.voters} - {ids[sid]}):
         return  # there is nothing to lose, or no way to keep it
-    is_essential = not quorum.agree({*status.in_contact} - {sid})
+    is_essential = not quorum.agree(ids[s] for s in status.in_contact if s != sid)
     if is_essential and Departure.KEEPS_QUORUM_IN_RESTART.applies():
-        absent = tuple(s for s in status.voters if s not in status.in_contact)
+        nodes = {server_id: node for node, server_id in ids.items()}
+        voters = (nodes.get(server_id, server_id) for server_id in status.voters)
+        absent = tuple(node for node in voters if node not in status.in_contact)
         raise LabError.of(
             "rolling.quorum", CONFLICT, sid=sid, absent=absent, lab=lab.suffix
         )

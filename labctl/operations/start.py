@@ -15,15 +15,15 @@ from labctl.errors import (
     TIMED_OUT,
     LabError,
     NotSettled,
-    SlowStart,
     StartFailed,
 )
 from labctl.events.cluster_state import ClusterState
-from labctl.events.settled import SettledCheck, has_started_voting, settled
-from labctl.faults.active import blocked_links
-from labctl.faults.outcome import Impasse, Standstill
+from labctl.events.settled import (
+    Ending,
+    Goal,
+)
 from labctl.faults.stepping import is_step_mode
-from labctl.faults.stuck_election import StuckElection
+from labctl.faults.waiting import settle
 from labctl.i18n.text import Text
 from labctl.lab.fault_sync import starting_with_faults
 from labctl.lab.monitor import EventMonitor
@@ -32,12 +32,10 @@ from labctl.lab.spent_faults import full_disk
 from labctl.operations.config_problems import edit_remedy
 from labctl.operations.edits import announce_starts, replace_deleted_configs
 from labctl.operations.progress import waiting_for_engine
-from labctl.runtimes.exits import exception_hint, exit_cause
+from labctl.runtimes.exits import exit_cause
 from labctl.runtimes.together import for_each_node
 from labctl.system import clock
 from labctl.system.revision import Departure
-
-STEP_LIMIT_S = 40.0  # initLimit is 20 s; a busy machine may need two tries
 
 
 def start_nodes(
@@ -61,23 +59,29 @@ def start_nodes(
             lab.runtime.prepare_starts(order)
     batches = [order] if together else [[sid] for sid in order]
     exits: list[LabError] = []
-    timeout = None
+    timeout: NotSettled | None = None
+    ending = Ending.DONE
     for batch in batches:
         is_last = batch is batches[-1]
         _launch(lab, monitor, batch)
-        if timeout and not is_last:  # only the last start is worth another wait
-            _await_start(lab, monitor, batch, must_settle=False)
-        else:
-            timeout = _await_start(lab, monitor, batch, must_settle=True)
+        # After a timeout, only the last start is worth another wait.
+        is_worth_waiting = is_last or timeout is None
+        must_settle = is_worth_waiting and lab.settles and not is_step_mode(lab)
+        if is_worth_waiting:
+            timeout = None
+        try:
+            ending = settle(lab, monitor, Goal(tuple(batch), must_settle))
+        except NotSettled as unsettled:
+            if not _stalled_by_bug():
+                timeout = timeout or unsettled
         exits += [_exit_error(lab, sid) for sid in batch if sid not in monitor.expected]
         error = timeout or next(iter(exits), None)
         if error and (is_last or fails_fast):
             raise error
         if error and not Departure.STARTS_REMAINING_NODES.applies():
             raise error
-    if left_out := _left_out_by_files(lab, monitor.cluster, order):
-        hint = Text("start.apart.hint", {"lab": lab.suffix})
-        raise NotSettled(Text("start.apart", {"nodes": left_out}), hint, TIMED_OUT)
+    if ending is Ending.AWAITS_EDIT:
+        _require_joined(lab, monitor.cluster, order)
 
 
 def _launch(lab: OpenLab, monitor: EventMonitor, sids: Sequence[int]) -> None:
@@ -94,56 +98,12 @@ def _stalled_by_bug() -> bool:
     return monitor is not None and "stalled" in monitor.verdicts
 
 
-def _waits_for_outcome(lab: OpenLab) -> bool:
-    return lab.settles and not is_step_mode(lab)  # steps never settle by themselves
-
-
-def _await_start(
-    lab: OpenLab, monitor: EventMonitor, sids: Sequence[int], *, must_settle: bool
-) -> NotSettled | None:
-    """Wait until these nodes have started or exited, and the ensemble has settled."""
-    is_settled = SettledCheck(blocked_links(lab))
-    must_settle = _waits_for_outcome(lab) and must_settle
-    standstill, impasse = Standstill(lab), Impasse(lab)
-    stuck = StuckElection(lab, monitor)
-
-    def done(cluster: ClusterState) -> bool:
-        monitor.check_exceptions()
-        died = not monitor.expected.issuperset(sids)
-        all_voting = all(has_started_voting(cluster, sid) for sid in sids)
-        if died or not all_voting:
-            return died
-        if not must_settle or is_settled(cluster):
-            return True
-        stuck.check(cluster)
-        return standstill.is_reached(cluster) or impasse.is_reached(cluster)
-
-    what = Text("long-wait.start", {"nodes": tuple(sids)})
-    try:
-        if monitor.until(done, STEP_LIMIT_S, what=what) or _stalled_by_bug():
-            return None
-    except NotSettled as error:
-        return error
-    if stuck.file:
-        return stuck.error(monitor.cluster)
-    params = {"nodes": tuple(sids), "limit": int(STEP_LIMIT_S), "lab": lab.suffix}
-    message = Text("start.slow", params)
-    if hint := exception_hint(lab.runtime):
-        return NotSettled(message, hint, TIMED_OUT)
-    if monitor.cluster.odd:
-        return NotSettled(message, Text("start.apart.hint", params), TIMED_OUT)
-    return SlowStart(message, Text("start.slow.hint", params), TIMED_OUT)
-
-
-def _left_out_by_files(
-    lab: OpenLab, cluster: ClusterState, sids: Sequence[int]
-) -> tuple[int, ...]:
-    """Return those of these nodes that do not serve because files disagree."""
-    if not cluster.odd or not _waits_for_outcome(lab):
-        return ()
-    if settled(cluster, blocked_links(lab)) or Ledger(lab.folder).active():
-        return ()
-    return tuple(sid for sid in sids if not cluster.peers[sid].serving)
+def _require_joined(lab: OpenLab, cluster: ClusterState, sids: Sequence[int]) -> None:
+    """Raise NotSettled for the started nodes that only the files keep from serving."""
+    cut_off = cluster.verdict().cut_off
+    absent = (sid for sid in sids if not cluster.peers[sid].serving)
+    if nodes := tuple(sid for sid in absent if sid not in cut_off):
+        raise NotSettled.of("start.apart", TIMED_OUT, nodes=nodes, lab=lab.suffix)
 
 
 def _exit_error(lab: OpenLab, sid: int) -> LabError:

@@ -12,7 +12,7 @@ from operator import attrgetter
 from typing import NamedTuple
 
 from labctl.events import lab_events
-from labctl.events.cluster_state import ClusterState
+from labctl.events.cluster_state import ClusterState, with_nodes
 from labctl.events.recording import Recording
 from labctl.narration.timeline import fold
 from node import events
@@ -248,7 +248,9 @@ def message_arrows(run: Recording) -> tuple[Arrow, ...]:
     messages = Messages()
     by_number: dict[int, Arrow] = {}
     for record_number, (record, state) in enumerate(fold(run), start=1):
-        by_number.update(messages.update(record_number, record, state))
+        by_number.update(
+            messages.update(record_number, with_nodes(state, record), state)
+        )
     inferred_types = ("ACK", "COMMIT", "INFORM")
     certain_arrows = [
         arrow

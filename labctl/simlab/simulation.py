@@ -320,6 +320,8 @@ class Simulation:
         machine.deadline_s = began_s + self.limit_s
         virtual_clock = clock.VirtualClock(machine, is_replay=is_replay)
         virtual_clock.omits_settings = self.script.omits_settings
+        has_tape = self.election_loader is not StoredElection
+        virtual_clock.checks_code = has_tape or self.rules_override is not None
         outcome: int | LabError
         with clock.use_clock(virtual_clock):
             try:

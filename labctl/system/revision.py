@@ -48,6 +48,10 @@ class Departure(Enum):
     JUDGES_VOTES = 4, "`code check` judged an election's decisions, but not its votes."
     PLAYS_RARE_ELECTIONS = 4, "`code check` played only 27 runs of an election."
     REFUSES_OUR_SOLUTIONS = 4, "`code check` passed a file that called the lab's code."
+    WAITS_BY_VERDICT = 4, "A command's wait knew neither earlier faults nor edited ids."
+    TRANSLATES_IDS = 4, "Link faults and rolling restarts took a node for its id."
+    ASKS_FOR_MEMBERS = 4, "The lab kept its planned roles after an unanswered reconfig."
+    GUARDS_LAB_LINES = 4, "A server could start with another's `quorumlab.` lines."
 
     def __init__(self, revision: int, earlier_behaviour: str) -> None:
         self.revision = revision
@@ -57,19 +61,24 @@ class Departure(Enum):
         """Return False while an earlier revision's check is repeated; store nothing."""
         return all(self.revision <= limit for limit in _limits)
 
+    def is_withheld(self) -> bool:
+        """Return whether the command must keep the earlier behaviour; store nothing."""
+        if not self.is_enabled():
+            return True
+        lines = _commands[-1].stored_lines if _commands else None
+        return lines is not None and MARKERS[self.revision] not in lines
+
     def applies(self) -> bool:
         """Return whether the running command has this behaviour.
 
         Ask only once the behaviours differ: the call stores the marker, and earlier
         releases cannot open a lab that has it.
         """
-        if not self.is_enabled():
+        if self.is_withheld():
             return False
         if not _commands:
             return True
         command, marker = _commands[-1], MARKERS[self.revision]
-        if command.stored_lines is not None and marker not in command.stored_lines:
-            return False
         if marker not in command.recorded:
             command.recorded.add(marker)
             command.record(marker)

@@ -17,6 +17,7 @@ from node.broadcast.learner import Learner
 from node.clients.service import Service
 from node.clients.session import SessionTracker
 from node.config import Config
+from node.join_progress import JoinProgress
 from node.measures import Measures, Summary
 from node.peer import Peer
 from node.server import Server
@@ -41,6 +42,7 @@ class EventStreamInfo(Protocol):
     lab: str
     boot: str
     seq: int  # of the last event
+    progress: JoinProgress
 
 
 class NodeInterface(Protocol):
@@ -238,6 +240,9 @@ class View:
             "connections": len(node.service.connections),
             "client_port": node.config.client_port,
             "groups": groups.text if groups else "",
+            "config_version": node.config.version,
+            "voters": sorted(node.config.voters),
+            "progress": node.events.progress._asdict(),
         }
 
     def _peer_state(self) -> str:

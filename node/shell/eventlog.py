@@ -9,6 +9,8 @@ from typing import Any, TextIO
 
 from node.effects import EXTERNAL_CAUSE, Note
 from node.events import Record, TxnsCommitted, TxnsLogged, TxnsProposed, encode
+from node.join_progress import JoinProgress
+from node.join_tracking import advance_progress
 
 # Written once per group commit: these are not flushed one by one.
 _FREQUENT_EVENTS = (TxnsProposed, TxnsLogged, TxnsCommitted)
@@ -34,6 +36,7 @@ class EventLog:
         self.out = _open(target)
         self.listeners: list[Callable[[], None]] = []  # called when events are flushed
         self._flushed_seq = 0
+        self.progress = JoinProgress()
 
     def write(self, note: Note, message_id: str = "") -> str:
         """Write one event and return its id."""
@@ -57,6 +60,7 @@ class EventLog:
             )
             self.store(record)
             if type(note.event) not in _FREQUENT_EVENTS:
+                self.progress = advance_progress(self.progress, record)
                 self.flush()
         return event_id
 

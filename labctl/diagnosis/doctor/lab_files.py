@@ -1,11 +1,16 @@
 """Runs the doctor's checks on the files that a lab's servers have started with."""
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from itertools import chain
 from pathlib import Path
 
 from labctl.config.capabilities import Adopted, LocalServers, has
-from labctl.config.server_config import by_trust, may_be_same_host, odd_nodes
+from labctl.config.server_config import (
+    ServerConfig,
+    by_trust,
+    may_be_same_host,
+    odd_nodes,
+)
 from labctl.config.server_files import ServerFiles
 from labctl.config.starts import read_starts, started_configs
 from labctl.config.topology import Topology
@@ -42,9 +47,13 @@ def file_problems(
     servers = {sid: _server(topology, sid, starts[sid].files) for sid in configs}
     if not servers:
         return
-    # Of two servers that clash, the doctor blames the later one.
-    by_age = sorted(servers, key=lambda sid: starts[sid].at_ms)
-    findings = [f for f in check_ensemble([servers[s] for s in by_age]) if _matters(f)]
+
+    def doubt(sid: int) -> tuple[bool, float]:
+        """Of two servers that clash, the doctor blames the later one."""
+        return configs[sid].server_id != sid, starts[sid].at_ms
+
+    checked = check_ensemble([servers[sid] for sid in sorted(servers, key=doubt)])
+    findings = _causes([finding for finding in checked if _matters(finding)])
     reference = by_trust(configs)[0]
     for sid in odd_nodes(configs):
         config, files = configs[sid], starts[sid].files
@@ -56,19 +65,40 @@ def file_problems(
             if not any(fault.where.startswith(f"n{sid}/") for fault in faults):
                 yield from _consequences(own, other, lang)  # else those come first
                 yield Text("files.repair", {"sid": sid, "path": files.editable_path})
-        if config.server_id in config.members and config.server_id != sid:
-            params = {"sid": sid, "id": config.server_id, "path": files.myid.path}
-            yield Text("files.other-id", params)
-    listed = {
-        sid
-        for config in configs.values()
-        if not config.is_dynamic
-        for sid in config.quorum.voters
-    }
-    if strangers := sorted(listed - {*topology.sids}):
+    for sid, config in configs.items():
+        myid = starts[sid].files.myid.path
+        is_own_file = [s.files.myid.path for s in starts.values()].count(myid) == 1
+        if config.own_line and config.server_id != sid and is_own_file:
+            yield Text(
+                "files.other-id", {"sid": sid, "id": config.server_id, "path": myid}
+            )
+    if strangers := _strangers(topology, folder, configs.values()):
         yield Text("files.strangers", {"keys": tuple(f"server.{n}" for n in strangers)})
     for finding in findings:
-        yield from _finding_lines(finding, lang)
+        yield from _finding_lines(finding, folder, lang)
+
+
+def _strangers(
+    topology: Topology, folder: Path, configs: Iterable[ServerConfig]
+) -> list[int]:
+    """Return the voters' ids that are neither a node's number nor in a node's myid."""
+    ids = {c.server_id for c in started_configs(folder, topology.sids).values()}
+    listed = {sid for c in configs if not c.is_dynamic for sid in c.quorum.voters}
+    return sorted(listed - {*topology.sids} - ids)
+
+
+def _causes(findings: Sequence[Finding]) -> list[Finding]:
+    """Leave out the id of a server that reads another server's myid."""
+    sharing = {_node_of(f.where) for f in findings if f.key == "data-dir-twice"}
+    return [
+        finding
+        for finding in findings
+        if not (finding.key.startswith("my-id") and _node_of(finding.where) in sharing)
+    ]
+
+
+def _node_of(where: str) -> str:
+    return where.partition("/")[0]
 
 
 def _consequences(own: Config, other: Config, lang: str) -> Iterator[Text]:
@@ -138,13 +168,17 @@ def _matters(finding: Finding) -> bool:
     return finding.severity == FIX or finding.key in _SURPRISES
 
 
-def _finding_lines(finding: Finding, lang: str) -> Iterator[Text]:
+def _finding_lines(finding: Finding, folder: Path, lang: str) -> Iterator[Text]:
     """Yield a finding in the doctor's words, unless the lab has more fitting ones."""
     own_key = f"files.{finding.key}"
     if own_key in CATALOG:
         params = {**finding.params, "where": finding.where}
-        params["node"] = finding.where.partition("/")[0]
-        params["other"] = str(params.get("other", "")).partition("/")[0]
+        params["node"] = node = _node_of(finding.where)
+        params["other"] = _node_of(str(params.get("other", "")))
+        starts = read_starts(folder / node)
+        params["number"] = node.removeprefix("n")
+        params["myid"] = starts[-1].files.myid.path
+        params["first_folder"] = starts[0].files.settings.get("dataDir")
         yield Text(own_key, params)
         return
     yield Text("files.finding", {"where": finding.where, "what": finding.what})

@@ -2,6 +2,7 @@
 
 from labctl.events.ballots import NO_VOTE, reason_for
 from labctl.events.cluster_state import ClusterState
+from labctl.events.node_ids import named_id
 from labctl.events.states import LEADING, OBSERVING
 from labctl.i18n.text import Text, text_or_literal
 from labctl.narration.counting import count_text, vote_count
@@ -106,7 +107,7 @@ def _election_decided(
         reason = count_text(cluster, "ElectionDecided.majority", event.votes)
     elif event.state == LEADING or event.how != "join":
         reason = count_text(cluster, vote_count(event), event.votes)
-    elif sid > event.leader and not is_observer:
+    elif cluster.server_id(sid) > named_id(event.leader) and not is_observer:
         reason = "ElectionDecided.no-coup"
     else:
         reason = "ElectionDecided.join"

@@ -146,8 +146,8 @@ def test_stored_command_of_an_earlier_release_waits_as_it_did(monkeypatch):
 def test_command_that_departs_from_earlier_releases_replays_as_it_ran(box):
     run(box, "up --patient;pause leader")
     commands = box.commands
-    assert [entry.stdin for entry in commands] == ["", f"{revision.MARKERS[2]}\n"]
-    assert json.loads((box.folder / SCRIPT_FILE).read_bytes())["v"] == 3
+    assert [entry.stdin for entry in commands] == ["", f"{revision.MARKERS[4]}\n"]
+    assert json.loads((box.folder / SCRIPT_FILE).read_bytes())["v"] == 5
     box.unload()
     assert box.run("wait 1s").err == ""
     assert box.commands[:2] == commands

@@ -12,7 +12,7 @@ from labctl.events.cluster_state import ClusterState, NodeState, initial_state
 from labctl.events.lab_events import FaultSet, network_fault
 from labctl.events.quorum import Quorum
 from labctl.events.recording import CondensingParser, parse
-from labctl.events.verdict import Backoff, Server, decide
+from labctl.events.verdict import Backoff, Server, Unexplained, decide
 from labctl.execution import sandbox
 from labctl.execution.context import Caller
 from labctl.execution.sandbox import Sandbox
@@ -24,6 +24,7 @@ from labctl.narration.verdict import repair_text, wait_text
 from labctl.pictures.entries import Entries
 from node.election.machine import RESEND_MAX_MS
 from node.events import LeaderLost, LearnerLost, Record, encode
+from node.join_progress import JoinProgress
 from tests.support.seeds import fresh_seeds
 
 
@@ -247,14 +248,19 @@ def test_candidate_that_cannot_hear_its_voter_is_named(box):
 def test_server_that_waits_to_vote_again_is_explained():
     led = [Server(sid, True, False, "FOLLOWING", True, 2) for sid in (2, 3)]
     servers = [
-        Server(1, True, state="LOOKING"),
-        led[0]._replace(state="LEADING"),
+        Server(
+            1, True, state="LOOKING", progress=JoinProgress(voted_ms=1, resend_ms=6400)
+        ),
+        led[0]._replace(state="LEADING", progress=JoinProgress(changed_ms=2)),
         led[1],
     ]
     verdict = decide(servers, Quorum((1, 2, 3)))
     assert (verdict.can_commit, verdict.wait) == (True, Backoff((1,)))
     assert f"up to {RESEND_MAX_MS // 1000} s" in text(wait_text(verdict), "en")
     assert decide(servers, Quorum((1, 2, 3)), [network_fault(1, (2, 3))]).wait is None
+    asked_since = servers[0].progress._replace(voted_ms=3)
+    servers[0] = servers[0]._replace(progress=asked_since)
+    assert decide(servers, Quorum((1, 2, 3))).wait == Unexplained((1,))
 
 
 def test_hints_name_the_lab_unless_the_environment_does(monkeypatch):

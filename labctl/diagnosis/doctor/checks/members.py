@@ -76,6 +76,8 @@ def _check_shared_ports(server: Server) -> Iterator[Finding]:
     for index, (line, location) in enumerate(members):
         if PLACEHOLDER.search(f"{line.host}:"):
             continue
+        if server.isolated and is_loopback(line.host):
+            continue  # the host is the mistake, and `_check_addresses` reports it
         earlier = [m.line for m in members[:index] if _same_host(server, m.line, line)]
         for port in _ports(line):
             other = next((other for other in earlier if port in _ports(other)), None)

@@ -1,0 +1,184 @@
+"""The wait of every command that changes a lab: narrate until nothing more will happen.
+
+The monitor's state has the servers and the faults, and the verdict on that state says
+how long the servers can stay as they are and still move on by themselves.
+"""
+
+from collections.abc import Sequence
+from math import inf
+
+from labctl.console.line import Action
+from labctl.errors import TIMED_OUT, LabError, NotSettled, SlowStart
+from labctl.events.cluster_state import ClusterState
+from labctl.events.quorum import rule_text
+from labctl.events.settled import (
+    Ending,
+    Goal,
+    blocked_links,
+    connected_groups,
+    fingerprint,
+    has_started_voting,
+    roles,
+    settled,
+)
+from labctl.events.verdict import PATIENCE_S, Verdict
+from labctl.faults import earlier_waits
+from labctl.faults.resuming import refresh_resumed_nodes
+from labctl.i18n.text import Text
+from labctl.lab.monitor import EventMonitor
+from labctl.lab.open_lab import OpenLab
+from labctl.runtimes.exits import exception_hint
+from labctl.system import clock
+
+SETTLE_TIMEOUT_S = 40.0  # initLimit is 20 s; a busy machine may need two tries
+CLOSE_GRACE_S = 1.5  # lets connections that were abandoned during a fault close
+_WAIT_MAX_S = 300.0
+_QUIET_S = 3.0  # longer than a tick, and than the steps of an election
+
+
+def settle(lab: OpenLab, monitor: EventMonitor, goal: Goal | None = None) -> Ending:
+    """Narrate until the lab has settled, or only a long timeout or an edit can help.
+
+    LabError if none of these happens in time, except in a partial partition.
+    """
+    goal = goal or Goal()
+    began_s = clock.monotonic()
+    ending = earlier_waits.run(lab, monitor, goal, _Wait(lab, monitor, goal).run)
+    waited_s = int(clock.monotonic() - began_s)
+    if ending is Ending.AWAITS_TIMEOUT and not goal.is_start:
+        lab.console.print(Text("settle.patient", {"limit": f"{lab.sync_limit_s:g}"}))
+    if ending is Ending.RESTLESS:
+        lab.console.print(Text("settle.never", {"limit": waited_s}))
+    if ending is Ending.FAILED:
+        if not (goal.is_start or lab.topology.election_file):
+            lab.conclude()
+        raise _unsettled_error(lab, monitor.cluster, goal.starting or (), waited_s)
+    return ending
+
+
+class _Wait:
+    """One wait; it begins anew when a cut or a pause ends."""
+
+    def __init__(self, lab: OpenLab, monitor: EventMonitor, goal: Goal) -> None:
+        self.lab = lab
+        self.monitor = monitor
+        self.goal = goal
+        self.sync_limit_s = lab.sync_limit_s
+        self.has_planted_bug = clock.current().monitor() is not None
+        self.cluster: ClusterState | None = None  # the next four are derived from it
+        self.verdict: Verdict | None = None
+        self.is_partial = self.is_settled = False
+        self.roles: object = None
+        self.service: object = None
+        self.quiet_since_s = self.settled_since_s = inf
+        self.overtime_s = 0.0  # what the verdict adds to the usual limit
+        self.ending: Ending | None = None
+
+    def run(self) -> Ending:
+        monitor, goal = self.monitor, self.goal
+        monitor.follow_faults()
+        self._narrate_resumes()
+        monitor.ended_cuts.clear()
+        self._observe(monitor.cluster)
+        if goal.only_if_partial and not self.is_partial:
+            return Ending.DONE
+        limit_s = SETTLE_TIMEOUT_S
+        what = Text("long-wait.start", {"nodes": goal.starting})
+        if not goal.is_start:
+            limit_s += self.sync_limit_s + self._unchanged_s + goal.extra_s
+            what = Text("long-wait.settle")
+        is_over = monitor.until(self._is_over, min(limit_s, _WAIT_MAX_S), what=what)
+        if not is_over and self.overtime_s:
+            monitor.until(self._is_over, self.overtime_s, what=what)
+        if monitor.ended_cuts or monitor.ended_pauses:
+            for cut in monitor.ended_cuts:
+                key = "fault.over" if cut.has_expired else "fault.healed-elsewhere"
+                over = Text(key, {"fault": cut.id})
+                monitor.note(None, over, action=Action.HEAL_FAULT)
+            goal = goal._replace(stable_s=CLOSE_GRACE_S, only_if_partial=False)
+            return _Wait(self.lab, monitor, goal).run()
+        return self.ending or (Ending.RESTLESS if self.is_partial else Ending.FAILED)
+
+    def _narrate_resumes(self) -> None:
+        pauses, self.monitor.ended_pauses = self.monitor.ended_pauses, {}
+        for sid, pause in pauses.items():
+            why = "NodeResumed.alone" if pause.has_expired else "NodeResumed.elsewhere"
+            self.monitor.note(sid, Text("NodeResumed"), Text(why), Action.RESUME)
+        if pauses:
+            refresh_resumed_nodes(self.lab, self.monitor, [*pauses])
+
+    @property
+    def _unchanged_s(self) -> float:
+        """In a partial partition, every node has noticed a tick after syncLimit."""
+        return self.sync_limit_s * 1.2 + 1.0 if self.is_partial else 0.0
+
+    def _observe(self, cluster: ClusterState) -> None:
+        self.cluster, self.verdict = cluster, None
+        blocked = blocked_links(cluster)
+        has_sides = connected_groups(cluster, blocked) is not None
+        self.is_partial = not (has_sides or self.goal.is_start)
+        self.is_settled = settled(cluster, blocked)
+        if roles(cluster) != self.roles:
+            self.roles, self.quiet_since_s = roles(cluster), clock.monotonic()
+
+    def _is_over(self, cluster: ClusterState) -> bool:
+        self.monitor.check_exceptions()
+        if cluster is not self.cluster:  # most polls see the same state
+            self._observe(cluster)
+        self.ending = self._ending(cluster)
+        return bool(self.ending or self.monitor.ended_cuts or self.monitor.ended_pauses)
+
+    def _is_stable(self, cluster: ClusterState, now_s: float) -> bool:
+        self.settled_since_s = min(self.settled_since_s, now_s)
+        if not self.is_settled:
+            self.settled_since_s = inf
+        elif self.is_partial and fingerprint(cluster) != self.service:
+            self.service, self.settled_since_s = fingerprint(cluster), inf
+        stable_s = max(self.goal.stable_s, self._unchanged_s)
+        return now_s - self.settled_since_s >= stable_s
+
+    def _ending(self, cluster: ClusterState) -> Ending | None:
+        starting, now_s = self.goal.starting or (), clock.monotonic()
+        if not self.monitor.expected.issuperset(starting):
+            return Ending.DONE  # the caller reports the exit
+        if not all(has_started_voting(cluster, sid) for sid in starting):
+            return None
+        if self._is_stable(cluster, now_s) or not self.goal.must_settle:
+            return Ending.DONE
+        if now_s < self.quiet_since_s + _QUIET_S:
+            return None
+        verdict = self.verdict = self.verdict or cluster.verdict()
+        if self.monitor.ends_within(verdict.faults, PATIENCE_S):
+            self.overtime_s = PATIENCE_S
+            return None
+        if verdict.timeout_s > PATIENCE_S:
+            return Ending.AWAITS_TIMEOUT
+        if verdict.wait_s is None or (self.has_planted_bug and not verdict.odd):
+            return None
+        self.overtime_s = max(self.overtime_s, min(verdict.wait_s, PATIENCE_S))
+        if now_s < self.quiet_since_s + verdict.wait_s:
+            return None
+        if verdict.odd:
+            return Ending.AWAITS_EDIT
+        return None if self.is_partial else Ending.FAILED
+
+
+def _unsettled_error(
+    lab: OpenLab, cluster: ClusterState, starting: Sequence[int], waited_s: int
+) -> LabError:
+    if file := lab.topology.election_file:
+        waiting = tuple(peer.sid for peer in cluster.alive() if not peer.serving)
+        return NotSettled.of("election.stuck", TIMED_OUT, nodes=waiting, file=file)
+    params = {"nodes": starting, "limit": waited_s, "lab": lab.suffix}
+    message = Text("start.slow" if starting else "settle.slow", params)
+    if hint := exception_hint(lab.runtime):
+        return NotSettled(message, hint, TIMED_OUT)
+    if starting:
+        return SlowStart(message, Text("start.slow.hint", params), TIMED_OUT)
+    if rule := cluster.changed_rule:
+        leaders = tuple(peer.sid for peer in cluster.leaders())
+        key = "settle.leaders" if leaders else "settle.no-leader"
+        params |= {"leaders": leaders, "rule": rule_text(rule)}
+        kind = NotSettled if leaders else LabError
+        return kind(Text(key, params), Text("settle.why", params), TIMED_OUT)
+    return NotSettled(message, Text("settle.slow.hint", params), TIMED_OUT)
