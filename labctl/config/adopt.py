@@ -69,6 +69,18 @@ def matches(pattern: str) -> list[Path]:
     return [Path(name) for name in names]
 
 
+def new_members(topology: Topology, pattern: str) -> tuple[int, ...]:
+    """Return the servers that these files now ask for, and the lab lacks."""
+    try:
+        files = [read_config_file(path) for path in matches(pattern)]
+    except LabError:  # the lab runs on its copies, also without the originals
+        return ()
+    has_new_files = len(files) > len(topology.sids)
+    members = [member for file in files for member in file.members().values()]
+    wanted = {m.sid for m in members if has_new_files or m.role != OBSERVER}
+    return tuple(sorted(wanted - {*topology.sids}))
+
+
 def check(path: Path) -> Config:
     """Read a configuration with the node's own parser; raise LabError if it refuses."""
     try:

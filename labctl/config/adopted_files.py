@@ -33,10 +33,11 @@ from labctl.config.own_files import (
 )
 from labctl.config.server_ids import WILDCARD_HOSTS, read_my_id
 from labctl.config.topology import Node, Topology
+from labctl.errors import CONFLICT, LabError
 from labctl.i18n.text import Text
 from labctl.system.ports import LOOPBACK
 from node.java_rules import is_integer
-from node.members import ServerSpec
+from node.members import OBSERVER, ServerSpec
 
 _LAB_KEY_PREFIX = "quorumlab."  # keys and files that only our node knows
 _KEY_STORE_SUFFIXES = ("Store.location", "Store.passwordPath")
@@ -131,6 +132,9 @@ def _member_lines(
     """Return the `server.N` lines that must change in this node's file."""
     lines: dict[str, str | None] = {}
     for sid, listed in files[node.sid].members().items():
+        if sid not in files and listed.role != OBSERVER:
+            params = {"nodes": (sid,), "name": topology.lab}
+            raise LabError.of("config.grown", CONFLICT, "up.conflict.hint", **params)
         if sid not in files:  # the lab leaves out an observer that has no file
             lines[f"server.{sid}"] = None
             continue

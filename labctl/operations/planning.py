@@ -4,7 +4,7 @@ import os
 from collections.abc import Sequence
 
 from labctl.config import topology as plans
-from labctl.config.adopt import adopt, matches
+from labctl.config.adopt import adopt, matches, new_members
 from labctl.config.capabilities import (
     Containers,
     HostProcesses,
@@ -92,6 +92,9 @@ def existing_lab(name: str, spec: LabSpec, console: Console) -> OpenLab | None:
     if changes := plans.differences(spec, topology):
         _print_differences(changes, console)
         raise LabError.of("up.conflict", CONFLICT, name=topology.lab)
+    if spec.config and (added := new_members(topology, spec.config)):
+        params = {"nodes": added, "name": topology.lab}
+        raise LabError.of("config.grown", CONFLICT, "up.conflict.hint", **params)
     if apply_choices(topology, spec.impl or ()).nodes != topology.nodes:
         raise LabError.of(
             "up.conflict", CONFLICT, "impl.conflict.hint", name=topology.lab
