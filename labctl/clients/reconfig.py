@@ -11,7 +11,7 @@ from labctl.clients.execute import ERROR_NAMES
 from labctl.config.config_files import server_line
 from labctl.config.fault_ledger import token
 from labctl.config.topology import Topology
-from labctl.errors import ASKED_FALSE, TIMED_OUT, LabError
+from labctl.errors import ASKED_FALSE, TIMED_OUT, LabError, NoReply
 from labctl.i18n.text import text_or_literal
 from labctl.lab.open_lab import OpenLab
 from node.members import parse_server
@@ -60,6 +60,7 @@ async def _reconfigure(
     roles = {node.sid: node.role for node in target.nodes}
     err = 0
     was_tried = False
+    unanswered = 0  # requests that may still take effect
     with suppress(TimeoutError, AllServersDown):
         async with asyncio.timeout(LIMIT_S):
             while True:
@@ -70,16 +71,20 @@ async def _reconfigure(
                         return current if was_tried else None
                     request = _request(target, current)
                     was_tried = True
+                    unanswered += 1
                     err = (await client.request_raw(Op.RECONFIG, pack(request))).err
+                    unanswered -= 1
                 except ConnectionLost:
                     continue
                 if err and err not in _TRANSIENT_ERRORS:
                     break
                 await asyncio.sleep(_RETRY_DELAY_S if err else 0)
+    if unanswered or not err:
+        raise NoReply.of("reconfig.unanswered", TIMED_OUT)
     name = ERROR_NAMES.get(err, str(err))
     reason = text_or_literal(f"reconfig.err.{name}", name)
     code = TIMED_OUT if err in _TRANSIENT_ERRORS else ASKED_FALSE
-    raise LabError.of("reconfig.refused", code, why=reason, limit=f"{LIMIT_S:g}")
+    raise LabError.of("reconfig.refused", code, why=reason)
 
 
 async def _read_config(client: Client) -> Members:

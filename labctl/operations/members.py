@@ -43,7 +43,7 @@ ROLES: Mapping[str, str] = {"voter": VOTER, VOTER: VOTER, OBSERVER: OBSERVER}
 def add(lab: OpenLab, args: Sequence[str], *, observer: bool) -> None:
     """Start new servers and make them members."""
     _check_reconfig_enabled(lab)
-    current = _roles_by_sid(lab.topology)
+    current = _roles_by_sid(lab)
     joining = _parse_new_sids(args) or (max(current) + 1,)
     if len({*current, *joining}) > MAX_NODES_UNCONFIRMED:
         raise LabError.of("add.many", USAGE, n=MAX_NODES_UNCONFIRMED)
@@ -93,7 +93,7 @@ def remove(lab: OpenLab, targets: Sequence[str]) -> None:
     _check_reconfig_enabled(lab)
     with lab.monitor() as monitor:
         leaving = lab.select(targets, monitor.before)
-        roles = _roles_by_sid(lab.topology)
+        roles = _roles_by_sid(lab)
         remaining = {sid: role for sid, role in roles.items() if sid not in leaving}
         _check_voters(remaining)
         lab.record_command("remove", targets, leaving)
@@ -108,7 +108,7 @@ def remove(lab: OpenLab, targets: Sequence[str]) -> None:
 def change(lab: OpenLab, args: Sequence[str]) -> None:
     """Turn voters into observers and back: `4=observer 5=voter`."""
     _check_reconfig_enabled(lab)
-    roles = _roles_by_sid(lab.topology)
+    roles = _roles_by_sid(lab)
     changes = _parse_changes(args, roles)
     _check_voters({**roles, **changes})
     lab.record_command("reconfig", args, tuple(changes))
@@ -176,8 +176,8 @@ def _check_voters(roles: Mapping[int, str]) -> None:
         raise LabError.of("members.few", USAGE)
 
 
-def _roles_by_sid(topology: Topology) -> dict[int, str]:
-    return {node.sid: node.role for node in topology.nodes}
+def _roles_by_sid(lab: OpenLab) -> dict[int, str]:
+    return {view.node.sid: view.node.role for view in lab.look()}
 
 
 def _parse_new_sids(args: Sequence[str]) -> tuple[int, ...]:
