@@ -14,7 +14,8 @@ from docker import DockerClient
 from labctl.errors import LabError
 from labctl.runtimes.docker.engine import call
 
-LOCAL_REPOSITORY = "127.0.0.1:0/quorumlab"
+LOCAL_REGISTRY = "127.0.0.1:0"
+LOCAL_REPOSITORY = f"{LOCAL_REGISTRY}/quorumlab"
 
 
 def build_of(image: str) -> str:

@@ -10,6 +10,7 @@ from docker.models.services import Service
 from labctl.errors import ENVIRONMENT, TIMED_OUT, LabError
 from labctl.runtimes.base import HostSilent
 from labctl.runtimes.docker.engine import call, find
+from labctl.runtimes.docker.local_name import LOCAL_REGISTRY
 
 Task = dict[str, Any]
 
@@ -116,7 +117,8 @@ def await_task(
         new_tasks = (task for task in tasks_of(service) if task["ID"] not in earlier)
         if task := next(new_tasks, None):
             state, why = task["Status"]["State"], obstacle_of(task)
-            if "no such image" in why.lower():
+            # From Docker 29.7, a task reports the failed pull instead.
+            if "no such image" in why.lower() or LOCAL_REGISTRY in why:
                 params = {"host": host.name, "image": image_of(task)}
                 raise ImageMissing.of("swarm.no-image", ENVIRONMENT, **params)
             if why and (state in FINAL_STATES or waited_s > _SCHEDULING_S):

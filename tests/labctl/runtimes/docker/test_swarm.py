@@ -197,6 +197,7 @@ def test_volume_on_a_worker_counts_as_removed_only_once_confirmed(runtime, troub
     ("error", "expected"),
     [
         ("No such image: sha256:new", "docker load -i node.tar on host-b"),
+        ("dial tcp 127.0.0.1:0: connect: connection refused", "docker load -i"),
         ("port is taken", "failed on host host-b: port is taken"),
     ],
 )
