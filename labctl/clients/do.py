@@ -56,6 +56,7 @@ from labctl.events.states import LEADING, OBSERVING
 from labctl.events.verdict import SecondEnsemble, Standalone
 from labctl.faults.client_faults import trace_clients, trace_watches
 from labctl.i18n.text import Text
+from labctl.lab.divergence import mismatch_texts, mismatches
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.status import NodeView, verdict
 from labctl.system import clock
@@ -105,12 +106,26 @@ def do(lab: OpenLab, options: DoOptions) -> SessionReplies:
         if command.create_flags or command.version >= 0:  # the reply omits them
             lab.record_command("do", [line], sids if options.node else ())
     explains = not lab.console.prints_json and not has_planted_bug()
-    views = lab.look() if explains and any(c.writes for c in commands) else []
+    views = lab.look() if explains and not lab.console.is_mute else []
     work = partial(_run_commands, lab, commands, options.source, views)
     with showing_write_steps(lab) as results:
         replies = run_in_session(lab, sids, work, options.timeout_ms)
         results.extend(replies.results)
+    if views:
+        _print_new_mismatches(lab, views)
     return replies
+
+
+def _print_new_mismatches(lab: OpenLab, before: Sequence[NodeView]) -> None:
+    """Name the servers that a write's digest has just shown to hold other data."""
+    views = lab.look()
+    found = mismatches(lab.runtime, views)
+    known = {
+        v.node.sid for v in before if v.answer and v.answer.diverged_at is not None
+    }
+    serving = [view.node.sid for view in views if view.serving]
+    for line in mismatch_texts(found, found.keys() - known, serving):
+        lab.console.print(line)
 
 
 def do_as_named_client(lab: OpenLab, options: DoOptions, name: str) -> SessionReplies:

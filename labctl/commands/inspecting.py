@@ -215,6 +215,7 @@ def log(
     """Show each transaction, which nodes logged it, and whether it committed."""
     from labctl.clients.txn_logs import entries_in
     from labctl.config.selectors import select
+    from labctl.narration.lost_writes import lost_writes_text
     from labctl.narration.transactions import LogComparison, log_rows
     from labctl.reports.why import selectable_nodes
 
@@ -228,7 +229,13 @@ def log(
         entries = {sid: entries_in(runtime.txn_logs(sid)) for sid in state.peers}
         java_nodes = runtime.topology.java
     rows = log_rows(state, entries, lines + 1)
-    return LogComparison(rows[-lines:], sids, java_nodes, has_earlier=len(rows) > lines)
+    return LogComparison(
+        rows[-lines:],
+        sids,
+        java_nodes,
+        has_earlier=len(rows) > lines,
+        loss=lost_writes_text(state),
+    )
 
 
 @read_command(

@@ -171,6 +171,12 @@ def doomed(log: NodeLog, agreed: Spans, epoch: int) -> Spans:
     return tuple(span for span in rest if epoch_of(span[1]) < epoch)
 
 
+def dropped_commits(log: NodeLog, agreed: Spans) -> Spans:
+    """Return the committed zxids that a log once had, and its history now lacks."""
+    gone = subtract_spans(log.cut, ((0, log.base), *log.committed))
+    return subtract_spans(gone, subtract_spans(gone, agreed))
+
+
 def zxid_status(log: NodeLog, zxid: int, agreed: Spans, epoch: int) -> str:
     """Return this zxid's status in a node's log; "" if it was never logged."""
     if spans_contain(log.logged, zxid):

@@ -189,6 +189,8 @@ def _with_placeholders(args: Sequence[str], invocation: Invocation) -> Iterator[
             if equals:
                 pending.appendleft(value)
             for _ in range(min(abs(option.count), len(pending))):
+                if option.count > 1 and pending[0].partition("=")[0] in flags:
+                    return  # Typer then reports the missing values
                 invocation.owners[len(words)] = option  # also if a later one wins
                 yield placeholder(pending.popleft())
         else:

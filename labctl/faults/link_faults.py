@@ -122,7 +122,9 @@ def delay(
     links = grammar.parse_links(link, _selectable_nodes(lab))
     spec = LinkFaultSpec(latency, links, for_ms, real=real)
     params = {"links": _format_arrows(links), "late": latency.detail}
-    silent_ms = min(latency.ms, for_ms or latency.ms)  # all arrives when the fault ends
+    is_two_way = any((b, a) in links for a, b in links)
+    round_trip_ms = latency.ms * (2 if is_two_way else 1)
+    silent_ms = min(round_trip_ms, for_ms or round_trip_ms)  # all arrives at its end
     within_limit = silent_ms < lab.sync_limit_s * 1000
     reason = Text("delay.why" if within_limit else "delay.too-long")
     _announce(lab, spec, Text("delay.set", params), reason)

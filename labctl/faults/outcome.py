@@ -18,6 +18,7 @@ from labctl.lab.monitor import EventMonitor
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.status import verdict
 from labctl.runtimes.base import DOWN
+from labctl.system import clock
 from node import events
 
 _UNESTABLISHED = ("no-epoch-quorum", "no-epoch-acks", "no-newleader-quorum")
@@ -114,6 +115,8 @@ def print_outcome(
         return
     if lab.sync_limit_s > PATIENCE_S and verdict(lab.look()).is_stalled:
         return  # there is no outcome yet
+    if monitor.has_seen_truncation and not clock.current().monitor():
+        _print_lost_writes(lab)  # with a planted bug, the simulation's monitor does
     before = verdict(monitor.before)
     cluster = monitor.cluster
     leader = cluster.leader()
@@ -148,6 +151,17 @@ def print_outcome(
     else:
         outcome = "again" if before.leader == leader.sid else "new"
     lab.console.print(Text(f"outcome.{outcome}", params))
+
+
+def _print_lost_writes(lab: OpenLab) -> None:
+    """Only the recording knows what was committed before this command."""
+    from labctl.lab.runs import current_recording  # few commands need these
+    from labctl.narration.lost_writes import lost_writes_text
+    from labctl.narration.timeline import Timeline
+
+    timeline = Timeline(current_recording(lab))
+    if loss := lost_writes_text(timeline.at(timeline.end)):
+        lab.console.print(loss)
 
 
 def print_obstacles(lab: OpenLab, cluster: ClusterState) -> None:

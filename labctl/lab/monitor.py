@@ -67,6 +67,7 @@ from node.events import (
     NodeStopped,
     PeerLost,
     Record,
+    SyncReceived,
     TxnsCommitted,
 )
 from node.members import PARTICIPANT
@@ -141,6 +142,7 @@ class EventMonitor:
         self.losses: dict[int, Record] = {}  # the first that each node reported
         self.exceptions: dict[int, ExceptionRaised] = {}  # since each node's start
         self.code_failures: list[Record] = []  # of a student's election; not yet raised
+        self.has_seen_truncation = False
         self.next_check_s = 0.0
         self.noted_ms = 0.0  # when this command's latest action began
         self.checked: set[str] = set()  # ids of starts, stops and outside actions
@@ -428,6 +430,8 @@ class EventMonitor:
                 self.elections += 1
             if isinstance(record.event, LeaderLost | LearnerLost | LeadershipLost):
                 self.losses.setdefault(record.node, record)
+            if isinstance(record.event, SyncReceived) and record.event.mode == "TRUNC":
+                self.has_seen_truncation = True
             if isinstance(record.event, ExceptionRaised):
                 self.exceptions.setdefault(record.node, record.event)
             if isinstance(record.event, ElectionCodeFailed):

@@ -111,6 +111,7 @@ class LogComparison(Result):
     sids: Sequence[int]
     java_nodes: tuple[int, ...] = ()
     has_earlier: bool = False  # older transactions are left out
+    loss: Text | None = None  # of committed transactions
 
     def show(self, console: Console) -> None:
         """Print one row for each zxid, one column for each node."""
@@ -127,6 +128,8 @@ class LogComparison(Result):
         seen = {row.fates[sid] for row in rows for sid in sids} - {"committed", ""}
         for name in sorted(seen):
             console.print(Text(f"fate.{name}.why"))
+        if self.loss:
+            console.print(self.loss)
         if self.java_nodes:
             console.print(Text("java.log", {"nodes": self.java_nodes}))
 

@@ -10,6 +10,8 @@ from labctl.faults.overlap import print_overlaps
 from labctl.faults.waiting import settle
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
+from labctl.lab.status import verdict
+from labctl.narration.verdict import headline, wait_text
 from labctl.operations import kill_start as change
 from labctl.runtimes.base import PAUSED, UP
 from labctl.runtimes.servers import check_command
@@ -65,7 +67,12 @@ def inject(lab: OpenLab, targets: Sequence[str], fault: NodeFault, for_ms: int) 
     if fault.effect.syncs_until_full:
         expectation_key = "fault.expect.full-after"
     print_overlaps(lab, fault_id)
-    lab.console.print(Text(expectation_key, params))
+    expectation = Text(expectation_key, params)
+    if fault.effect.fsync_ms or fault.effect.syncs_until_full:  # these promise writes
+        status = verdict(lab.look(), lab.changed_rule())
+        if not status.can_commit:
+            expectation = wait_text(status) or headline(status)
+    lab.console.print(expectation)
     lab.console.print(Text("fault.name.for" if for_ms else "fault.name", params))
 
 

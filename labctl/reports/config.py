@@ -3,8 +3,6 @@
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 
-from rich.cells import cell_len
-
 from labctl.config.capabilities import LocalServers, has
 from labctl.config.config_files import CONTAINER_ADMIN
 from labctl.config.lab_configs import config_text
@@ -20,8 +18,6 @@ from node.config_keys import find_key, hide_secret, nearest_key
 from node.members import parse_server
 
 _WIDTH_MAX = 80
-_COMMENT_COLUMN = 32
-_COMMENT_CELLS_MIN = 24  # with less room, a comment goes above its line
 
 
 def explain_key(name: str) -> Iterator[Text]:
@@ -160,19 +156,16 @@ class ConfigPage:
         return self._explain(shown, key.name) if key else [shown]
 
     def _explain(self, line: str, key: str) -> list[str]:
-        """Return the line, with the key's meaning unless that was given above."""
+        """Return the line, below the key's meaning unless that was given before.
+
+        A server would read a comment after a value as a part of the value.
+        """
         if not self.comments or key in self.explained:
             return [line]
         self.explained.add(key)
         short = f"short.set.{key}"
         meaning = Text(short if short in CATALOG else f"set.{key}")
-        room = self.width - _COMMENT_COLUMN - 2
-        if room < _COMMENT_CELLS_MIN or cell_len(line) + 2 > _COMMENT_COLUMN:
-            return [*self._paragraph(meaning), line]
-        first, *rest = fold(self.lab.console.text(meaning), room)
-        gap = " " * (_COMMENT_COLUMN - cell_len(line))
-        indent = " " * _COMMENT_COLUMN
-        return [f"{line}{gap}# {first}", *(f"{indent}# {piece}" for piece in rest)]
+        return [*self._paragraph(meaning), line]
 
 
 def _published_ports(node: Node, settings: Mapping[str, str]) -> Iterator[Text]:
