@@ -92,7 +92,8 @@ def _finding_text(finding: Wait | Caveat, verdict: Verdict) -> Text:
     if isinstance(finding, SlowCommits):
         params["seconds"] = f"{finding.ms / 1000:g}"
     if isinstance(finding, Looping):
-        params |= {"count": finding.progress.failures, "last": _last_failure(finding)}
+        count = params.pop("progress").failures
+        params |= {"count": count, "last": _last_failure(finding)}
     return Text(key, params)
 
 

@@ -200,7 +200,11 @@ def _show_summary(reason: Reason, timeline: Timeline, console: Console) -> None:
         console.print(line)
     if reason.grounds.wins:
         console.show(_comparison_table(reason.votes, console))
-        console.print(Text("short.why.order"))
+        cluster = timeline.at(reason.number)
+        sid = min(cluster.server_ids or cluster.peers)
+        console.print(
+            Text("short.why.order", {"sid": sid, "id": cluster.server_id(sid)})
+        )
     if not reason.chain:
         return
     console.print(Text("short.why.chain"))

@@ -62,9 +62,9 @@ def file_problems(
             yield Text("files.disagree", {"sid": sid, "other": reference})
             yield from lines
             faults = (f for f in findings if f.severity == FIX)
-            if not any(fault.where.startswith(f"n{sid}/") for fault in faults):
+            if not any(fault.where.startswith(f"n{sid}/zoo") for fault in faults):
                 yield from _consequences(own, other, lang)  # else those come first
-                yield Text("files.repair", {"sid": sid, "path": files.editable_path})
+                yield _repair(sid, config, configs[reference], files)
     for sid, config in configs.items():
         myid = starts[sid].files.myid.path
         is_own_file = [s.files.myid.path for s in starts.values()].count(myid) == 1
@@ -76,6 +76,15 @@ def file_problems(
         yield Text("files.strangers", {"keys": tuple(f"server.{n}" for n in strangers)})
     for finding in findings:
         yield from _finding_lines(finding, folder, lang)
+
+
+def _repair(
+    sid: int, own: ServerConfig, other: ServerConfig, files: ServerFiles
+) -> Text:
+    """Advise the other server's lines, and an id that those lines have."""
+    params = {"sid": sid, "path": files.editable_path, "myid": files.myid.path}
+    needs_id = own.server_id not in other.members and sid in other.members
+    return Text("files.repair.myid" if needs_id else "files.repair", params)
 
 
 def _strangers(

@@ -1,0 +1,133 @@
+"""What the lab's promises and waits mean: each check makes it happen, and looks."""
+
+import json
+from itertools import combinations
+
+from tests.labctl.forecasts.sentences import find, nodes_in
+
+CHECKS = {}  # by catalog key
+_TICKS_S = 4  # timeouts are checked once in a tick, and the last PING may be a tick old
+_BACKOFF_S = 65
+_SLOW_WRITE_S = 4  # a `do` may give up on a slower one
+
+
+def check(*keys):
+    return lambda judge: CHECKS.update(dict.fromkeys(keys, judge)) or judge
+
+
+def _serves_without(lab, victims):
+    with lab.trial():
+        lab.run("kill " + ",".join(map(str, victims)))
+        return lab.write()
+
+
+def _epochs(lab):
+    return {n["id"]: n["epoch"] for n in lab.status()["nodes"] if n["serving"]}
+
+
+@check("short.spare")
+def survives_any_failure(lab, said):
+    voters = sorted(lab.nodes(up=True, role="participant"))
+    for victims in combinations(voters, int(said["spare"])):
+        assert _serves_without(lab, victims), f"the failure of {victims} stops it"
+
+
+@check("short.spare.none")
+def survives_no_failure(lab, _said):
+    for sid in sorted(lab.nodes(up=True, role="participant")):
+        assert not _serves_without(lab, [sid])
+
+
+@check(
+    "verdict.yes",
+    "fault.expect.fsync-delay",
+    "fault.expect.fsync-delay.majority",
+    "fault.expect.full-after",
+)
+def write_commits(lab, said):
+    slow = find("waiting.SlowCommits", said.string)
+    if slow and float(slow["seconds"]) >= _SLOW_WRITE_S:
+        return
+    # A leader with a full disk exits, and its successor takes the write.
+    uncounted = find("waiting.Uncounted", said.string)
+    if uncounted and lab.status()["leader"] in nodes_in(uncounted["servers"]):
+        assert lab.run("do --session-timeout 40s 'create -s /any'")[0] == 0
+    else:
+        assert lab.write()
+
+
+@check("waiting.SlowCommits")
+def write_is_that_slow(lab, said):
+    code, output = lab.run(
+        "do --json --node leader --session-timeout 40s 'create -s /s'"
+    )
+    if code == 0:
+        assert json.loads(output)["answers"][0]["took_ms"] >= 990 * float(
+            said["seconds"]
+        )
+    else:
+        assert float(said["seconds"]) >= _SLOW_WRITE_S
+
+
+@check(
+    "verdict.stalled",
+    "waiting.HeldWrites",
+    "waiting.SlowWrites",
+    "waiting.LostWrites",
+    "waiting.FullDisks",
+    "waiting.Abstentions",
+)
+def write_hangs(lab, _said):
+    """It commits only after the servers have regrouped."""
+    before = _epochs(lab)
+    for sid in sorted(before.keys() - lab.nodes(state="STANDALONE"))[:1]:
+        assert not lab.write(sid) or _epochs(lab).items() - before.items()
+
+
+@check("waiting.Standalone", "waiting.SecondEnsemble")
+def write_stays_apart(lab, said):
+    apart = nodes_in(said["servers"])
+    assert lab.run(f"do --node {min(apart)} 'create /apart{min(apart)}'")[0] in (0, 1)
+    for sid in lab.nodes(serving=True) - apart:
+        assert f"apart{min(apart)}" not in lab.run(f"tree --node {sid}")[1]
+
+
+@check("waiting.SilentLeader", "waiting.SilentLeader.one")
+def followers_give_up(lab, said):
+    _expect_new_roles(lab, nodes_in(said["followers"]), float(said["limit"]))
+
+
+@check("waiting.SilentFollowers", "waiting.SilentFollowers.one")
+def leader_steps_down(lab, said):
+    _expect_new_roles(lab, {int(said["leader"])}, float(said["limit"]))
+
+
+def _expect_new_roles(lab, sids, limit_s):
+    before = _epochs(lab)
+    lab.run(f"wait {limit_s + _TICKS_S:g}s")
+    assert not sids & {sid for sid, _ in before.items() & _epochs(lab).items()}
+
+
+@check("waiting.Backoff")
+def join_after_the_backoff(lab, said):
+    lab.run(f"wait {_BACKOFF_S}s")
+    assert nodes_in(said["servers"]) <= lab.nodes(serving=True), "still out"
+
+
+@check("why.repair.wait")
+def election_ends(lab, _said):
+    lab.run(f"wait quorum --timeout {_BACKOFF_S}s")
+    assert lab.write()
+
+
+@check("waiting.Looping")
+def loop_goes_on(lab, said):
+    lab.run("wait 2s")
+    assert int(said["witness"]) not in lab.nodes(serving=True)
+
+
+@check("fault.expect.clock", "fault.expect.torn-tail", "fault.expect.full")
+def nothing_happens(lab, _said):
+    before = _epochs(lab)
+    lab.run("wait 1s")
+    assert _epochs(lab).items() >= before.items()

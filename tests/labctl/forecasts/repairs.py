@@ -1,0 +1,116 @@
+"""Follows the lab's advice to the letter, knowing only what it has printed."""
+
+import re
+from pathlib import Path
+
+from tests.labctl.forecasts.sentences import find
+from tests.support.suggested_commands import suggested_commands
+
+REPAIRS = {}  # by catalog key, in the order in which a reader would act on them
+_ROUNDS_MAX = 8
+_LINE = re.compile(r" +n\d+/zoo\.cfg\S* +(?:\(no (\S+)\)|(\S+?)=(.*))")
+_SETTING = re.compile(r"! (n\d+)/zoo\.cfg.*\n.*\n +repair +([\w.]+)=(\w+)")
+
+
+def repair(*keys):
+    return lambda follow: REPAIRS.update(dict.fromkeys(keys, follow)) or follow
+
+
+def set_line(path, key, value):
+    """Replace, add or, with None, delete a setting."""
+    lines = [x for x in path.read_text().splitlines() if not x.startswith(f"{key}=")]
+    if value is not None:
+        lines.append(f"{key}={value}")
+    path.write_text("\n".join(lines) + "\n")
+
+
+def run_commands(lab, said):
+    commands = (c.removeprefix("labctl ") for c in suggested_commands(said[0]))
+    return "".join(lab.run(command)[1] for command in commands)
+
+
+@repair("edit.lab-line", "edit.lab-line.changed")
+def restore_lab_line(lab, said):
+    set_line(lab.folder / f"n{said['sid']}/zoo.cfg", *said["line"].split("=", 1))
+    return lab.run(f"restart {said['sid']}")[1]
+
+
+@repair("files.data-dir-twice")
+def restore_data_dir(lab, said):
+    node = said["where"].partition("/")[0]
+    set_line(lab.folder / node / "zoo.cfg", "dataDir", said["first_folder"])
+    return lab.run(f"restart {node}")[1]
+
+
+@repair("files.my-id-twice")
+def write_myid(lab, said):
+    Path(said["myid"]).write_text(said["number"])
+    return run_commands(lab, said)
+
+
+@repair("files.repair")
+def correct_lines(lab, said):
+    """Of each pair of lines above the advice, the second is the other server's."""
+    listing = said.string[: said.start()].rpartition("disagrees with")[2]
+    for absent_key, key, value in _LINE.findall(listing)[1::2]:
+        set_line(Path(said["path"]), absent_key or key, value.strip() or None)
+    return run_commands(lab, said)
+
+
+@repair("files.repair.myid")
+def correct_lines_and_myid(lab, said):
+    Path(said["myid"]).write_text(said["sid"])
+    return correct_lines(lab, said)
+
+
+@repair("files.finding")
+def apply_suggested_setting(lab, said):
+    suggestion = _SETTING.search(said.string)
+    assert suggestion, f"no line to write: {said[0]}"
+    node, key, value = suggestion.groups()
+    set_line(lab.folder / node / "zoo.cfg", key, value)
+    return lab.run(f"restart {node}")[1]
+
+
+repair(
+    "edit.unapplied",
+    "why.repair.more",
+    "why.repair.commands",
+    "next.repair",
+    "why.repair.heal",
+    "why.repair.go",
+    "why.repair.epoch",
+)(run_commands)
+
+
+@repair("why.repair.two-histories")
+def give_up_newer_writes(lab, said):
+    lab.acknowledged.clear()  # as the advice warns
+    return run_commands(lab, said)
+
+
+def next_advice(output):
+    return next(((key, said) for key in REPAIRS if (said := find(key, output))), None)
+
+
+def follow_advice(lab, output):
+    """Repair until no advice is left, judge the result, and return the keys."""
+    running = lab.nodes(up=True)
+    followed = []
+    while advice := next_advice(output):
+        key, said = advice
+        followed.append(key)
+        assert len(followed) <= _ROUNDS_MAX, f"the advice never ends: {followed}"
+        printed = REPAIRS[key](lab, said)
+        refusal = printed if find("edit.refused", printed) else ""
+        output = refusal + lab.describe()
+    assert lab.is_edited or len(followed) == 1, f"one repair was too few: {followed}"
+    assert running <= lab.nodes(up=True), "the repair has ended a server"
+    status = lab.status()
+    if not status["faults"]:
+        assert lab.nodes(up=True) == lab.nodes(serving=True), "a server stays out"
+    assert lab.write(), "the repaired lab takes no write"
+    readers = {lab.status()["leader"]} if status["faults"] else lab.nodes(serving=True)
+    for sid in readers:
+        assert lab.acknowledged <= lab.names_on(sid), f"n{sid} lacks a write"
+    return followed

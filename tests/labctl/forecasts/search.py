@@ -1,0 +1,93 @@
+"""Plays a learner's steps, and after each one carries out what the lab has said."""
+
+import re
+from contextlib import contextmanager
+
+from labctl.execution.sandbox import Sandbox, environment
+from tests.labctl.forecasts.forecasts import CHECKS
+from tests.labctl.forecasts.labs import SimulatedLab
+from tests.labctl.forecasts.repairs import REPAIRS, follow_advice, next_advice
+from tests.labctl.forecasts.sentences import find
+
+
+@contextmanager
+def simulated_lab(seed=1):
+    with environment(COLUMNS="999"), Sandbox(seed) as box:
+        yield SimulatedLab(box)
+
+
+def play(lab, steps):
+    """Yield each command's exit code after `up`, and all that the lab then says."""
+    up, *rest = steps
+    assert lab.run(f"{up} {lab.up_options}")[0] == 0
+    assert lab.write()
+    for step in rest:
+        if callable(step):
+            step(lab.folder)
+            lab.is_edited = True
+        else:
+            code, output = lab.run(step)
+            # A restart may conclude halfway; only its last conclusion is a forecast.
+            output = output.rpartition("the restart goes on")[2] + lab.describe()
+            yield code, re.sub(r"(?m)^ t\+.*\n", "", output)  # rows tell of the past
+
+
+def try_on_copies(lab, output):
+    """Try each forecast and repair on a copy of the lab; return their keys."""
+    tried = set()
+    for key, judge in CHECKS.items():
+        if said := find(key, output):
+            with lab.trial():
+                judge(lab, said)
+            tried.add(key)
+    if next_advice(output):
+        with lab.trial():
+            tried.update(follow_advice(lab, output))
+    if said := find("next.repair", output):  # the same advice, from a command's state
+        with lab.trial():
+            tried.update(follow_advice(lab, said[0]))
+    return tried
+
+
+def carry_out(steps, seed=1):
+    """Return the keys of all sentences that these steps bring about, and that hold."""
+    with simulated_lab(seed) as lab:
+        return {
+            key for _, output in play(lab, steps) for key in try_on_copies(lab, output)
+        }
+
+
+def carry_out_in_place(lab, steps):
+    """Without copies: try the last forecasts while the lab repeats them; repair."""
+    *_, (_, output) = play(lab, steps)
+    refusal = output if find("edit.refused", output) else ""
+    for key, judge in CHECKS.items():
+        if said := find(key, output):
+            judge(lab, said)
+            output = lab.describe()
+    if next_advice(refusal + output):
+        follow_advice(lab, refusal + output)
+
+
+def compare_with_harmless_fault(steps, fault, seed=1):
+    """The control run has the fault too, for a moment, so that both run alike."""
+
+    def outcomes(line):
+        with simulated_lab(seed) as lab:
+            return [
+                (code, _verdict_in(output))
+                for code, output in play(lab, [steps[0], line, *steps[1:]])
+            ]
+
+    # With nothing to heal, `heal` would not wait.
+    steps = steps[: steps.index("heal --all")] if "heal --all" in steps else steps
+    control, disturbed = outcomes(f"{fault} --for 1ms"), outcomes(fault)
+    assert [code for code, _ in disturbed] == [code for code, _ in control], (
+        "exit codes"
+    )
+    assert disturbed == control, "verdicts"
+
+
+def _verdict_in(output):
+    keys = [key for key in (*CHECKS, *REPAIRS) if find(key, output)]
+    return keys, re.findall(r"quorum: \w+|not serving.*|still LOOKING.*", output)

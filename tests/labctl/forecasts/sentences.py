@@ -1,0 +1,38 @@
+"""Finds the catalog's sentences in a command's output, with their parameters."""
+
+import re
+from functools import cache
+
+from labctl.i18n.text import CATALOG
+
+_NUMBERS = {"sid", "leader", "spare", "short", "number", "candidate", "witness"}
+_LISTS = {"servers", "followers"}
+
+
+@cache
+def pattern_of(key):
+    template = CATALOG[key][0].replace("{lab}", "").strip()
+    pattern = ""
+    for index, part in enumerate(re.split(r"\{(?:typed )?(\w+)\}", template)):
+        if index % 2 == 0:
+            pattern += re.escape(part).replace(r"\(s\)", "s?")
+        elif f"<{part}>" in pattern:
+            pattern += f"(?P={part})"
+        elif part in _NUMBERS:
+            pattern += rf"(?P<{part}>\d+)"
+        elif part in _LISTS:
+            pattern += rf"(?P<{part}>n\d+(?:, n\d+)*)"
+        elif part == "commands":
+            pattern += "(?P<commands>labctl [^·\\n]+?)"
+        else:
+            pattern += f"(?P<{part}>.+?)"
+    return re.compile(pattern + " *$" * template.endswith("}"), re.MULTILINE)
+
+
+def find(key, output):
+    """Return the first match of a sentence, or None."""
+    return pattern_of(key).search(output)
+
+
+def nodes_in(text):
+    return {int(number) for number in re.findall(r"\bn(\d+)\b", text)}

@@ -1,0 +1,208 @@
+"""Promises hold, waits end and repairs work, when they are carried out."""
+
+import re
+from functools import partial
+from unittest.mock import patch
+
+import pytest
+
+from labctl.events import verdict
+from labctl.i18n.text import CATALOG, Text
+from labctl.lab.open_lab import OpenLab
+from tests.labctl.forecasts import search, steps
+from tests.labctl.forecasts.forecasts import CHECKS
+from tests.labctl.forecasts.labs import ProcessLab
+from tests.labctl.forecasts.repairs import REPAIRS
+from tests.support import config_edits as edits
+from tests.support.seeds import fresh_seeds
+
+FORECAST_KEYS = (
+    "waiting.",
+    "why.repair.",
+    "short.spare",
+    "fault.expect.",
+    "files.",
+    "edit.lab-line",
+)
+FORECAST_WORDS = re.compile(
+    r"^ *repair  .*labctl|can survive the|so ask again|writes hang"
+)
+# Sentences under those keys that leave nothing to carry out.
+OF_THE_PRESENT = """
+    waiting.both waiting.Uncounted waiting.ClientsHindered waiting.UnheardVotes
+    waiting.Misconfigured waiting.Undecided files.disagree files.line files.no-line
+    files.more files.other-id files.strangers files.c-stranger
+""".split()
+WHERE_TO_LOOK = """
+    waiting.Hindered waiting.Unexplained short.spare.untried why.repair.files
+    why.repair.connection why.repair.loop why.repair.code why.repair.failed-code
+""".split()
+
+WRONG_QUORUM_PORT = [partial(edits.move_quorum_port, sid=3, member=3), "restart 3"]
+WRONG_ELECTION_PORT = [partial(edits.move_election_port, sid=3, member=1), "restart 3"]
+# By the sentences that they bring about, the steps after `up`.
+SITUATIONS = {
+    "verdict.yes short.spare short.spare.none": ["kill 1", "start 1"],
+    "why.repair.more": ["kill 1,2"],
+    "next.repair why.repair.commands": ["partition 1 / 2 / 3"],
+    "verdict.stalled waiting.SilentLeader": ["hold 2->*"],
+    "waiting.SilentLeader.one": [
+        "kill 1",
+        "hold 2->3 --for 30s",
+        "step 0",
+        "pause 2",
+        "go",
+    ],
+    "waiting.SilentFollowers": ["hold *->2"],
+    "waiting.SilentFollowers.one": ["kill 1", "hold 3->2"],
+    "waiting.HeldWrites": ["hold *->2 --from ACK"],
+    "waiting.SlowWrites": ["disk all --fsync-delay 30s"],
+    "waiting.LostWrites": ["cut 2->* --lose PROPOSAL --out-of-model"],
+    "waiting.FullDisks fault.expect.full": ["disk 1,3 --full"],
+    "waiting.SlowCommits fault.expect.fsync-delay.majority": [
+        "disk all --fsync-delay 1s"
+    ],
+    "fault.expect.fsync-delay": ["disk 2 --fsync-delay 30s"],
+    "fault.expect.full-after": ["disk all --full-after 9"],
+    "fault.expect.clock fault.expect.torn-tail": ["clock 2 +1h", "disk 2 --torn-tail"],
+    "waiting.Backoff why.repair.wait": [
+        "cut *->3 --lose vote --count 999 --out-of-model --for 70s",
+        "cut 3->1 --lose vote --count 999 --out-of-model --for 70s",
+        "kill 2",
+        "wait 25s",
+    ],
+    "why.repair.go": ["step 0", "kill 2"],
+    "why.repair.heal": ["disk 1 --full-after 99", "step 0", "kill 2"],
+    "waiting.Standalone": [partial(edits.make_standalone, sid=1), "restart 1"],
+    "waiting.SecondEnsemble": [
+        lambda folder: edits.append(folder, 1, "group.1=1:2:3", "weight.1=3"),
+        "restart 1",
+    ],
+    "waiting.Abstentions": [
+        partial(edits.make_observer, sid=1, member=1),
+        "restart 1",
+        "kill 3",
+    ],
+    "files.repair": WRONG_QUORUM_PORT,
+    "files.repair.myid": [
+        partial(steps.renumber, sid=3, server_id=7, files=[3]),
+        "restart 3",
+    ],
+    "files.my-id-twice": [partial(edits.set_myid, sid=1, server_id=3), "restart all"],
+    "edit.lab-line.changed files.data-dir-twice files.finding": [
+        partial(steps.copy_config, source=1, target=2),
+        "restart 2",
+    ],
+    "edit.lab-line": [
+        partial(edits.replace, sid=1, pattern=r"^quorumlab\.lab=.*\n", replacement=""),
+        "restart 1",
+    ],
+    "edit.unapplied": [partial(steps.set_everywhere, line="snapCount=77"), "wait 1s"],
+}
+
+
+def test_every_promise_wait_and_repair_in_the_catalog_is_carried_out():
+    forecasts = {
+        key
+        for key in CATALOG
+        if key.startswith(FORECAST_KEYS) or FORECAST_WORDS.search(CATALOG[key][0])
+    }
+    checked = {*CHECKS, *REPAIRS}
+    assert forecasts - checked == {*OF_THE_PRESENT, *WHERE_TO_LOOK}, (
+        "give the sentence a check in forecasts.py or repairs.py"
+    )
+    situations = " ".join([*SITUATIONS, *NEWER_EPOCHS]).split()
+    assert checked == set(situations), "add the steps that bring the sentence about"
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("keys", SITUATIONS, ids=lambda keys: keys.split()[0])
+def test_sentence_comes_true(keys):
+    assert search.carry_out(["up", *SITUATIONS[keys]]) >= set(keys.split())
+
+
+# n1 accepts an epoch, and the others then lose their disks.
+NEWER_EPOCHS = {
+    "waiting.Looping why.repair.two-histories": ["restart 2"],
+    "why.repair.epoch": ["hold 3->1 --from NEWLEADER", "kill 2"],
+}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("keys", NEWER_EPOCHS, ids=lambda keys: keys.split()[-1])
+def test_server_with_a_newer_accepted_epoch_joins_after_the_repair(keys):
+    loss = ["kill all", "heal --all", "wipe 2,3 --yes --out-of-model", "start 2,3"]
+    with search.simulated_lab() as lab:
+        for line in ("up", *NEWER_EPOCHS[keys], *loss):
+            lab.run(line)
+        assert lab.write()
+        assert lab.run("start 1")[0] == 6
+        assert search.try_on_copies(lab, lab.describe()) >= set(keys.split())
+
+
+@pytest.mark.slow
+@pytest.mark.full(in_system=["[0-1]"])
+@pytest.mark.parametrize("seed", [*range(20), *fresh_seeds(300)])
+def test_random_steps_on_the_simulator(seed):
+    search.carry_out(steps.draw(seed), seed)
+    search.compare_with_harmless_fault(
+        steps.draw(seed), steps.harmless_fault(seed), seed
+    )
+
+
+@pytest.mark.e2e
+@pytest.mark.full
+@pytest.mark.parametrize("seed", [0, *fresh_seeds(10)])
+def test_random_steps_on_processes(cli, seed):
+    up, *rest = steps.draw(seed)
+    search.carry_out_in_place(ProcessLab(cli), [up, steps.harmless_fault(seed), *rest])
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("fault", ["clock 1 +1s", "delay 1-2 1ms"])
+def test_start_fails_alike_under_a_harmless_fault(fault):
+    search.compare_with_harmless_fault(["up", *WRONG_ELECTION_PORT], fault)
+
+
+@pytest.mark.slow
+def test_search_catches_a_promise_from_the_count_alone():
+    promise = Text("short.spare", {"spare": 1})
+    with (
+        patch.object(OpenLab, "_spare_voters", return_value=promise),
+        pytest.raises(AssertionError, match=r"failure of \(2,\) stops it"),
+    ):
+        search.carry_out(["up", *WRONG_QUORUM_PORT])
+
+
+@pytest.mark.slow
+def test_search_catches_a_wait_that_does_not_end():
+    with (
+        patch.object(
+            verdict._Ensemble, "misconfigured", return_value=verdict.Backoff((3,))
+        ),
+        pytest.raises(AssertionError, match="still out"),
+    ):
+        search.carry_out(["up", *WRONG_ELECTION_PORT])
+
+
+@pytest.mark.slow
+def test_search_catches_a_repair_that_loses_a_write():
+    advice = "labctl wipe all --yes --out-of-model, then labctl start all"
+    commands = Text("as-is", {"text": advice})
+    with (
+        patch("labctl.narration.verdict.repair_commands", return_value=commands),
+        pytest.raises(AssertionError, match="lacks a write"),
+    ):
+        search.carry_out(["up", "kill 1,2"])
+
+
+@pytest.mark.slow
+def test_search_catches_an_exit_code_that_any_fault_changes():
+    def excuse_everybody(ensemble, _committer):
+        return tuple(ensemble.servers) if ensemble.faults else ()
+
+    with (
+        patch.object(verdict._Ensemble, "cut_off", excuse_everybody),
+        pytest.raises(AssertionError, match="exit codes"),
+    ):
+        search.compare_with_harmless_fault(["up", *WRONG_ELECTION_PORT], "clock 1 +1s")
