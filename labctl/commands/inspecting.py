@@ -76,7 +76,6 @@ def _explain_why(
         reasons,
         with_exit_messages,
     )
-    from labctl.runtimes.exits import last_error
 
     is_about_client = False
     if targets and not event and _names_client(ctx, run, targets[0]):
@@ -103,10 +102,7 @@ def _explain_why(
         diverged = mismatches(lab.runtime, views)  # no event says that one has ended
         remarks += lab_remarks(lab, views, explanations)
         explanations = [
-            with_exit_messages(
-                reason, timeline, lambda sid: last_error(lab.runtime, sid)
-            )
-            for reason in explanations
+            with_exit_messages(reason, timeline, lab.runtime) for reason in explanations
         ]
         verdict = timeline.at(timeline.end).verdict()
         if start := lab.start_remedy(verdict):

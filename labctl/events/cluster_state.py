@@ -184,6 +184,7 @@ class ClusterState(NamedTuple):
 def _as_server(peer: NodeState, cluster: ClusterState) -> Server:
     faults = cluster.faults
     vote = peer.ballots.vote
+    own_vote = next((change.vote for change in peer.ballots.changes), None)
     syncs_allowed = lab_events.syncs_allowed(faults.values(), peer.sid)
     return Server(
         sid=peer.sid,
@@ -193,6 +194,7 @@ def _as_server(peer: NodeState, cluster: ClusterState) -> Server:
         serving=peer.serving,
         leader=peer.leader,
         epoch=peer.epoch,
+        history_epoch=max(peer.current_epoch, own_vote.epoch if own_vote else 0),
         vote=vote.candidate if vote else None,
         withholding=tuple(sid for fault, sid in peer.held_commits if fault in faults),
         syncs_left=syncs_allowed - peer.syncs,

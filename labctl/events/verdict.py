@@ -56,6 +56,7 @@ class Server(NamedTuple):
     serving: bool = False
     leader: int | None = None  # whom it follows
     epoch: int = 0
+    history_epoch: int = 0  # on its disk, also while it has no leader
     vote: int | None = None
     answers: bool = True  # False: clients cannot reach it
     withholding: tuple[int, ...] = ()  # a `hold --from` has begun on these links
@@ -726,7 +727,7 @@ class _Ensemble:
             # A leader knows why its epoch failed; its followers only see it close.
             witness = min(looping, key=lambda s: s.progress.why in ("closed", "reset"))
             sids = tuple(server.sid for server in looping)
-            return Looping(sids, witness.sid, witness.progress, witness.epoch)
+            return Looping(sids, witness.sid, witness.progress, witness.history_epoch)
         looking = [s for s in absent if s.state == LOOKING and _is_overdue(s.progress)]
         if not looking:
             return None

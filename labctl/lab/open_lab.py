@@ -41,6 +41,7 @@ from labctl.lab.status import (
 from labctl.narration.verdict import headline, repair_commands, wait_text
 from labctl.runtimes import servers
 from labctl.runtimes.base import DOWN, PAUSED, UP, Runtime
+from labctl.runtimes.exits import failed_after_edit
 from labctl.runtimes.files import FileTail
 from labctl.runtimes.registry import make_runtime
 from labctl.system import clock
@@ -340,11 +341,16 @@ class OpenLab:
         return recorded_rule(self.folder)
 
     def start_remedy(self, status: Verdict) -> Text | None:
-        """Say how to start the voters of a repair, if `labctl start` is refused."""
+        """Say how to start the voters of a repair, if `labctl start` is not enough."""
         if not status.repair.start:
             return None
-        refusal = servers.refusal(self.runtime, "start", status.stopped)
-        return refusal.hint if refusal else None
+        if refusal := servers.refusal(self.runtime, "start", status.stopped):
+            return refusal.hint
+        sids = status.repair.start
+        if failed := tuple(sid for sid in sids if failed_after_edit(self.runtime, sid)):
+            params = {"failed": failed, "nodes": ",".join(map(str, sids))}
+            return Text("repair.start.edited", params)
+        return None
 
     def conclude(self) -> None:
         """Print the quorum status and a next step."""

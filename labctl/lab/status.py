@@ -366,6 +366,7 @@ def _as_server(view: NodeView) -> Server:
         serving=view.answer.serving,
         leader=view.answer.leader,
         epoch=view.answer.epoch,
+        history_epoch=view.answer.epoch,
         vote=view.answer.vote,
         answers=not view.is_silent,
         withholding=view.withholding,

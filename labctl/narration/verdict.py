@@ -115,8 +115,8 @@ def _loop_repair(loop: Looping, verdict: Verdict) -> Text:
 
     params = {"sid": loop.witness, "leader": verdict.committer, "history": loop.epoch}
     if (epochs := refused_epochs(loop.progress.why)) and verdict.can_commit:
-        has_newer_history = loop.epoch > verdict.epoch
-        key = "why.repair.two-histories" if has_newer_history else "why.repair.epoch"
+        may_win = loop.epoch >= verdict.epoch
+        key = "why.repair.two-histories" if may_win else "why.repair.epoch"
         return Text(key, {**params, **epochs})
     return Text("why.repair.loop", params)
 
@@ -146,13 +146,14 @@ def repair_text(
         return Text(key, {"short": short, "commands": commands})
     if isinstance(verdict.wait, Misconfigured) or not verdict.enough_running:
         return Text("why.repair.files")
-    if verdict.faults:
-        return Text("why.repair.heal", {"faults": verdict.faults})
     if verdict.is_stepping:
         return Text("why.repair.go")
     if joins_fail:
         return Text("why.repair.connection")
-    return None if isinstance(verdict.wait, Unexplained) else Text("why.repair.wait")
+    is_in_doubt = (
+        verdict.faults or verdict.rule or isinstance(verdict.wait, Unexplained)
+    )
+    return None if is_in_doubt else Text("why.repair.wait")
 
 
 def repair_commands(verdict: Verdict, start: Text | None = None) -> Text:

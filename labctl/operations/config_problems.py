@@ -11,7 +11,7 @@ from labctl.errors import LabError
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.status import NodeView
-from labctl.runtimes.exits import last_error
+from labctl.runtimes.exits import failed_after_edit
 
 _CONTAINER_KEYS = {  # by the reason for which a container keeps them
     "clientPort": "port",
@@ -27,7 +27,9 @@ def config_remarks(lab: OpenLab, views: Sequence[NodeView]) -> Iterator[Text]:
     """Yield what is wrong with the files that the servers started with."""
     running = [view.node.sid for view in views if view.up]
     failed = [
-        v.node.sid for v in views if not v.up and _failed_after_edit(lab, v.node.sid)
+        v.node.sid
+        for v in views
+        if not v.up and failed_after_edit(lab.runtime, v.node.sid)
     ]
     has_strangers = any(
         {*v.quorum.voters} - {*lab.topology.sids} for v in views if v.up and v.quorum
@@ -42,11 +44,6 @@ def config_remarks(lab: OpenLab, views: Sequence[NodeView]) -> Iterator[Text]:
         if start := last_start(lab.runtime.node_folder(sid)):
             yield from unhonoured(lab, sid, start.files)
     yield from unread_edits(lab, running)
-
-
-def _failed_after_edit(lab: OpenLab, sid: int) -> bool:
-    is_edited = len(read_starts(lab.runtime.node_folder(sid))) > 1
-    return is_edited and bool(last_error(lab.runtime, sid))
 
 
 def edit_remedy(lab: OpenLab, sid: int) -> Text:

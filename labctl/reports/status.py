@@ -169,7 +169,10 @@ def _remarks(lab: OpenLab, views: Sequence[NodeView]) -> list[Text]:
                 removed.discard(sid)
     for view in views:
         sid = view.node.sid
-        if view.run.exit_code == EXIT_REFUSED and (why := last_error(lab.runtime, sid)):
+        has_refused = (
+            view.run.exit_code == EXIT_REFUSED and not view.run.is_disconnected
+        )
+        if has_refused and (why := last_error(lab.runtime, sid)):
             remarks = [remark for remark in remarks if remark.params.get("sid") != sid]
             params = {"sid": sid, "why": why.removeprefix("quorumlab: ")}
             remarks.append(Text("status.refused", params))

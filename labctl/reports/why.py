@@ -1,7 +1,7 @@
 """The result of `labctl why`: the votes, the rule, and the chain of events."""
 
 import re
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
@@ -12,7 +12,7 @@ from labctl.console.console import Console
 from labctl.console.line import STORY
 from labctl.console.results import Json, Result
 from labctl.events.cluster_state import ClusterState, NodeState
-from labctl.events.lab_events import NodeEnded, NodePaused
+from labctl.events.lab_events import NodeEnded, NodePaused, network_fault
 from labctl.i18n.text import Text, text
 from labctl.narration.answer import answer_lines
 from labctl.narration.failures import join_failures
@@ -36,6 +36,7 @@ from node.zxid import show
 if TYPE_CHECKING:  # a saved run needs no lab
     from labctl.lab.open_lab import OpenLab
     from labctl.lab.status import NodeView
+    from labctl.runtimes.base import Runtime
 
 _SELECTOR = re.compile(
     r"(?:!|not:)*(?:n?\d+(?:-n?\d+)?"
@@ -116,19 +117,26 @@ def _unknown_cause(chain: Sequence[ChainStep]) -> list[Text]:
 
 
 def with_exit_messages(
-    reason: Reason, timeline: Timeline, last_output: Callable[[int], str]
+    reason: Reason, timeline: Timeline, runtime: "Runtime"
 ) -> Reason:
     """Add the last output of each node that is down because it ended by itself.
 
     A server that refuses its configuration exits before it can record an event.
     """
+    from labctl.runtimes.exits import last_error
+
     cluster = timeline.at(timeline.end)
     events = (record.event for record in timeline.recording.records)
     endings = {event.sid: event.how for event in events if isinstance(event, NodeEnded)}
     failures = list(reason.failures)
     for sid, peer in sorted(cluster.peers.items()):
         has_died = endings.get(sid) == "died" and not peer.up
-        if has_died and reason.sid in (None, sid) and (words := last_output(sid)):
+        if not has_died or reason.sid not in (None, sid):
+            continue
+        # Without its network, a server blames the first line that has a host name.
+        if not runtime.process_state(sid).is_disconnected and (
+            words := last_error(runtime, sid)
+        ):
             failures.append(Text("why.failed.exit", {"sid": sid, "words": words}))
     return reason._replace(failures=tuple(failures))
 
@@ -136,11 +144,17 @@ def with_exit_messages(
 def lab_remarks(
     lab: "OpenLab", views: Sequence["NodeView"], answers: Sequence[Reason]
 ) -> Iterator[Text]:
-    """Yield what no recording shows: a full disk, and the lines of faulty files."""
+    """Yield what no recording shows: a full disk, a lost network, faulty files."""
     from labctl.operations.config_problems import config_remarks
 
     if warning := lab.full_disk(views):
         yield warning
+    for view in views:
+        sid = view.node.sid
+        is_asked = any(answer.sid in (None, sid) for answer in answers)
+        if is_asked and view.run.is_disconnected and not view.up:
+            fault = network_fault(sid, ()).fault
+            yield Text("why.repair.reconnect", {"sid": sid, "fault": fault})
     unaffected = {view.node.sid for view in views if view.serving and not view.is_odd}
     if any(answer.sid not in unaffected for answer in answers):
         yield from config_remarks(lab, views)

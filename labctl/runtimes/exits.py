@@ -2,7 +2,7 @@
 
 import re
 
-from labctl.config.starts import last_start
+from labctl.config.starts import last_start, read_starts
 from labctl.i18n.text import Text
 from labctl.runtimes.base import Runtime
 
@@ -25,6 +25,16 @@ def last_error(runtime: Runtime, sid: int) -> str:
         inside = start.files.configs[0].path.partition(":")[2]
         return line.replace(inside, str(start.files.source))
     return line
+
+
+def failed_after_edit(runtime: Runtime, sid: int) -> bool:
+    """Return whether a stopped node has edited files, and nothing else ended it."""
+    if len(read_starts(runtime.node_folder(sid))) < 2:
+        return False
+    run = runtime.process_state(sid)
+    if run.is_disconnected or run.exit_code == _EXIT_DISK:
+        return False
+    return bool(last_error(runtime, sid))
 
 
 def exit_cause(runtime: Runtime, sid: int) -> Text:

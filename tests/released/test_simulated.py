@@ -9,10 +9,12 @@ from labctl.errors import TIMED_OUT
 from labctl.execution.sandbox import Sandbox
 from labctl.runtimes.sim_script import SCRIPT_FILE, read_script
 from labctl.site.tab import Tab
+from tests.labctl.forecasts.steps import draw
 from tests.labctl.site.test_tab import ask, run_command
 from tests.released.entries import HERE, unpack_simulation
 from tests.released.trees import RELEASED_COMMITS, OldCli
 from tests.support.config_edits import move_quorum_port
+from tests.support.seeds import fresh_seeds
 from tools.harness.labs import Cli
 
 ENTRIES = [entry for entry in RELEASED_COMMITS if (HERE / entry / "link.txt").exists()]
@@ -91,3 +93,20 @@ def test_script_of_format_3_with_an_edit_and_a_failed_start_replays_as_it_ran(tm
     cli.ok("wait", "1s")
     assert read_script(folder).commands[:-1] == stored
     assert cli.status()["nodes"][1]["state"] == "DOWN"
+
+
+@pytest.mark.slow
+@pytest.mark.full
+@pytest.mark.parametrize("seed", [*range(3), *fresh_seeds(40)])
+def test_random_steps_of_release_61361131_replay_as_they_ran(seed, tmp_path):
+    old, folder = OldCli("61361131", tmp_path), tmp_path / "labs/default"
+    up, *steps = draw(seed)
+    old.ok(*up.split(), "--runtime", "sim")
+    for step in steps:
+        if callable(step):
+            step(folder)
+        else:
+            old.run(*step.split())
+    stored = read_script(folder).commands
+    Cli(tmp_path, 0).ok("wait", "1s")
+    assert read_script(folder).commands[:-1] == stored

@@ -54,6 +54,8 @@ def file_problems(
 
     checked = check_ensemble([servers[sid] for sid in sorted(servers, key=doubt)])
     findings = _causes([finding for finding in checked if _matters(finding)])
+    if has(topology.runtime, LocalServers):  # there, any other host is the mistake
+        findings = [finding for finding in findings if finding.key != "loopback"]
     reference = by_trust(configs)[0]
     for sid in odd_nodes(configs):
         config, files = configs[sid], starts[sid].files
@@ -75,7 +77,11 @@ def file_problems(
     if strangers := _strangers(topology, folder, configs.values()):
         yield Text("files.strangers", {"keys": tuple(f"server.{n}" for n in strangers)})
     for finding in findings:
-        yield from _finding_lines(finding, folder, lang)
+        # The lab knows the right names and paths only of servers that it has made.
+        if f"files.{finding.key}" in CATALOG and not has(topology.runtime, Adopted):
+            yield _in_lab_words(finding, folder)
+        else:
+            yield from _finding_lines(finding, lang)
 
 
 def _repair(
@@ -177,19 +183,21 @@ def _matters(finding: Finding) -> bool:
     return finding.severity == FIX or finding.key in _SURPRISES
 
 
-def _finding_lines(finding: Finding, folder: Path, lang: str) -> Iterator[Text]:
-    """Yield a finding in the doctor's words, unless the lab has more fitting ones."""
-    own_key = f"files.{finding.key}"
-    if own_key in CATALOG:
-        params = {**finding.params, "where": finding.where}
-        params["node"] = node = _node_of(finding.where)
-        params["other"] = _node_of(str(params.get("other", "")))
-        starts = read_starts(folder / node)
-        params["number"] = node.removeprefix("n")
-        params["myid"] = starts[-1].files.myid.path
-        params["first_folder"] = starts[0].files.settings.get("dataDir")
-        yield Text(own_key, params)
-        return
+def _in_lab_words(finding: Finding, folder: Path) -> Text:
+    node = _node_of(finding.where)
+    starts = read_starts(folder / node)
+    params = {
+        "where": finding.where,
+        "node": node,
+        "number": node.removeprefix("n"),
+        "other": _node_of(str(finding.params.get("other", ""))),
+        "myid": starts[-1].files.myid.path,
+        "first_folder": starts[0].files.settings.get("dataDir"),
+    }
+    return Text(f"files.{finding.key}", {**finding.params, **params})
+
+
+def _finding_lines(finding: Finding, lang: str) -> Iterator[Text]:
     yield Text("files.finding", {"where": finding.where, "what": finding.what})
     for part, words in (("why", finding.why(lang)), ("repair", finding.repair(lang))):
         if words:

@@ -1,4 +1,4 @@
-"""The labs on which forecasts are carried out: a simulated one, or real processes."""
+"""The labs on which forecasts are carried out: a simulated one, or real servers."""
 
 import json
 import shlex
@@ -77,11 +77,13 @@ class SimulatedLab(Lab):
         print("(taken back)")  # noqa: T201
 
 
-class ProcessLab(Lab):
+class RealLab(Lab):
     def __init__(self, cli):
-        super().__init__(cli.home / "labs/default")
+        super().__init__(
+            cli.home / "labs" / (cli.environment.get("LABCTL_LAB") or "default")
+        )
         self.cli = cli
-        self.up_options = f"--runtime process --base-port {cli.base_port}"
+        self.up_options = f"--runtime {cli.runtime} --base-port {cli.base_port}"
         cli.environment["COLUMNS"] = "999"
 
     def execute(self, args):
@@ -90,7 +92,7 @@ class ProcessLab(Lab):
 
     @contextmanager
     def trial(self):
-        """Processes cannot be taken back; only start those that the block has ended."""
+        """Nothing can be taken back; only start the servers that have ended."""
         running = self.nodes(up=True)
         yield
         for sid in sorted(running - self.nodes(up=True)):

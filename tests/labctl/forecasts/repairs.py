@@ -63,6 +63,17 @@ def correct_lines_and_myid(lab, said):
     return correct_lines(lab, said)
 
 
+@repair("files.loopback")
+def write_host_names(lab, said):
+    for line in said.re.finditer(said.string):
+        path = lab.folder / line["where"].partition(":")[0]
+        key = f"server.{line['sid']}="
+        path.write_text(
+            path.read_text().replace(key + line["host"], f"{key}n{line['sid']}")
+        )
+    return lab.run("restart all")[1]
+
+
 @repair("files.finding")
 def apply_suggested_setting(lab, said):
     suggestion = _SETTING.search(said.string)
@@ -77,7 +88,7 @@ repair(
     "why.repair.more",
     "why.repair.commands",
     "next.repair",
-    "why.repair.heal",
+    "why.repair.reconnect",
     "why.repair.go",
     "why.repair.epoch",
 )(run_commands)

@@ -26,7 +26,7 @@ def play(lab, steps):
             step(lab.folder)
             lab.is_edited = True
         else:
-            code, output = lab.run(step)
+            *_, (code, output) = map(lab.run, step.split("; "))
             # A restart may conclude halfway; only its last conclusion is a forecast.
             output = output.rpartition("the restart goes on")[2] + lab.describe()
             yield code, re.sub(r"(?m)^ t\+.*\n", "", output)  # rows tell of the past

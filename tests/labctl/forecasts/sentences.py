@@ -22,6 +22,8 @@ def pattern_of(key):
             pattern += rf"(?P<{part}>\d+)"
         elif part in _LISTS:
             pattern += rf"(?P<{part}>n\d+(?:, n\d+)*)"
+        elif part in ("where", "fault"):
+            pattern += rf"(?P<{part}>\S+)"
         elif part == "commands":
             pattern += "(?P<commands>labctl [^·\\n]+?)"
         else:

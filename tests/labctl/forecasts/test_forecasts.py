@@ -1,6 +1,7 @@
 """Promises hold, waits end and repairs work, when they are carried out."""
 
 import re
+import subprocess
 from functools import partial
 from unittest.mock import patch
 
@@ -11,8 +12,8 @@ from labctl.i18n.text import CATALOG, Text
 from labctl.lab.open_lab import OpenLab
 from tests.labctl.forecasts import search, steps
 from tests.labctl.forecasts.forecasts import CHECKS
-from tests.labctl.forecasts.labs import ProcessLab
-from tests.labctl.forecasts.repairs import REPAIRS
+from tests.labctl.forecasts.labs import RealLab
+from tests.labctl.forecasts.repairs import REPAIRS, follow_advice
 from tests.support import config_edits as edits
 from tests.support.seeds import fresh_seeds
 
@@ -46,13 +47,7 @@ SITUATIONS = {
     "why.repair.more": ["kill 1,2"],
     "next.repair why.repair.commands": ["partition 1 / 2 / 3"],
     "verdict.stalled waiting.SilentLeader": ["hold 2->*"],
-    "waiting.SilentLeader.one": [
-        "kill 1",
-        "hold 2->3 --for 30s",
-        "step 0",
-        "pause 2",
-        "go",
-    ],
+    "waiting.SilentLeader.one": ["cut 1-2; hold 2->3"],
     "waiting.SilentFollowers": ["hold *->2"],
     "waiting.SilentFollowers.one": ["kill 1", "hold 3->2"],
     "waiting.HeldWrites": ["hold *->2 --from ACK"],
@@ -66,13 +61,10 @@ SITUATIONS = {
     "fault.expect.full-after": ["disk all --full-after 9"],
     "fault.expect.clock fault.expect.torn-tail": ["clock 2 +1h", "disk 2 --torn-tail"],
     "waiting.Backoff why.repair.wait": [
-        "cut *->3 --lose vote --count 999 --out-of-model --for 70s",
-        "cut 3->1 --lose vote --count 999 --out-of-model --for 70s",
-        "kill 2",
-        "wait 25s",
+        "cut 1-3 --lose vote --count 256 --out-of-model --for 40s;"
+        " step 0; kill 2; go; wait 15s"
     ],
-    "why.repair.go": ["step 0", "kill 2"],
-    "why.repair.heal": ["disk 1 --full-after 99", "step 0", "kill 2"],
+    "why.repair.go": ["step 0; kill 2"],
     "waiting.Standalone": [partial(edits.make_standalone, sid=1), "restart 1"],
     "waiting.SecondEnsemble": [
         lambda folder: edits.append(folder, 1, "group.1=1:2:3", "weight.1=3"),
@@ -99,6 +91,7 @@ SITUATIONS = {
     ],
     "edit.unapplied": [partial(steps.set_everywhere, line="snapCount=77"), "wait 1s"],
 }
+ON_DOCKER = "why.repair.reconnect files.loopback"
 
 
 def test_every_promise_wait_and_repair_in_the_catalog_is_carried_out():
@@ -111,7 +104,7 @@ def test_every_promise_wait_and_repair_in_the_catalog_is_carried_out():
     assert forecasts - checked == {*OF_THE_PRESENT, *WHERE_TO_LOOK}, (
         "give the sentence a check in forecasts.py or repairs.py"
     )
-    situations = " ".join([*SITUATIONS, *NEWER_EPOCHS]).split()
+    situations = " ".join([*SITUATIONS, *NEWER_EPOCHS, ON_DOCKER]).split()
     assert checked == set(situations), "add the steps that bring the sentence about"
 
 
@@ -122,18 +115,18 @@ def test_sentence_comes_true(keys):
 
 
 # n1 accepts an epoch, and the others then lose their disks.
+LOSS = ["kill all", "heal --all", "wipe 2,3 --yes --out-of-model", "start 2,3"]
 NEWER_EPOCHS = {
-    "waiting.Looping why.repair.two-histories": ["restart 2"],
-    "why.repair.epoch": ["hold 3->1 --from NEWLEADER", "kill 2"],
+    "waiting.Looping why.repair.two-histories": ["restart 2", *LOSS],
+    "why.repair.epoch": ["hold 3->1 --from NEWLEADER", "kill 2", *LOSS, "restart 3"],
 }
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("keys", NEWER_EPOCHS, ids=lambda keys: keys.split()[-1])
 def test_server_with_a_newer_accepted_epoch_joins_after_the_repair(keys):
-    loss = ["kill all", "heal --all", "wipe 2,3 --yes --out-of-model", "start 2,3"]
     with search.simulated_lab() as lab:
-        for line in ("up", *NEWER_EPOCHS[keys], *loss):
+        for line in ("up", *NEWER_EPOCHS[keys]):
             lab.run(line)
         assert lab.write()
         assert lab.run("start 1")[0] == 6
@@ -155,7 +148,7 @@ def test_random_steps_on_the_simulator(seed):
 @pytest.mark.parametrize("seed", [0, *fresh_seeds(10)])
 def test_random_steps_on_processes(cli, seed):
     up, *rest = steps.draw(seed)
-    search.carry_out_in_place(ProcessLab(cli), [up, steps.harmless_fault(seed), *rest])
+    search.carry_out_in_place(RealLab(cli), [up, steps.harmless_fault(seed), *rest])
 
 
 @pytest.mark.slow
@@ -206,3 +199,22 @@ def test_search_catches_an_exit_code_that_any_fault_changes():
         pytest.raises(AssertionError, match="exit codes"),
     ):
         search.compare_with_harmless_fault(["up", *WRONG_ELECTION_PORT], "clock 1 +1s")
+
+
+@pytest.mark.docker
+@pytest.mark.full
+def test_repairs_that_only_containers_need(cli):
+    cli.runtime = "docker"
+    lab = RealLab(cli)
+    cli.up()
+    assert lab.write()
+    network = f"quorumlab-{lab.folder.name}"
+    for args in (["network", "disconnect", network], ["restart"], ["wait"]):
+        subprocess.run(["docker", *args, f"{network}-1"], check=True)
+    assert "zoo.cfg" not in lab.describe()
+    followed = follow_advice(lab, lab.run("why")[1])
+    for sid in edits.SIDS:
+        edits.replace(lab.folder, sid, r"=n\d:", "=localhost:")
+    output = lab.run("restart all")[1]
+    assert "uses port" not in output
+    assert followed + follow_advice(lab, output) == ON_DOCKER.split()
