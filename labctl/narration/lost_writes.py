@@ -19,4 +19,4 @@ def lost_writes_text(cluster: ClusterState) -> Text | None:
         "first": show(lost[0][0]),
         "last": show(lost[-1][1]),
     }
-    return Text("log.lost", params)
+    return Text("transactions.lost", params)

@@ -103,6 +103,8 @@ def comparison(winner: Ballot, loser: Ballot) -> Text:
         "old_zxid": show(loser.zxid),
     }
     rule = winner.advantage_over(loser).replace(" ", "-")
+    if rule == "higher-id" and params["id"] != winner.leader:
+        rule = "higher-id.edited"
     return Text(f"VoteChanged.{rule}", params)
 
 

@@ -58,9 +58,15 @@ class SimulatedLab(Lab):
     def __init__(self, box):
         super().__init__(box.folder)
         self.box = box
+        self.last_status = None  # it holds until the next command
 
     def execute(self, args):
+        self.last_status = None
         return self.box.run(args)[:3]
+
+    def status(self):
+        self.last_status = self.last_status or super().status()
+        return self.last_status
 
     @contextmanager
     def trial(self):
@@ -71,6 +77,7 @@ class SimulatedLab(Lab):
         self.box.checkpoint(self.folder)
         yield
         self.box.rewind(script)
+        self.last_status = None
         self.acknowledged = acknowledged
         for path, text in texts.items():
             path.write_text(text)

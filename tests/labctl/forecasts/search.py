@@ -2,6 +2,7 @@
 
 import re
 from contextlib import contextmanager
+from itertools import takewhile
 
 from labctl.execution.sandbox import Sandbox, environment
 from tests.labctl.forecasts.forecasts import CHECKS
@@ -18,8 +19,10 @@ def simulated_lab(seed=1):
 
 def play(lab, steps):
     """Yield each command's exit code after `up`, and all that the lab then says."""
-    up, *rest = steps
-    assert lab.run(f"{up} {lab.up_options}")[0] == 0
+    setup, *rest = steps
+    up, *preparations = setup.split("; ")
+    for line in (f"{up} {lab.up_options}", *preparations):
+        assert lab.run(line)[0] == 0
     assert lab.write()
     for step in rest:
         if callable(step):
@@ -43,7 +46,7 @@ def try_on_copies(lab, output):
     if next_advice(output):
         with lab.trial():
             tried.update(follow_advice(lab, output))
-    if said := find("next.repair", output):  # the same advice, from a command's state
+    if said := find("next.repair", output):  # a command's own advice
         with lab.trial():
             tried.update(follow_advice(lab, said[0]))
     return tried
@@ -69,23 +72,21 @@ def carry_out_in_place(lab, steps):
         follow_advice(lab, refusal + output)
 
 
-def compare_with_harmless_fault(steps, fault, seed=1):
+def compare_with_harmless_fault(steps, fault, seed=1, *, tries_forecasts=False):
     """The control run has the fault too, for a moment, so that both run alike."""
-
-    def outcomes(line):
-        with simulated_lab(seed) as lab:
-            return [
-                (code, _verdict_in(output))
-                for code, output in play(lab, [steps[0], line, *steps[1:]])
-            ]
-
-    # With nothing to heal, `heal` would not wait.
-    steps = steps[: steps.index("heal --all")] if "heal --all" in steps else steps
-    control, disturbed = outcomes(f"{fault} --for 1ms"), outcomes(fault)
-    assert [code for code, _ in disturbed] == [code for code, _ in control], (
-        "exit codes"
-    )
-    assert disturbed == control, "verdicts"
+    up, *rest = steps
+    control = []
+    with simulated_lab(seed) as lab:
+        for code, output in play(lab, [f"{up}; {fault} --for 1ms", *rest]):
+            control.append((code, _verdict_in(output)))
+            if tries_forecasts:
+                try_on_copies(lab, output)
+    rest = takewhile(lambda step: step != "heal --all", rest)  # that ends the fault
+    with simulated_lab(seed) as lab:
+        disturbed = play(lab, [f"{up}; {fault}", *rest])
+        for (code, output), expected in zip(disturbed, control, strict=False):
+            assert code == expected[0], "exit codes"
+            assert _verdict_in(output) == expected[1], "verdicts"
 
 
 def _verdict_in(output):

@@ -62,7 +62,7 @@ SITUATIONS = {
     "fault.expect.clock fault.expect.torn-tail": ["clock 2 +1h", "disk 2 --torn-tail"],
     "waiting.Backoff why.repair.wait": [
         "cut 1-3 --lose vote --count 256 --out-of-model --for 40s;"
-        " step 0; kill 2; go; wait 15s"
+        " step 0; kill 2; go; wait 2s"
     ],
     "why.repair.go": ["step 0; kill 2"],
     "waiting.Standalone": [partial(edits.make_standalone, sid=1), "restart 1"],
@@ -137,9 +137,8 @@ def test_server_with_a_newer_accepted_epoch_joins_after_the_repair(keys):
 @pytest.mark.full(in_system=["[0-1]"])
 @pytest.mark.parametrize("seed", [*range(20), *fresh_seeds(300)])
 def test_random_steps_on_the_simulator(seed):
-    search.carry_out(steps.draw(seed), seed)
     search.compare_with_harmless_fault(
-        steps.draw(seed), steps.harmless_fault(seed), seed
+        steps.draw(seed), steps.harmless_fault(seed), seed, tries_forecasts=True
     )
 
 

@@ -34,7 +34,7 @@ def test_story_names_nodes_and_compares_ids(lab):
     assert "n3 ● FOLLOWING a majority reports that n1 already leads" in story
     why = said(lab, "why")
     assert "n1 leads because it won 2 of 3 votes (n1, n2)" in why
-    assert "n1 beat n2: equally new data, so the higher id (3) wins" in why
+    assert "n1 beat n2: equally new data, so n1's higher id (3) wins" in why
     assert "n1 has id 3" in why
     assert "n1 lost n3" in said(lab, "kill 3")
 

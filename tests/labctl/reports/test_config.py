@@ -53,7 +53,7 @@ def test_edited_files_are_shown_as_they_are():
             file.write("snapCount=50\n")
         output = box.run("config").out
     assert "myid holds 7\n" in output
-    assert "\nn2: snapCount=50 " in output
+    assert "\nn2: snapCount=50\n" in output
 
 
 def test_a_role_selects_the_servers(box):

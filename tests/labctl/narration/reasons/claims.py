@@ -743,11 +743,6 @@ def is_short_by(c, shortfall):
     return shortfall == c.facts.need - len(c.facts.running() & c.facts.voters)
 
 
-@claim(r"active faults: f\d+(?:, f\d+)*")
-def faults_active(c):
-    return bool(c.facts.faults)
-
-
 # --- captions -----------------------------------------------------------------------
 
 
