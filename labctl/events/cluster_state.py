@@ -463,7 +463,7 @@ def _apply_lab_event(cluster: ClusterState, event: object) -> ClusterState:
             return _with_silent_node(cluster, event, up=False)
         case lab_events.FaultHealed(fault=fault):
             cluster = _with_silent_node(cluster, cluster.faults.get(fault), up=True)
-            return _without_fault(cluster, fault)
+            return without_fault(cluster, fault)
         case lab_events.VerbGiven(verb="heal", words=words):
             return _without_links(cluster, " ".join(words))
         case _:
@@ -510,10 +510,11 @@ def _without_ended_fault(cluster: ClusterState, record: events.Record) -> Cluste
         if links := tuple(link for link in fault.links if link != spent):
             faults = {**cluster.faults, name: fault._replace(links=links)}
             return cluster._replace(faults=faults)
-    return _without_fault(cluster, name)
+    return without_fault(cluster, name)
 
 
-def _without_fault(cluster: ClusterState, fault: str) -> ClusterState:
+def without_fault(cluster: ClusterState, fault: str) -> ClusterState:
+    """Return the state after this fault has ended."""
     remaining = {name: f for name, f in cluster.faults.items() if name != fault}
     return cluster._replace(faults=remaining)
 

@@ -265,7 +265,7 @@ class Verdict(NamedTuple):
     is_stepping: bool
     wait: Wait | None
     timeout_s: float  # until every silence is noticed; 0: there is none
-    wait_s: float | None  # the longest time between two changes of role; None: unknown
+    wait_s: float | None  # so long without progress, it is in vain; None: unknown
     repair: Repair
     caveats: tuple[Caveat, ...]  # on a write that can commit
 
@@ -774,7 +774,7 @@ class _Ensemble:
         return self.longest_limit_s if is_silent else 0.0
 
     def wait_s(self, wait: Wait | None) -> float | None:
-        """Return how long no role can change before the wait is known to be in vain."""
+        """Return after how long without progress the wait is in vain, if known."""
         notice_s = self.longest_limit_s if self.hindrances else self.timeout_s(wait)
         absent = [server for server in self.alive if not server.serving]
         reports = [server.progress for server in absent]
@@ -788,7 +788,9 @@ class _Ensemble:
                 s.state == LOOKING and s.progress.voted_ms for s in absent
             ):
                 return _CODE_ELECTION_S + notice_s
-            case Looping() if wait.progress.failures >= _LOOP_MAX:
+            case Looping() if wait.progress.failures >= _LOOP_MAX and all(
+                s.sid in wait.servers or s.state == LOOKING for s in absent
+            ):
                 return _REDIAL_S + notice_s
             case Backoff():
                 return _BACKOFF_MAX_S

@@ -274,6 +274,9 @@ def _heal(
         _reset_damaged_connections(lab)
         lab.unlock()
         monitor.follow_faults()
+        for name in monitor.cluster.faults.keys() - {fault.id for fault in faults(lab)}:
+            if monitor.cluster.faults[name].links:  # as after a disconnection by hand
+                monitor.forget_fault(name)
         only_client_faults = {row.command for row in rows} == {CLIENT_FAULTS}
         if not only_client_faults and not skips_settling(lab, monitor):
             was_real = any(row.command in (CONTAINER_FAULTS, NETWORK) for row in rows)

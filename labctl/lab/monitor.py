@@ -35,6 +35,7 @@ from labctl.events.cluster_state import (
     initial_state,
     with_node_down,
     with_pause,
+    without_fault,
 )
 from labctl.events.lab_events import (
     NodeAdded,
@@ -149,7 +150,7 @@ class EventMonitor:
         self.narrated_early: set[str] = set()  # ids; see `narrate_pending`
         self.is_closed = False
         self.entries: list[Entry] = []  # the ledger's faults, as `cluster` has them
-        self.pauses: dict[int, Entry] = {}  # by paused node
+        self.pauses: dict[int, Entry] = {}  # each node's latest
         # What has ended while the command watched; its wait narrates these.
         self.ended_pauses: dict[int, Entry] = {}
         self.ended_cuts: list[Entry] = []
@@ -167,22 +168,20 @@ class EventMonitor:
             peers=peers, faults=faults, rule=self.cluster.rule
         )
         self.entries = Ledger(self.runtime.folder).in_force()
-        self.pauses |= {sid: entry for entry in self.entries for sid in entry.paused}
         self.follows_ledger = True
 
     def follow_faults(self) -> None:
         """Bring a command's state up to date with the ledger."""
         if not self.follows_ledger:
             return
-        entries = Ledger(self.runtime.folder).in_force()
-        if entries != self.entries:
+        ledger = Ledger(self.runtime.folder)
+        if (entries := ledger.in_force()) != self.entries:
             self._replace_faults(entries)
-        for sid, pause in [*self.pauses.items()]:
-            if sid not in self.expected or not self.cluster.peers[sid].paused:
-                del self.pauses[sid]
-            elif (
-                pause not in entries and self.runtime.process_state(sid).condition == UP
-            ):
+        self.pauses |= {sid: entry for entry in ledger for sid in entry.paused}
+        for sid, pause in self.pauses.items():
+            is_paused = sid in self.expected and self.cluster.peers[sid].paused
+            is_due = is_paused and pause not in entries
+            if is_due and self.runtime.process_state(sid).condition == UP:
                 Departure.WAITS_BY_VERDICT.applies()
                 self.set_paused(sid, paused=False)
                 self.ended_pauses[sid] = pause
@@ -195,7 +194,6 @@ class EventMonitor:
                 if old.what.effect.disconnects:
                     self.ended_cuts.append(old)
         for entry in entries:
-            self.pauses |= dict.fromkeys(entry.paused, entry)
             if entry not in self.entries and not entry.paused:
                 faults[entry.id] = entry.as_event(self.cluster.peers)
         self.cluster, self.entries = self.cluster._replace(faults=faults), entries
@@ -345,6 +343,11 @@ class EventMonitor:
         """Note that the node's process is gone."""
         self.expect_exit(sid)
         self.cluster = with_node_down(self.cluster, sid)
+        self.forget_fault(network_fault(sid, ()).fault)  # a start reconnects it
+
+    def forget_fault(self, fault: str) -> None:
+        """Note the end of a fault that the ledger does not list."""
+        self.cluster = without_fault(self.cluster, fault)
 
     def apply(self, record: Record) -> None:
         """Bring the state up to date with an event."""

@@ -18,10 +18,7 @@ from labctl.errors import (
     StartFailed,
 )
 from labctl.events.cluster_state import ClusterState
-from labctl.events.settled import (
-    Ending,
-    Goal,
-)
+from labctl.events.settled import Ending, Goal
 from labctl.faults.stepping import is_step_mode
 from labctl.faults.waiting import settle
 from labctl.i18n.text import Text

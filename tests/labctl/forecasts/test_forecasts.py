@@ -208,6 +208,13 @@ def test_repairs_that_only_containers_need(cli):
     cli.up()
     assert lab.write()
     network = f"quorumlab-{lab.folder.name}"
+    for command in ("heal net-n1", "restart 1"):
+        subprocess.run(
+            ["docker", "network", "disconnect", network, f"{network}-1"], check=True
+        )
+        assert lab.run("wait n1=LOOKING --timeout 90s")[0] == 0
+        code, output = lab.run(command)
+        assert (code, "3/3 voters" in output) == (0, True)
     for args in (["network", "disconnect", network], ["restart"], ["wait"]):
         subprocess.run(["docker", *args, f"{network}-1"], check=True)
     assert "zoo.cfg" not in lab.describe()

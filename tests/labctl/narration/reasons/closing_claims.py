@@ -62,7 +62,13 @@ def one_must_start(c, sid):
 
 @claim("the service can survive the failure of <#> voters?")
 def has_spare_voters(c, spare):
-    return not c.facts.faults and spare == _largest_service(c) - c.facts.majority > 0
+    running = c.facts.running()
+    for fault in c.facts.faults.values():
+        links = [{*map(int, link.split(">"))} for link in fault.links]
+        places = links or [{sid} for sid in fault.nodes]
+        if fault.kind != "clock" and any(place <= running for place in places):
+            return False
+    return spare == _largest_service(c) - c.facts.majority > 0
 
 
 @claim("no voter to spare: one more failure stops the service")
