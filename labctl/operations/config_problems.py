@@ -4,12 +4,14 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 
 from labctl.config.capabilities import Containers, Provisioning, has
+from labctl.config.fault_ledger import Ledger
 from labctl.config.lab_configs import config_bytes, config_text, is_utf16
 from labctl.config.server_files import ServerFiles, settings_in
 from labctl.config.starts import last_start, read_starts
 from labctl.errors import LabError
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
+from labctl.lab.spent_faults import full_disk
 from labctl.lab.status import NodeView
 from labctl.runtimes.exits import failed_after_edit
 
@@ -25,6 +27,9 @@ _CONTAINER_KEYS = {  # by the reason for which a container keeps them
 
 def config_remarks(lab: OpenLab, views: Sequence[NodeView]) -> Iterator[Text]:
     """Yield what is wrong with the files that the servers started with."""
+    for sid in (view.node.sid for view in views if view.is_odd):
+        if fault := full_disk(Ledger(lab.folder).active(), sid):
+            yield Text("files.full-disk", {"sid": sid, "fault": fault})
     running = [view.node.sid for view in views if view.up]
     failed = [
         v.node.sid

@@ -51,7 +51,7 @@ def write_commits(lab, said):
     # A leader with a full disk exits, and its successor takes the write.
     uncounted = find("waiting.Uncounted", said.string)
     if uncounted and lab.status()["leader"] in nodes_in(uncounted["servers"]):
-        assert lab.run("do --session-timeout 40s 'create -s /any'")[0] == 0
+        assert lab.write(min(lab.nodes(serving=True) - nodes_in(uncounted["servers"])))
     else:
         assert lab.write()
 

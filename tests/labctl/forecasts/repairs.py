@@ -29,6 +29,9 @@ def run_commands(lab, said):
     return "".join(lab.run(command)[1] for command in commands)
 
 
+repair("files.full-disk")(run_commands)
+
+
 @repair("edit.lab-line", "edit.lab-line.changed")
 def restore_lab_line(lab, said):
     set_line(lab.folder / f"n{said['sid']}/zoo.cfg", *said["line"].split("=", 1))

@@ -75,7 +75,7 @@ SITUATIONS = {
         "restart 1",
         "kill 3",
     ],
-    "files.repair": WRONG_QUORUM_PORT,
+    "files.repair files.full-disk": [*WRONG_QUORUM_PORT, "disk 3 --full"],
     "files.repair.myid": [
         partial(steps.renumber, sid=3, server_id=7, files=[3]),
         "restart 3",

@@ -716,6 +716,16 @@ def is_advice(c):
     return not c.text.startswith("repair") or not c.facts.can_commit()
 
 
+@claim(
+    "the lab knows no command for this; read labctl logs <#>",
+    r"<N> joins once the epoch is at least \d+, and each election raises it",
+    r"a new epoch lets <N> join\. But its data is of epoch \d+: .*",
+)
+def stays_out(c, sid):
+    """`tests/labctl/forecasts` follows such advice; here it must not be needless."""
+    return sid in c.facts.running() and not c.facts.nodes[sid].serving
+
+
 @claim("quorum: stalled · no write can commit")
 def serves_but_cannot_commit(c):
     is_serving = any(c.facts.nodes[sid].serving for sid in c.facts.running())
