@@ -42,7 +42,7 @@ def test_story_names_nodes_and_compares_ids(lab):
 def test_renumbered_server_is_cut_off_and_restarted_as_its_node(lab):
     lab.run("up")
     steps.renumber(lab.folder, 1, 7)
-    assert not re.search("disagree|does not have|n7", said(lab, "restart all"))
+    assert not re.search(r"disagree|does not have|\bn7\b", said(lab, "restart all"))
     said(lab, "restart all --rolling")
     said(lab, "partition 1 / rest")
     assert lab.nodes(serving=True) == {2, 3}
