@@ -71,13 +71,13 @@ def keep_submission(
     if not holds_submission(path):
         return
     if not _continues(active, path):
-        notice = Text("ex.kept.file")
+        notice = Text("ex.kept.file", {"path": path})
     elif (score := _stored_score(path, active)) > marks.score:
-        notice = Text("ex.kept.better", {"score": f"{score:g}"})
+        notice = Text("ex.kept.better", {"path": path, "score": f"{score:g}"})
     else:
         return
     copy = _write_numbered(path, path.read_bytes())
-    console.print(notice.with_params(path=path, copy=copy))
+    console.print(notice.with_params(copy=copy))
 
 
 def _stored_score(path: Path, active: Attempt) -> float:

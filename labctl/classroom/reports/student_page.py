@@ -107,7 +107,8 @@ class _Page:
         parts += map(self._mark, self.marks.of(step.id))
         if explanation := self._prose(step.explanation(self.marks.variables)):
             if not self.marks.is_done(step):
-                parts.append(f"<h3>{self._text('feedback.intended')}</h3>")
+                heading = self._text("feedback.intended")
+                parts.append(f"<h3>{heading}</h3>")
             parts.append(explanation)
         return parts
 
