@@ -21,12 +21,13 @@ from labctl.events.log_comparison import (
     union_spans,
 )
 from labctl.events.node_ids import IdHolder, NodeIds
-from labctl.events.quorum import Quorum, most_common
+from labctl.events.quorum import Proposal, Quorum, most_common
 from labctl.events.states import LEADING, LOOKING, STANDALONE
 from labctl.events.verdict import (
     Loss,
     Server,
     Verdict,
+    binding_proposals,
     count_uncommitted,
     decide,
     links_of,
@@ -77,6 +78,7 @@ class NodeState(NamedTuple):
     is_standalone: bool = False
     sync_limit_s: float = 0.0  # 0: unknown
     progress: JoinProgress = JoinProgress()
+    proposal: Proposal = Proposal()  # on disk: the other voters of a reconfig in flight
 
     @property
     def status(self) -> str:
@@ -118,7 +120,21 @@ class ClusterState(NamedTuple):
             or own_rules
         )
         rules = [peer.quorum for peer in counters if peer.quorum]
-        return most_common(rules)[0] if rules else Quorum(self.voters, self.groups)
+        if rules:
+            return most_common(rules)[0]
+        return Quorum(self.voters, self.groups).during(self._proposals())
+
+    @property
+    def has_proposals(self) -> bool:
+        """Whether any node knows of a reconfig in flight that changes the voters."""
+        return any(peer.proposal.voters for peer in self.peers.values())
+
+    def _proposals(self) -> list[Proposal]:
+        if not self.has_proposals:
+            return []
+        if self.counter is not None and self.counter in self.peers:
+            return [self.peers[self.counter].proposal]
+        return binding_proposals([_as_server(p, self) for p in self.peers.values()])
 
     @property
     def voter_count(self) -> int:
@@ -205,6 +221,7 @@ def _as_server(peer: NodeState, cluster: ClusterState) -> Server:
         abstains=peer.is_standalone or bool(peer.quorum and not peer.voter),
         is_odd=peer.sid in cluster.odd,
         progress=peer.progress,
+        proposal=peer.proposal,
         election_file=peer.ballots.code,
         sync_limit_s=peer.sync_limit_s,
     )
@@ -235,6 +252,7 @@ def _stopped(peer: NodeState) -> NodeState:
         accepted_epoch=peer.accepted_epoch,
         current_epoch=peer.current_epoch,
         log=peer.log,
+        proposal=peer.proposal,
         quorum=peer.quorum,
         is_standalone=peer.is_standalone,
         sync_limit_s=peer.sync_limit_s,
@@ -251,7 +269,7 @@ def advance(cluster: ClusterState, record: events.Record) -> ClusterState:
     peer = cluster.peers.get(record.node)
     if peer is None or lab_events.is_lab_event(record.event):
         return _apply_lab_event(cluster, record.event)
-    record = with_nodes(cluster, record)
+    record = with_voter_count(cluster, with_nodes(cluster, record))
     event = record.event
     if isinstance(event, events.NodeStopped):
         has_failed = event.exit_code != 0
@@ -327,6 +345,16 @@ def with_epoch(cluster: ClusterState, record: events.Record) -> events.Record:
     if leader is None or (leader.state, leader.phase) != (LEADING, "broadcast"):
         return record
     return record._replace(event=event._replace(epoch=leader.epoch))
+
+
+def with_voter_count(cluster: ClusterState, record: events.Record) -> events.Record:
+    """Correct a Java server's count after a reconfig, whose voters it does not log."""
+    event = record.event
+    is_count = isinstance(event, events.ElectionDecided | events.LeaderEstablished)
+    if not (is_count and cluster.config and record.src.endswith(".java")):
+        return record
+    event = event._replace(voters=cluster.voter_count, need=cluster.need)
+    return record._replace(event=event)
 
 
 def _advance_node(peer: NodeState, record: events.Record) -> NodeState:
@@ -418,8 +446,8 @@ def _track_commits(cluster: ClusterState, record: events.Record) -> ClusterState
     match record.event:
         case events.LeaderEstablished(epoch=epoch):
             cluster = cluster._replace(epoch=max(cluster.epoch, epoch))
-        case events.ConfigProposed(voters=voters, old_voters=old) if voters != old:
-            return cluster._replace(reconfiguring=True)
+        case events.ConfigProposed():
+            return _apply_proposal(cluster, cluster.peers[record.node], record.event)
         case events.ConfigActivated(version=version) if version > cluster.config:
             return _apply_reconfig(cluster, record.event)
         case events.TxnsCommitted() | events.UpToDate():
@@ -430,6 +458,18 @@ def _track_commits(cluster: ClusterState, record: events.Record) -> ClusterState
     return cluster._replace(agreed=union_spans(cluster.agreed, committed))
 
 
+def _apply_proposal(
+    cluster: ClusterState, peer: NodeState, config: events.ConfigProposed
+) -> ClusterState:
+    """Replace a node's proposal; NEWLEADER may carry the voters that are in force."""
+    proposal = Proposal()
+    if config.voters != config.old_voters:
+        cluster = cluster._replace(reconfiguring=True)
+        if config.version > cluster.config and config.voters != cluster.voters:
+            proposal = Proposal(config.version, config.voters)
+    return with_peer(cluster, peer._replace(proposal=proposal))
+
+
 def _apply_reconfig(
     cluster: ClusterState, config: events.ConfigActivated
 ) -> ClusterState:
@@ -437,6 +477,9 @@ def _apply_reconfig(
         sid: peer._replace(voter=sid in config.voters, quorum=None)
         for sid, peer in cluster.peers.items()
     }
+    for sid, peer in peers.items():
+        if peer.proposal.version <= config.version:
+            peers[sid] = peer._replace(proposal=Proposal())
     return cluster._replace(peers=peers, config=config.version, reconfiguring=False)
 
 

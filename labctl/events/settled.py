@@ -9,7 +9,7 @@ from enum import Enum, auto
 from typing import NamedTuple
 
 from labctl.events.cluster_state import ClusterState, NodeState
-from labctl.events.states import LEADING, LOOKING
+from labctl.events.states import LEADING, LOOKING, OBSERVING
 from labctl.events.verdict import LOOP_MIN, links_of
 
 LinkSet = frozenset[tuple[int, int]]  # one-way links: (sender, receiver)
@@ -119,6 +119,10 @@ def _is_group_settled(cluster: ClusterState, group: tuple[int, ...]) -> bool:
     members = [peer.sid for peer in peers]
     leaders = [peer.sid for peer in peers if peer.state == LEADING]
     counters = (leaders or members) if cluster.odd else members[:1]  # else all agree
+    if informed := [peer.sid for peer in peers if peer.proposal.voters]:
+        counters = informed
+        # An observer that is being promoted counts only toward a new epoch.
+        members = [p.sid for p in peers if not (p.serving and p.state == OBSERVING)]
     if any(cluster.seen_by(sid).agree(members) for sid in counters):
         return _has_single_leader(peers)
     return all(peer.state == LOOKING and not peer.serving for peer in peers)

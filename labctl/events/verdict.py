@@ -8,7 +8,8 @@ Belief and fact differ after a silent fault. Until a timeout, a majority still r
 the same leader (`quorum`), although no write can pass between them (`can_commit`).
 
 Each server counts a majority by the members in its own file. If those differ, the
-verdict is that of the rule under which the ensemble gets furthest.
+verdict is that of the rule under which the ensemble gets furthest. While a reconfig is
+in flight, a quorum takes a majority of the proposed voters too.
 """
 
 from collections.abc import Collection, Iterable, Iterator, Sequence
@@ -16,7 +17,7 @@ from typing import NamedTuple
 
 from labctl.events.fault_kinds import Lose, Unplug
 from labctl.events.lab_events import FaultSet, QuorumRuleChanged, silent_host_of
-from labctl.events.quorum import Quorum, most_common
+from labctl.events.quorum import Proposal, Quorum, most_common
 from labctl.events.states import FOLLOWING, LEADING, LOOKING, STANDALONE
 from node.join_progress import JoinProgress
 from node.zxid import counter_of
@@ -70,6 +71,7 @@ class Server(NamedTuple):
     sync_limit_s: float = 0.0  # 0: unknown
     election_file: str = ""  # a student's, which runs its election
     progress: JoinProgress = JoinProgress()
+    proposal: Proposal = Proposal()  # of a reconfig in flight
 
     @property
     def server_id(self) -> int:
@@ -242,7 +244,7 @@ class Repair(NamedTuple):
 
 
 class Verdict(NamedTuple):
-    """The state of an ensemble as a whole. Its tuples hold only voters."""
+    """The state of an ensemble as a whole. Its tuples hold voters, proposed or not."""
 
     by: Quorum  # the rule that the counts follow
     sync_limit_s: float  # of the servers that wait
@@ -321,6 +323,18 @@ def decide(
     if alone := [s.sid for s in servers if s.is_running and s.state == STANDALONE]:
         rivals.append(Standalone(tuple(alone)))
     return verdict._replace(caveats=(*rivals, *verdict.caveats))
+
+
+def binding_proposals(servers: Collection[Server]) -> list[Proposal]:
+    """Return the proposals that the leader must finish, or else the next leader.
+
+    A Java leader reports none, but its followers may.
+    """
+    running = [server for server in servers if server.is_running]
+    serving = [server for server in running if server.serving]
+    epoch = max((server.epoch for server in serving), default=0)
+    newest = [server for server in serving if server.epoch == epoch]
+    return [server.proposal for server in newest or running or servers]
 
 
 def _with_actual_leader(server: Server, servers: Collection[Server]) -> Server:
@@ -466,11 +480,7 @@ class _Ensemble:
         self.faults = faults
         self.rule = rule
         self.servers = {s.sid: s for s in sorted(servers, key=lambda s: s.sid)}
-        self.voters = {
-            sid: server
-            for sid, server in self.servers.items()
-            if server.server_id in quorum.voters and not (server.up and server.abstains)
-        }
+        self.voters = {sid: s for sid, s in self.servers.items() if self._counts(s)}
         self.running = {sid: s for sid, s in self.voters.items() if s.is_running}
         self.serving = [s for s in self.running.values() if s.serving and s.answers]
         leaders = [s for s in self.serving if s.state == LEADING and s.quorum == quorum]
@@ -486,6 +496,15 @@ class _Ensemble:
             }
             for message in ("PING", "PROPOSAL", "ACK", "NOTIFICATION")
         }
+
+    def _counts(self, server: Server) -> bool:
+        if server.server_id in self.quorum.voters:
+            return not (server.up and server.abstains)
+        if server.server_id not in self.quorum.proposed:
+            return False
+        # An observer acknowledges no proposal, so it counts only toward a new epoch.
+        has_service = any(s.is_running and s.serving for s in self.servers.values())
+        return server.state == FOLLOWING or not has_service
 
     def sync_limit_s(self, wait: Wait | None) -> float:
         """Return the timeout of those who wait for a leader, or else the leader's."""

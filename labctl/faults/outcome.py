@@ -3,7 +3,7 @@
 from typing import Any
 
 from labctl.events.cluster_state import ClusterState
-from labctl.events.quorum import rule_text
+from labctl.events.quorum import need_text, rule_text
 from labctl.events.settled import (
     blocked_links,
     connected_groups,
@@ -36,7 +36,7 @@ def print_detections(lab: OpenLab, monitor: EventMonitor) -> None:
             continue
         limit_s = monitor.cluster.peers[sid].sync_limit_s or lab.sync_limit_s
         after = max(0.0, record.at_ms - lab.console.origin_ms) / 1000
-        rule = _describe_detection(record.event, limit_s)
+        rule = _describe_detection(record.event, limit_s, monitor.cluster.seen_by(sid))
         params = {"sid": sid, "after": f"{after:.1f}", "rule": rule}
         lab.console.print(Text("noticed", params))
         if lab.console.summarizes:
@@ -45,12 +45,13 @@ def print_detections(lab: OpenLab, monitor: EventMonitor) -> None:
             return
 
 
-def _describe_detection(event: Any, sync_limit_s: float) -> Text:
+def _describe_detection(event: Any, sync_limit_s: float, cluster: ClusterState) -> Text:
     params: dict[str, object] = {"limit": f"{sync_limit_s:g}"}
     if isinstance(event, events.LeadershipLost):
         if event.why in _UNESTABLISHED:
             return Text("rule.unestablished", {"need": event.need})
-        params |= {"have": len(event.synced), "need": event.need}
+        need = event.need if cluster.quorum.is_plain else need_text(cluster.quorum)
+        params |= {"have": len(event.synced), "need": need}
         return text_or_literal(f"rule.{event.why}", event.why, params)
     params["peer"] = event.leader if isinstance(event, events.LeaderLost) else event.sid
     if isinstance(event, events.LearnerLost) and event.why == "silent":
@@ -100,6 +101,9 @@ def print_sides(lab: OpenLab, cluster: ClusterState) -> None:
             "epoch": leader.epoch if leader else 0,
         }
         state = Text("side.leads" if leader else "side.mute", params)
+        quorum = cluster.quorum.during(peer.proposal for peer in peers)
+        if not (leader or quorum.is_plain):
+            state = Text("side.mute.by-rule", {**params, "need": need_text(quorum)})
         key = "side.first" if part == parts[0] else "side.other"
         lab.console.print(Text(key, {"state": state}))
 
@@ -119,6 +123,8 @@ def print_outcome(
         _print_lost_writes(lab)  # with a planted bug, the simulation's monitor does
     before = verdict(monitor.before)
     cluster = monitor.cluster
+    if not cluster.voter_count:
+        return  # there is no ensemble; the verdict names the standalone servers
     leader = cluster.leader()
     if cluster.odd:  # two leaders may have the same epoch
         leader = cluster.quorum_leader() or leader
@@ -126,6 +132,7 @@ def print_outcome(
     has_changed = leader is not None and previous != (leader.sid, leader.epoch)
     if not even_if_unchanged and not (has_changed and before.quorum):
         return
+    rule = cluster.changed_rule
     live_voters = [peer.sid for peer in cluster.alive() if peer.voter]
     params: dict[str, object] = {
         "old": before.leader,
@@ -133,10 +140,10 @@ def print_outcome(
         "old_epoch": before.epoch,
         "epoch": leader.epoch if leader else 0,
         "have": len(live_voters),
-        "need": cluster.effective_quorum_size,
+        "need": rule.need if rule else need_text(cluster.quorum),
         "voters": cluster.voter_count,
     }
-    if leader is None and (rule := cluster.changed_rule):
+    if leader is None and rule:
         outcome = "none.changed-rule"
         params["rule"] = rule_text(rule)
     elif leader is None:

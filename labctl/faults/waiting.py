@@ -29,6 +29,7 @@ from labctl.lab.monitor import EventMonitor
 from labctl.lab.open_lab import OpenLab
 from labctl.runtimes.exits import exception_hint
 from labctl.system import clock
+from labctl.system.revision import Departure
 
 SETTLE_TIMEOUT_S = 40.0  # initLimit is 20 s; a busy machine may need two tries
 CLOSE_GRACE_S = 1.5  # lets connections that were abandoned during a fault close
@@ -114,6 +115,8 @@ class _Wait:
 
     def _observe(self, cluster: ClusterState) -> None:
         self.cluster, self.verdict = cluster, None
+        if cluster.has_proposals:
+            Departure.COUNTS_PROPOSED.applies()
         blocked = blocked_links(cluster)
         has_sides = connected_groups(cluster, blocked) is not None
         self.is_partial = not (has_sides or self.goal.is_start)

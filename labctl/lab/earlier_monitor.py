@@ -8,7 +8,7 @@ from labctl.lab.status import NodeView
 from labctl.runtimes.base import UP
 from labctl.system import clock
 from labctl.system.revision import Departure
-from node.events import LearnerLost, LearnerSynced, Record, StateChanged
+from node.events import ConfigProposed, LearnerLost, LearnerSynced, Record, StateChanged
 
 
 def monitor_class() -> type[EventMonitor]:
@@ -22,7 +22,7 @@ def monitor_class() -> type[EventMonitor]:
 
 
 class EarlierMonitor(EventMonitor):
-    """Its state lacks the faults, and a leader's learners are ids, not nodes."""
+    """Its state lacks faults and proposed voters; learners are ids, not nodes."""
 
     def restate(self, cluster: ClusterState, views: Sequence[NodeView]) -> None:
         """Go on from the nodes' answers."""
@@ -38,6 +38,9 @@ class EarlierMonitor(EventMonitor):
         if isinstance(record.event, LearnerSynced | LearnerLost):
             after = advance(self.cluster._replace(server_ids={}), record)
             self.cluster = after._replace(server_ids=self.cluster.server_ids)
+        elif isinstance(record.event, ConfigProposed):
+            after = advance(self.cluster, record)
+            self.cluster = after._replace(peers=self.cluster.peers)
         else:
             super().apply(record)
 

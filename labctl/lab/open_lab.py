@@ -377,7 +377,7 @@ class OpenLab:
         """Say how many voters may fail; None unless a plain count decides that."""
         all_serving = all(view.serving for view in views if view.up)
         has_oracle = "oraclePath" in self.topology.settings
-        if not status.quorum or not all_serving or has_oracle or status.by.groups:
+        if not status.quorum or not all_serving or has_oracle or not status.by.is_plain:
             return None
         if status.faults or status.caveats or status.odd or not status.can_commit:
             return None
@@ -443,11 +443,11 @@ class OpenLab:
         is_puzzling = status.odd or isinstance(status.wait, Looping | Unexplained)
         if active and (status.faults or not is_puzzling):
             return Text("next.heal", {**params, "fault": active[-1].id})
-        if is_puzzling or (status.rule and not status.quorum):
+        if is_puzzling or not status.quorum:
             return Text("next.why", params)
-        if status.quorum and isinstance(self.runtime, Adopted):
+        if isinstance(self.runtime, Adopted):
             return Text("next.break.compose", params)
-        return Text("next.break" if status.quorum else "next.no-leader", params)
+        return Text("next.break", params)
 
 
 def _holds_later(effect: Effect) -> bool:

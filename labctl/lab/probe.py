@@ -10,6 +10,7 @@ import socket
 from typing import Any, NamedTuple
 
 from labctl.config.topology import Node
+from labctl.events.quorum import Proposal
 from labctl.events.verdict import Loss, count_uncommitted
 from labctl.lab.admin import LAB, QUERY_TIMEOUT_S, fetch_json
 from labctl.runtimes.admin_http import Exchange, over_tcp
@@ -50,6 +51,7 @@ class NodeAnswer(NamedTuple):
     config_version: int = 0  # of its members; 0: those of its file, or it does not say
     voters: tuple[int, ...] = ()
     progress: JoinProgress = JoinProgress()
+    proposal: Proposal = Proposal()
 
 
 def query_admin(node: Node, exchange: Exchange = over_tcp) -> NodeAnswer | None:
@@ -121,4 +123,8 @@ def _parse(document: dict[str, Any]) -> NodeAnswer:
         config_version=int(document.get("config_version") or 0),
         voters=tuple(document.get("voters", ())),
         progress=JoinProgress(**{name: progress[name] for name in known_fields}),
+        proposal=Proposal(
+            int(document.get("proposed_version") or 0),
+            tuple(document.get("proposed_voters", ())),
+        ),
     )

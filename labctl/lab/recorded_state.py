@@ -29,6 +29,7 @@ def recorded_answer(runtime: Runtime, sid: int) -> NodeAnswer | None:
         zxid=peer.log.last_committed,
         serving=peer.serving,
         progress=peer.progress,
+        proposal=peer.proposal,
         seq=own[-1].seq,
         vote=peer.ballots.vote.candidate if peer.ballots.vote else None,
     )

@@ -25,9 +25,9 @@ from labctl.events.lab_events import (
     syncs_allowed,
 )
 from labctl.events.node_ids import IdHolder, NodeIds
-from labctl.events.quorum import Quorum, most_common
+from labctl.events.quorum import Proposal, Quorum, most_common
 from labctl.events.states import FOLLOWING, LEADING, LOOKING, OBSERVING, STANDALONE
-from labctl.events.verdict import Server, Verdict, decide
+from labctl.events.verdict import Server, Verdict, binding_proposals, decide
 from labctl.i18n.text import Text
 from labctl.lab import probe
 from labctl.lab.admin import TIMEOUT_S, transport_of
@@ -65,6 +65,7 @@ class NodeView(NamedTuple):
     is_starting: bool = False  # it is down, and a running `up` is about to start it
     config: ServerConfig | None = None  # that it last started with, if that is known
     is_odd: bool = False  # it runs, and its files disagree with the others'
+    proposal: Proposal = Proposal()  # of other voters, and in force on no server yet
 
     @property
     def role(self) -> str:
@@ -112,7 +113,7 @@ def look(topology: Topology, runtime: Runtime) -> list[NodeView]:
         views = [_with_recorded_state(view, runtime) for view in views]
         views = [_with_recorded_progress(view, runtime) for view in views]
     if topology.dynamic and not Departure.ASKS_FOR_MEMBERS.is_withheld():
-        views = _with_reported_roles(views)
+        views = _with_proposals(_with_reported_roles(views))
     ledger = Ledger(runtime.folder)
     running = {view.node.sid for view in views if view.up}
     odd = odd_nodes({sid: config for sid, config in configs.items() if sid in running})
@@ -243,6 +244,19 @@ def _with_reported_roles(views: list[NodeView]) -> list[NodeView]:
     return updated
 
 
+def _with_proposals(views: list[NodeView]) -> list[NodeView]:
+    """Mark the servers that know of a reconfig in flight."""
+    in_force = max((v.answer.config_version for v in views if v.answer), default=0)
+    voters = shared_quorum(views).voters
+    updated = []
+    for view in views:
+        proposal = view.answer.proposal if view.answer else Proposal()
+        is_pending = proposal.version > in_force and proposal.voters != voters
+        counts = is_pending and Departure.COUNTS_PROPOSED.applies()
+        updated.append(view._replace(proposal=proposal) if counts else view)
+    return updated
+
+
 def _with_recorded_progress(view: NodeView, runtime: Runtime) -> NodeView:
     """Find in its events how a server that only answers `srvr` fails to join."""
     if view.answer is None or view.answer.lab or view.answer.serving:
@@ -332,7 +346,9 @@ def verdict(
 ) -> Verdict:
     """Return the verdict on the ensemble, from what its nodes report."""
     faults = faults_in_force(views).values()
-    return decide(map(_as_server, views), shared_quorum(views), faults, rule)
+    servers = [_as_server(view) for view in views]
+    quorum = shared_quorum(views).during(binding_proposals(servers))
+    return decide(servers, quorum, faults, rule)
 
 
 def faults_in_force(views: Sequence[NodeView]) -> dict[str, FaultSet]:
@@ -353,6 +369,7 @@ def _as_server(view: NodeView) -> Server:
         quorum=view.quorum,
         abstains=view.role != PARTICIPANT,
         is_odd=view.is_odd,
+        proposal=view.proposal,
         election_file=view.node.election_file,
         sync_limit_s=view.sync_limit_s,
     )

@@ -1,9 +1,10 @@
-"""Describe a vote count, as a simple majority or by groups and weights."""
+"""Describe a vote count, as a simple majority, by groups, or by two lists."""
 
 from collections.abc import Collection
 from typing import TypeVar
 
 from labctl.events.cluster_state import ClusterState
+from labctl.events.quorum import Quorum, need_text
 from labctl.i18n.text import Text
 from node import events
 
@@ -15,7 +16,9 @@ class FollowerCount(Text):
 
 
 def count_text(cluster: ClusterState, count_text: T, sids: Collection[int]) -> T | Text:
-    """Return `count_text`, or the count by groups if the ensemble has groups."""
+    """Return `count_text`, unless groups or a reconfig in flight change the count."""
+    if cluster.quorum.proposed:
+        return _joint_count(cluster, sids)
     groups = cluster.quorum.groups
     if groups is None:
         return count_text
@@ -28,6 +31,20 @@ def count_text(cluster: ClusterState, count_text: T, sids: Collection[int]) -> T
         "groups": len(groups.weighted_groups),
     }
     return Text("counted.groups" if won_groups else "counted.no-group", params)
+
+
+def _joint_count(cluster: ClusterState, sids: Collection[int]) -> Text:
+    quorum = cluster.quorum
+    ids = {*map(cluster.server_id, sids)}
+    params = {
+        "have": len(ids.intersection(quorum.voters)),
+        "voters": len(quorum.voters),
+        "need": need_text(quorum._replace(proposed=())),
+        "new_have": len(ids.intersection(quorum.proposed)),
+        "proposed": quorum.proposed,
+        "new_need": Quorum(quorum.proposed).need,
+    }
+    return Text("counted.joint", params)
 
 
 def vote_count(event: events.ElectionDecided | events.QuorumAgreed) -> Text:

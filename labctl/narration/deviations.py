@@ -69,4 +69,4 @@ def _wrong_quorum_size(cluster: ClusterState, need: int, voters: int) -> Text | 
 
 def _is_simple_majority(cluster: ClusterState) -> bool:
     """Return whether a quorum is a simple majority of one known set of voters."""
-    return cluster.quorum.groups is None and not cluster.reconfiguring
+    return cluster.quorum.is_plain and not cluster.reconfiguring

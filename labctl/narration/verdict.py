@@ -2,7 +2,7 @@
 
 from functools import reduce
 
-from labctl.events.quorum import rule_text
+from labctl.events.quorum import need_text, rule_text
 from labctl.events.verdict import (
     Caveat,
     Looping,
@@ -28,20 +28,24 @@ def verdict_lines(verdict: Verdict, start: Text | None = None) -> list[Text]:
 
 def headline(verdict: Verdict) -> Text:
     """Say in one line whether there is a quorum, and how many voters serve."""
+    if not verdict.voters:
+        return Text("verdict.no-voters")
     params = _counts(verdict) | {
-        "have": len(verdict.backers),
+        "have": _current(verdict, verdict.backers),
         "down": verdict.stopped,
         "short": len(verdict.repair.start),
     }
     key = "verdict.no"
     if needs_only_starts(verdict):
         key = "verdict.start.one" if len(verdict.stopped) == 1 else "verdict.start"
+        if not verdict.by.is_plain:  # not any of the stopped voters will do
+            key, params["down"] = "verdict.start.one", verdict.repair.start
     if verdict.is_stalled:
         key = "verdict.stalled"
     elif verdict.quorum and verdict.can_commit:
         key = "verdict.yes"
         if not verdict.rule:  # else another leader may be committing
-            params["have"] = len(verdict.in_contact)
+            params["have"] = _current(verdict, verdict.in_contact)
     elif verdict.rule:
         key = "verdict.no.changed-rule"
         if needs_only_starts(verdict):
@@ -54,7 +58,7 @@ def headline(verdict: Verdict) -> Text:
 
 def explanation(verdict: Verdict) -> Text:
     """Return the headline of `why`, which counts the voters that run."""
-    if verdict.is_stalled:
+    if verdict.is_stalled or not verdict.voters:
         return headline(verdict)
     if verdict.quorum and verdict.can_commit:
         key = "why.quorum.changed-rule" if verdict.rule else "why.quorum"
@@ -62,7 +66,7 @@ def explanation(verdict: Verdict) -> Text:
         key = "why.no-quorum.changed-rule"
     else:
         key = "why.no-leader" if verdict.enough_running else "why.no-quorum"
-    params = _counts(verdict) | {"have": len(verdict.running)}
+    params = _counts(verdict) | {"have": _current(verdict, verdict.running)}
     return _with_rivals(verdict, Text(key, params))
 
 
@@ -75,6 +79,9 @@ def wait_text(verdict: Verdict) -> Text | None:
     """Say what the servers wait for, and what faults do to a write, if anything."""
     findings = [*verdict.caveats, *([verdict.wait] if verdict.wait else [])]
     texts = [_finding_text(finding, verdict) for finding in findings]
+    if proposed := verdict.by.proposed:
+        params = {"voters": verdict.voters, "proposed": proposed}
+        texts.append(Text("waiting.reconfig", params))
     return reduce(_joined, texts) if texts else None
 
 
@@ -180,10 +187,16 @@ def _argument(sids: tuple[int, ...]) -> str:
     return ",".join(map(str, sids))
 
 
+def _current(verdict: Verdict, sids: tuple[int, ...]) -> int:
+    """Count these voters, without those that a reconfig has only proposed."""
+    newcomers = {*verdict.by.proposed} - {*verdict.voters}
+    return len({*sids} - newcomers)
+
+
 def _counts(verdict: Verdict) -> dict[str, object]:
     return {
         "voters": len(verdict.voters),
-        "need": verdict.need,
+        "need": need_text(verdict.by),
         "leader": verdict.leader,
         "epoch": verdict.epoch,
         "rule": rule_text(verdict.rule) if verdict.rule else "",

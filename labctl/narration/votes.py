@@ -85,7 +85,7 @@ class VoteMatrix(Result):
                     if problem
                     else tally_text
                 )
-                if cluster.quorum.groups:
+                if not cluster.quorum.is_plain:
                     console.print(count_text(cluster, tally_text, decision.votes))
 
     def document(self, console: Console) -> Json:

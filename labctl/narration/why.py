@@ -6,7 +6,7 @@ from typing import NamedTuple
 from labctl.console.glyphs import state_label
 from labctl.console.line import STORY, Line
 from labctl.events.ballots import Ballot
-from labctl.events.cluster_state import ClusterState, NodeState
+from labctl.events.cluster_state import ClusterState, NodeState, with_voter_count
 from labctl.events.lab_events import FaultSet, NodeEnded, NodePaused, reporter_of
 from labctl.events.participants import participants
 from labctl.events.states import FOLLOWING, LEADING, LOOKING, STANDALONE
@@ -134,7 +134,7 @@ def _is_ordinary_election(cluster: ClusterState, record: Record) -> bool:
         isinstance(event, events.ElectionDecided)
         and event.how == "vote"
         and len(event.votes) >= event.need
-        and cluster.quorum.groups is None
+        and cluster.quorum.is_plain
         and not deviation(cluster, record.node, event)
     )
 
@@ -188,6 +188,7 @@ def explain_event(timeline: Timeline, number: int, sid: int | None = None) -> Re
     """Explain why the event with this number happened."""
     record = timeline.record(number)
     cluster = timeline.at(number).seen_by(record.node)
+    record = with_voter_count(cluster, record)
     subject_sid = reporter_of(record) if sid is None else sid
     event = record.event
     line = timeline.line(number)

@@ -166,6 +166,8 @@ def _check_reconfig_enabled(lab: OpenLab) -> None:
 def _check_quorum(views: Sequence[NodeView]) -> None:
     """Refuse right away if there is no quorum to agree on a change."""
     status = verdict(views)
+    if not status.quorum and status.by.proposed:
+        raise LabError.of("members.in-flight", ASKED_FALSE, proposed=status.by.proposed)
     if not status.quorum:
         need, voters = status.need, len(status.voters)
         raise LabError.of("members.no-quorum", ASKED_FALSE, need=need, voters=voters)

@@ -10,7 +10,12 @@ from typing import Any, Self, TypeVar
 
 from labctl.console.line import Line
 from labctl.events.causes import CauseTracker
-from labctl.events.cluster_state import ClusterState, advance, with_nodes
+from labctl.events.cluster_state import (
+    ClusterState,
+    advance,
+    with_nodes,
+    with_voter_count,
+)
 from labctl.events.topics import topic_of
 from labctl.i18n.text import translations
 from labctl.narration.narrator.narrate import narrate
@@ -76,7 +81,7 @@ class Entries:
         self.number += 1
         if self.number == 1:
             self.began_ms = record.at_ms
-        record = with_nodes(self.state, record)
+        record = with_voter_count(self.state, with_nodes(self.state, record))
         line = narrate(self.state, record)
         before = self.state
         self.state = advance(before, record)

@@ -213,6 +213,7 @@ class View:
         node = self.node
         peer = node.peer
         vote, groups = peer.election.vote, node.config.groups
+        newest = peer.election.membership.last_seen
         return {
             "lab": node.events.lab,
             "node": node.config.my_id,
@@ -242,6 +243,8 @@ class View:
             "groups": groups.text if groups else "",
             "config_version": node.config.version,
             "voters": sorted(node.config.voters),
+            "proposed_version": newest.version,
+            "proposed_voters": sorted(newest.quorum.voters),
             "progress": node.events.progress._asdict(),
         }
 

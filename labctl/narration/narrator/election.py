@@ -3,6 +3,7 @@
 from labctl.events.ballots import NO_VOTE, reason_for
 from labctl.events.cluster_state import ClusterState
 from labctl.events.node_ids import named_id
+from labctl.events.quorum import need_text
 from labctl.events.states import LEADING, OBSERVING
 from labctl.i18n.text import Text, text_or_literal
 from labctl.narration.counting import count_text, vote_count
@@ -35,6 +36,9 @@ def _narrate_election_started(
     if cluster.changed_rule:
         reason_key = "ElectionStarted.changed-rule"
         return story("ElectionStarted", reason_key, majority=cluster.need, **quorum)
+    if not cluster.quorum.is_plain:
+        need = need_text(cluster.quorum)
+        return story("ElectionStarted", "ElectionStarted.by-rule", need=need)
     return story("ElectionStarted", "ElectionStarted.self", **quorum)
 
 

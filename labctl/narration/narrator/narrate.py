@@ -6,7 +6,12 @@ Every event that a node or the lab can publish has an entry; a test counts them.
 from typing import Any
 
 from labctl.console.line import Line
-from labctl.events.cluster_state import ClusterState, with_epoch, with_nodes
+from labctl.events.cluster_state import (
+    ClusterState,
+    with_epoch,
+    with_nodes,
+    with_voter_count,
+)
 from labctl.events.lab_events import ClientDid
 from labctl.i18n.text import Text, text_or_literal
 from labctl.narration.narrator import (
@@ -60,6 +65,7 @@ def narrate(cluster: ClusterState, record: events.Record) -> Line | None:
     is_lab_event = type(record.event) in lab.NARRATORS
     if narrator is None or not (is_lab_event or record.node in cluster.peers):
         return None
+    record = with_voter_count(cluster, record)
     event = with_epoch(cluster, with_nodes(cluster, record)).event
     if not is_lab_event and cluster.peers[record.node].is_standalone:
         if type(event) in _ENSEMBLE_EVENTS:

@@ -1,7 +1,7 @@
 """Narrates Zab: discovery, synchronization, broadcast, and how an epoch ends."""
 
 from labctl.events.cluster_state import ClusterState
-from labctl.events.states import FOLLOWING
+from labctl.events.states import FOLLOWING, OBSERVING
 from labctl.i18n.text import Text, text_or_literal
 from labctl.narration.counting import FollowerCount, count_text
 from labctl.narration.deviations import deviation, with_deviation
@@ -161,6 +161,8 @@ def _learner_lost(
     key = "LearnerLost.enough" if event.have >= event.need else "LearnerLost.few"
     why = FollowerCount(key, {**event._asdict(), **params})
     rest = {sid, *cluster.peers[sid].learners} - {event.sid}
+    if cluster.quorum.proposed:  # an observer acknowledges no proposal
+        rest -= {p.sid for p in cluster.peers.values() if p.state == OBSERVING}
     return turning("LearnerLost", count_text(cluster, why, sorted(rest)), **params)
 
 
@@ -171,7 +173,10 @@ def _narrate_leadership_lost(
         count_params = _describe_count(event.synced, cluster.voter_count, event.need)
         return turning("LeadershipLost", with_deviation(cluster, count_params, problem))
     count = {"have": len(event.synced), "voters": cluster.voter_count}
-    return turning("LeadershipLost", "LeadershipLost.{why}", **count)
+    reason: str | Text = "LeadershipLost.{why}"
+    if event.why == "no-quorum":
+        reason = count_text(cluster, reason, event.synced)
+    return turning("LeadershipLost", reason, **count)
 
 
 def _role_text(event: events.LearnerSynced | events.LearnerLost) -> Text:

@@ -84,6 +84,16 @@ def write_hangs(lab, _said):
         assert not lab.write(sid) or _epochs(lab).items() - before.items()
 
 
+@check("waiting.reconfig")
+def write_needs_both_majorities(lab, said):
+    running = lab.nodes(up=True) - lab.nodes(state="PAUSED")
+    lists = nodes_in(said["voters"]), nodes_in(said["proposed"])
+    if any(2 * len(voters & running) <= len(voters) for voters in lists):
+        for sid in lab.nodes(state="LEADING"):
+            assert not lab.write(sid)
+        assert not find("waiting.Unexplained", said.string)
+
+
 @check("waiting.Standalone", "waiting.SecondEnsemble")
 def write_stays_apart(lab, said):
     apart = nodes_in(said["servers"])
@@ -104,7 +114,7 @@ def leader_steps_down(lab, said):
 
 def _expect_new_roles(lab, sids, limit_s):
     before = _epochs(lab)
-    lab.run(f"wait {limit_s + _TICKS_S:g}s")
+    assert lab.run(f"wait {limit_s + _TICKS_S:g}s")[0] == 0
     assert not sids & {sid for sid, _ in before.items() & _epochs(lab).items()}
 
 

@@ -7,6 +7,7 @@ from unittest.mock import patch
 
 import pytest
 
+from labctl.config.topology import PATIENT_SETTINGS
 from labctl.events import verdict
 from labctl.i18n.text import CATALOG, Text
 from labctl.lab.open_lab import OpenLab
@@ -104,7 +105,7 @@ def test_every_promise_wait_and_repair_in_the_catalog_is_carried_out():
     assert forecasts - checked == {*OF_THE_PRESENT, *WHERE_TO_LOOK}, (
         "give the sentence a check in forecasts.py or repairs.py"
     )
-    situations = " ".join([*SITUATIONS, *NEWER_EPOCHS, ON_DOCKER]).split()
+    situations = " ".join([*SITUATIONS, *NEWER_EPOCHS, IN_FLIGHT, ON_DOCKER]).split()
     assert checked == set(situations), "add the steps that bring the sentence about"
 
 
@@ -112,6 +113,29 @@ def test_every_promise_wait_and_repair_in_the_catalog_is_carried_out():
 @pytest.mark.parametrize("keys", SITUATIONS, ids=lambda keys: keys.split()[0])
 def test_sentence_comes_true(keys):
     assert search.carry_out(["up", *SITUATIONS[keys]]) >= set(keys.split())
+
+
+IN_FLIGHT = "waiting.reconfig"
+DEMOTION = ["up --dynamic --patient", "pause 1; reconfig 3=observer"]
+PROMOTION = ["up --dynamic --patient --observers 1", "pause 3,4; reconfig 4=voter"]
+
+
+@pytest.mark.slow
+@pytest.mark.full(in_system=["demotion", "promotion"])
+@pytest.mark.parametrize(
+    "lines",
+    [
+        pytest.param([*DEMOTION, "kill 1"], id="demotion"),
+        pytest.param([*PROMOTION, "resume 4"], id="promotion"),
+        pytest.param([*DEMOTION, "kill 1,3"], id="one-will-do"),
+        pytest.param([*DEMOTION, "kill 2", "resume 1"], id="leader-lost"),
+        pytest.param([*PROMOTION, "kill 3,4", "start 4"], id="observer-counts"),
+        pytest.param([*PROMOTION, "resume 4", "kill 3"], id="new-epoch"),
+    ],
+)
+def test_forecasts_hold_while_a_reconfig_is_in_flight(lines):
+    with patch.dict(PATIENT_SETTINGS, syncLimit="40"):  # short enough to wait out
+        assert IN_FLIGHT in search.carry_out(lines)
 
 
 # n1 accepts an epoch, and the others then lose their disks.

@@ -1,0 +1,61 @@
+"""A count names the whole rule where a number of voters does not decide."""
+
+import pytest
+
+from labctl.events.cluster_state import advance, initial_state
+from labctl.i18n.text import ENGLISH, text
+from labctl.narration.narrator.narrate import narrate
+from node.events import ConfigActivated, ElectionDecided, Record
+from tests.labctl.forecasts.search import simulated_lab
+from tests.support import config_edits as edits
+
+pytestmark = pytest.mark.slow
+
+
+def test_outage_in_a_reconfig_names_the_proposed_voters():
+    with simulated_lab() as lab:
+        for line in ("up --dynamic --patient", "pause 1", "reconfig 3=observer"):
+            lab.run(line)
+        for line in ("kill 1", "why"):
+            _, output = lab.run(line)
+            assert "quorum: no" in output
+            assert "need 2, and 2 of the proposed voters n1, n2" in output
+            assert "1 of the proposed voters n1, n2, need 2" in output
+            assert "only 2 of 3" not in output
+        assert "an earlier reconfig" in lab.run("reconfig 3=observer")[1]
+        lab.run("start 1")
+        assert "in flight" not in lab.describe()
+
+
+def test_java_votes_are_counted_among_the_reconfigured_voters():
+    config = ConfigActivated(9, (1, 2, 3, 4), (), (1, 2, 3), need=3, old_need=2)
+    activation = Record("3.1", "lab", 3, "boot", 1, 0.0, (), "leader.py:1", config)
+    cluster = advance(initial_state((1, 2, 3), (4,)), activation)
+    won = ElectionDecided("LEADING", 1, 4, 9, 1, (1, 3, 4), 2, 3, "vote", 200)
+    decision = activation._replace(node=4, src="QuorumPeer.java", event=won)
+    reason = text(narrate(cluster, decision).why, ENGLISH)
+    assert reason.startswith("3 of 4 votes: n1, n3, n4; need 3")
+
+
+def test_weights_are_not_put_as_a_number_of_voters():
+    with simulated_lab() as lab:
+        lab.run("up")
+        for sid in edits.SIDS:
+            edits.append(lab.folder, sid, "group.1=1:2:3", "weight.1=3")
+        lab.run("restart all")
+        output = lab.run("kill 1")[1] + lab.describe()
+        assert "2 of 3 voters up, need a majority by groups and weights" in output
+        assert "need 1" not in output
+        assert "needs 1" not in output
+        assert "· n1 must start" in lab.run("kill 2")[1]
+
+
+def test_standalone_servers_have_no_voters_to_count_and_no_fault_to_heal():
+    with simulated_lab() as lab:
+        lab.run("up")
+        for sid in edits.SIDS:
+            edits.replace(lab.folder, sid, r"(^server\..*\n)+", "")
+        output = lab.run("restart all")[1] + lab.describe()
+        assert "Standalone: n1, n2, n3" in output
+        assert "0 of 0" not in output
+        assert "labctl heal" not in output
