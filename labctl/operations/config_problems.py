@@ -2,8 +2,9 @@
 
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
+from pathlib import Path
 
-from labctl.config.capabilities import Containers, Provisioning, has
+from labctl.config.capabilities import Containers, LocalServers, Provisioning, has
 from labctl.config.fault_ledger import Ledger
 from labctl.config.lab_configs import config_bytes, config_text, is_utf16
 from labctl.config.server_files import ServerFiles, settings_in
@@ -66,22 +67,27 @@ def _keeps_files_in_containers(lab: OpenLab) -> bool:
 
 
 def unread_edits(lab: OpenLab, running: Sequence[int]) -> Iterator[Text]:
-    """Name the servers that would run with another zoo.cfg after a restart."""
+    """Name the servers that would read another zoo.cfg or myid at a restart."""
     for sid in running:
-        path = lab.runtime.node_folder(sid) / "zoo.cfg"
-        start = last_start(path.parent)
-        if (
-            start is None
-            or lab.topology.dynamic
-            or start.files.editable_path != str(path)
-        ):
-            continue
-        with suppress(LabError, OSError):  # the restart will say what is wrong with it
-            text = config_text(path)
-            if is_utf16(config_bytes(path)):
-                yield Text("edit.utf-16", {"path": path})
-            elif text and text.splitlines() != start.files.configs[0].text.splitlines():
-                yield Text("edit.unapplied", {"sid": sid, "path": path})
+        for path, started in _started_texts(lab, sid):
+            with suppress(LabError, OSError):  # the restart will say what is wrong
+                lines = config_text(path).splitlines()
+                if is_utf16(config_bytes(path)):
+                    yield Text("edit.utf-16", {"path": path})
+                elif lines and lines != started.splitlines():
+                    yield Text("edit.unapplied", {"sid": sid, "path": path})
+
+
+def _started_texts(lab: OpenLab, sid: int) -> Iterator[tuple[Path, str]]:
+    """Yield a node's editable files on this machine, with their text at its start."""
+    folder = lab.runtime.node_folder(sid)
+    start = last_start(folder)
+    if start is None or start.files.editable_path != str(folder / "zoo.cfg"):
+        return
+    if not lab.topology.dynamic:  # else the server rewrites the file itself
+        yield folder / "zoo.cfg", start.files.configs[0].text
+    if has(lab.topology.runtime, LocalServers):
+        yield folder / start.files.myid.path, start.files.myid.text
 
 
 def problems_of(lab: OpenLab, sids: Sequence[int]) -> Iterator[Text]:

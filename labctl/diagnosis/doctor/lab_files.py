@@ -17,6 +17,7 @@ from labctl.config.topology import Topology
 from labctl.diagnosis.doctor.checks.ensemble import check_ensemble, compare_configs
 from labctl.diagnosis.doctor.finding import FIX, JAVA_ONLY, Finding
 from labctl.diagnosis.doctor.forms import zoo_cfg
+from labctl.diagnosis.doctor.lab_ports import blame_edited_member, ports_of_others
 from labctl.diagnosis.doctor.located import Located
 from labctl.diagnosis.doctor.model import Config, IdSource, Server
 from labctl.i18n.text import CATALOG, Text
@@ -52,7 +53,8 @@ def file_problems(
         """Of two servers that clash, the doctor blames the later one."""
         return configs[sid].server_id != sid, starts[sid].at_ms
 
-    checked = check_ensemble([servers[sid] for sid in sorted(servers, key=doubt)])
+    ensemble = [servers[sid] for sid in sorted(servers, key=doubt)]
+    checked = check_ensemble(ensemble, ports_of_others(topology, folder, servers))
     findings = _causes([finding for finding in checked if _matters(finding)])
     if has(topology.runtime, LocalServers):  # there, any other host is the mistake
         findings = [finding for finding in findings if finding.key != "loopback"]
@@ -76,12 +78,25 @@ def file_problems(
             )
     if strangers := _strangers(topology, folder, configs.values()):
         yield Text("files.strangers", {"keys": tuple(f"server.{n}" for n in strangers)})
-    for finding in findings:
+    static = [servers[sid] for sid in configs if not configs[sid].is_dynamic]
+    for finding in _at_edited_lines(findings, static, folder):
         # The lab knows the right names and paths only of servers that it has made.
         if f"files.{finding.key}" in CATALOG and not has(topology.runtime, Adopted):
             yield _in_lab_words(finding, folder)
         else:
             yield from _finding_lines(finding, lang)
+
+
+def _at_edited_lines(
+    findings: Iterable[Finding], servers: Iterable[Server], folder: Path
+) -> Iterator[Finding]:
+    by_name = {server.name: server for server in servers}
+    for finding in findings:
+        if server := by_name.get(_node_of(finding.where)):
+            first_start = read_starts(folder / server.name)[0]
+            yield blame_edited_member(finding, server, first_start.files)
+        else:
+            yield finding
 
 
 def _repair(

@@ -2,7 +2,7 @@
 
 import re
 import unicodedata
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from itertools import chain, count
 
 from labctl.diagnosis.doctor.finding import Finding
@@ -23,10 +23,10 @@ _HOST = re.compile(r"\W*?(?:\w+://)?(\[[^\]]*\]|\w[\w.-]*)")
 class Suggestions:
     """Completes findings with values that no file and no other repair uses."""
 
-    def __init__(self, ensemble: Sequence[Server]) -> None:
+    def __init__(self, ensemble: Sequence[Server], reserved: Iterable[int]) -> None:
         self._configs = [server.config for server in ensemble]
         values = (item.value for config in self._configs for item in config.settings)
-        self._taken = {_ADMIN_PORT, *_numbers(" ".join(values))}
+        self._taken = {_ADMIN_PORT, *reserved, *numbers_in(" ".join(values))}
         self._chosen: dict[object, int] = {}
 
     def complete(self, finding: Finding, server: Server) -> Finding:
@@ -89,7 +89,7 @@ class Suggestions:
             host, rest = "HOST", address
         client_ports = {_CLIENT_PORT, *self._client_ports()}
         given = [
-            n for n in _numbers(rest) if n in _USER_PORTS and n not in client_ports
+            n for n in numbers_in(rest) if n in _USER_PORTS and n not in client_ports
         ]
         lines = [member.line for member in server.config.members.values()]
         usual = (lines[0].quorum_port, lines[0].election_port) if lines else _PEER_PORTS
@@ -105,5 +105,6 @@ class Suggestions:
         return with_client if client_part and parse_server(with_client) else line
 
 
-def _numbers(text: str) -> list[int]:
+def numbers_in(text: str) -> list[int]:
+    """Return the numbers in a text that could be ports."""
     return [int(number) for number in re.findall(r"\b[0-9]{1,5}\b", text)]

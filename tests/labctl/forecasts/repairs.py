@@ -77,8 +77,18 @@ def write_host_names(lab, said):
     return lab.run("restart all")[1]
 
 
+def restore_line(lab, line):
+    paths = sorted(lab.folder.glob("n*/zoo.cfg"))
+    changed = [path for path in paths if line not in path.read_text().splitlines()]
+    for path in changed:
+        set_line(path, *line.split("=", 1))
+    return "".join(lab.run(f"restart {path.parent.name}")[1] for path in changed)
+
+
 @repair("files.finding")
 def apply_suggested_setting(lab, said):
+    if advice := find("doctor.restore-line", said.string):
+        return restore_line(lab, advice["line"])
     suggestion = _SETTING.search(said.string)
     assert suggestion, f"no line to write: {said[0]}"
     node, key, value = suggestion.groups()

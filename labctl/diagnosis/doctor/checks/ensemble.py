@@ -36,10 +36,12 @@ _IMAGE_KEYS = """
 _MISSING_KEYS = {"no-client-port": "clientPort", "no-data-dir": "dataDir"}
 
 
-def check_ensemble(ensemble: Sequence[Server]) -> list[Finding]:
+def check_ensemble(
+    ensemble: Sequence[Server], reserved_ports: Iterable[int] = ()
+) -> list[Finding]:
     """Return everything that is wrong with these servers, alone and together."""
     findings: dict[tuple[str, ...], Finding] = {}
-    suggestions = Suggestions(ensemble)
+    suggestions = Suggestions(ensemble, reserved_ports)
 
     def collect(server: Server, new_findings: Iterable[Finding]) -> None:
         for finding in new_findings:
