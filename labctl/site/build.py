@@ -81,12 +81,17 @@ def bundle(runtime: Path | None, exercises: Path | None, console: Console) -> by
         is_compiled = nodejs.precompile(app, list(_libraries()))
         if not is_compiled:
             console.remark(Text("site.uncompiled"))
-        paths = sorted(path for path in app.rglob("*") if path.is_file())
+        paths = sorted(filter(Path.is_file, app.rglob("*")), key=_bundle_order)
         files = {path.relative_to(app).as_posix(): path.read_bytes() for path in paths}
         if is_compiled:
             nodejs.try_command(app)
     index = json.dumps([(name, len(content)) for name, content in files.items()])
-    return gzip.compress(b"".join((index.encode(), b"\n", *files.values())), 6, mtime=0)
+    return gzip.compress(b"".join((index.encode(), b"\n", *files.values())), 8, mtime=0)
+
+
+def _bundle_order(path: Path) -> str:
+    """Put bytecode next to its source, so that gzip stores their shared text once."""
+    return path.as_posix().replace("/__pycache__/", "/")
 
 
 def site_files(bundle_bytes: bytes, contents: Contents, lang: str) -> dict[str, bytes]:
