@@ -97,7 +97,7 @@ def test_a_failover_and_a_compose_stop_are_narrated(form, project, cli, image):
     assert project.run("exec", "-T", "beta", "cat", path) in cli.ok(
         "config", "7", "--no-comments"
     )
-    assert re.search(rf"# {container}:\S+/myid\n7 ", config)
+    assert re.search(rf"# {container}:\S+/myid\n#.*\n7\n", config)
     leader = status["leader"]
     mode = project.run("exec", "-T", NAMES[leader], "zkServer.sh", "status")
     assert mode.strip() == "Mode: leader"

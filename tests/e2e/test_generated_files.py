@@ -40,7 +40,7 @@ def test_rows_and_files_are_those_of_the_containers(cli):
     assert "has been edited" in cli.ok("config", "3")
     assert "has been edited" not in explained
     cli.ok("restart", "3")
-    assert "\nn3: snapCount=500 " in cli.ok("config")
+    assert "\nn3: snapCount=500\n" in cli.ok("config")
 
 
 def test_status_does_not_blame_the_ports_of_a_container_that_waits_its_turn(
