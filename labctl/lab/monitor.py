@@ -200,6 +200,10 @@ class EventMonitor:
 
     def ends_within(self, faults: Collection[str], seconds: float) -> bool:
         """Return whether a pause, or one of these faults, ends by itself so soon."""
+        for sid, pause in self.pauses.items():
+            is_healed = pause not in self.entries and not pause.has_expired
+            if is_healed and sid in self.expected and self.cluster.peers[sid].paused:
+                return True  # another command is about to resume the node
         relevant = (e for e in self.entries if e.paused or e.id in faults)
         return any((entry.left_ms or inf) <= seconds * 1000 for entry in relevant)
 
