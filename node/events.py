@@ -19,7 +19,7 @@ from collections.abc import Mapping
 from types import MappingProxyType
 from typing import Any, NamedTuple
 
-from node import fault_events, login_events, service_events
+from node import fault_events, login_events, members, service_events
 
 SCHEMA_VERSION = 2
 BY_CODE = "code"  # as a reason: a student's election did it
@@ -698,3 +698,43 @@ def _upgrade_version_1(document: dict[str, Any]) -> dict[str, Any]:
     name, fields = OLD_NAMES.get(document["event"], (document["event"], {}))
     renamed_fields = {fields.get(key, key): value for key, value in document.items()}
     return {**renamed_fields, "event": name, "v": SCHEMA_VERSION}
+
+
+def advance_progress(
+    progress: members.JoinProgress, record: Record
+) -> members.JoinProgress:
+    """Return a server's progress after one of its events."""
+    at_ms = record.at_ms
+    match record.event:
+        case ElectionStarted():
+            return progress._replace(is_established=False, voted_ms=at_ms, resend_ms=0)
+        case NotificationTimedOut(next_ms=next_ms):
+            return progress._replace(voted_ms=at_ms, resend_ms=next_ms)
+        case ServingClients():
+            return progress._replace(is_established=True, failures=0, changed_ms=at_ms)
+        case LeaderLost(leader=leader, why=why):
+            return _after_role(progress, at_ms, leader, why)
+        case LeadershipLost(why=why):
+            return _after_role(progress, at_ms, None, why)
+        case PortUnavailable(port_of="quorum"):
+            return _after_role(progress, at_ms, None, "no-quorum-port")
+        case fault_events.SteppingChanged(on=is_on):
+            return progress._replace(is_stepping=is_on)
+        case (
+            Recovered()
+            | fault_events.LinkFaultCleared()
+            | fault_events.NodeFaultCleared(action="fsync-delay")
+        ):
+            return progress._replace(changed_ms=at_ms)
+        case _:
+            return progress
+
+
+def _after_role(
+    progress: members.JoinProgress, at_ms: float, leader: int | None, why: str
+) -> members.JoinProgress:
+    if progress.is_established:
+        return progress
+    return progress._replace(
+        failures=progress.failures + 1, failed_ms=at_ms, failed_under=leader, why=why
+    )

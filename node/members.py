@@ -217,3 +217,18 @@ def _split_host(text: str) -> list[str] | None:
     if not bracket or "[" in host or not rest.startswith(":"):
         return None
     return [host, *rest[1:].split(":")]
+
+
+class JoinProgress(NamedTuple):
+    """The evidence on whether a server that does not serve is about to."""
+
+    is_established: bool = False  # it has served since its last election
+    failures: int = 0  # roles in a row that ended before it served
+    failed_ms: float = 0.0
+    failed_under: int | None = None  # the leader's id at that time; None: its own
+    why: str = ""  # of the last failure
+    voted_ms: float = 0.0  # when it last sent its vote to all; 0: unknown
+    resend_ms: int = 0  # its wait for an answer; 0: none has timed out yet
+    # When it last gave others a new chance: it started, served, or lost a fault.
+    changed_ms: float = 0.0
+    is_stepping: bool = False

@@ -33,9 +33,9 @@ from labctl.events.verdict import (
     links_of,
 )
 from node import events, fault_events, service_events
+from node.events import advance_progress
 from node.groups import Groups, parse_groups
-from node.join_progress import JoinProgress
-from node.join_tracking import advance_progress
+from node.members import JoinProgress
 
 _SERVING_EVENTS = (events.UpToDate, events.ServingClients)
 _HEALED_LINK_PATTERN = re.compile(r"(\d+)(->?)(\d+)")

@@ -19,7 +19,7 @@ from labctl.events.fault_kinds import Lose, Unplug
 from labctl.events.lab_events import FaultSet, QuorumRuleChanged, silent_host_of
 from labctl.events.quorum import Proposal, Quorum, most_common
 from labctl.events.states import FOLLOWING, LEADING, LOOKING, STANDALONE
-from node.join_progress import JoinProgress
+from node.members import JoinProgress
 from node.zxid import counter_of
 
 Link = tuple[int, int]  # sender, receiver

@@ -14,7 +14,7 @@ from labctl.events.quorum import Proposal
 from labctl.events.verdict import Loss, count_uncommitted
 from labctl.lab.admin import LAB, QUERY_TIMEOUT_S, fetch_json
 from labctl.runtimes.admin_http import Exchange, over_tcp
-from node.join_progress import JoinProgress
+from node.members import JoinProgress
 from node.zxid import counter_of, epoch_of
 
 _BODY_BYTES_MAX = 1 << 20

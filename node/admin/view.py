@@ -17,8 +17,8 @@ from node.broadcast.learner import Learner
 from node.clients.service import Service
 from node.clients.session import SessionTracker
 from node.config import Config
-from node.join_progress import JoinProgress
 from node.measures import Measures, Summary
+from node.members import JoinProgress
 from node.peer import Peer
 from node.server import Server
 from node.storage.disk import Disk

@@ -8,9 +8,15 @@ from pathlib import Path
 from typing import Any, TextIO
 
 from node.effects import EXTERNAL_CAUSE, Note
-from node.events import Record, TxnsCommitted, TxnsLogged, TxnsProposed, encode
-from node.join_progress import JoinProgress
-from node.join_tracking import advance_progress
+from node.events import (
+    Record,
+    TxnsCommitted,
+    TxnsLogged,
+    TxnsProposed,
+    advance_progress,
+    encode,
+)
+from node.members import JoinProgress
 
 # Written once per group commit: these are not flushed one by one.
 _FREQUENT_EVENTS = (TxnsProposed, TxnsLogged, TxnsCommitted)

@@ -24,7 +24,7 @@ from labctl.narration.verdict import repair_text, wait_text
 from labctl.pictures.entries import Entries
 from node.election.machine import RESEND_MAX_MS
 from node.events import LeaderLost, LearnerLost, Record, encode
-from node.join_progress import JoinProgress
+from node.members import JoinProgress
 from tests.support.seeds import fresh_seeds
 
 
