@@ -219,4 +219,4 @@ def test_utf16_file_is_shown_and_stops_no_server(lab_cli, name):
     assert f"{path} is saved as UTF-16" in refused.stderr
     status = lab_cli.ok("status")
     assert "3/3 voters" in status
-    assert (f"{path} is saved as UTF-16" in status) == (name == "zoo.cfg")
+    assert f"{path} is saved as UTF-16" in status
