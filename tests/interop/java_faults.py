@@ -21,6 +21,7 @@ from tools.harness.java import java, java_main
 CLIENT_PORT, QUORUM_PORT, ELECTION_PORT = 18581, 18588, 18589
 DATE_FORMAT_FLAG = "-Dorg.slf4j.simpleLogger.dateTimeFormat=yyyy-MM-dd HH:mm:ss,SSS"
 DIGEST_LOGIN_MODULE = "org.apache.zookeeper.server.auth.DigestLoginModule required"
+READER_ENDED = "Interrupting SendWorker"
 TIMEOUT_S = 120
 
 
@@ -110,7 +111,10 @@ def election_port_rejected(setup):
 def proxy_closes(setup):
     setup.listen_and_close("127.0.0.1", ELECTION_PORT)
     log = setup.server(2)
-    wait_for_log(log, "Interrupting SendWorker", 3)  # ends each broken connection
+    # A socket's reader logs no failure if its writer fails before the reader starts.
+    text = wait_for_log(log, "Connection broken", 3)
+    ended_before = text.rpartition("Connection broken")[0].count(READER_ENDED)
+    wait_for_log(log, READER_ENDED, ended_before + 1)
     return wait_for_log(log, "Notification time out", 3)
 
 
