@@ -9,11 +9,11 @@ import time
 import tracemalloc
 from collections.abc import Callable
 from random import Random
-from types import FrameType
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from tests.decoders.decoders import DECODERS, Decoder
 from tests.decoders.mutate import mutate
+from tests.support.effort import count_lines
 
 # Time only raises a suspicion, at what a fast machine needs for the steps allowed; the
 # steps are lines of Python.  What a loop in C does is bounded by the far limit.
@@ -25,9 +25,6 @@ MEMORY_CHECK_INTERVAL = 250  # tracemalloc costs a hundredfold
 # no length in the input is believed before it is checked.
 MEMORY_PER_BYTE = 100
 MEMORY_SLACK_BYTES = 1 << 20
-
-
-TraceFunction = Callable[[FrameType, str, Any], Any]
 
 
 class Result(NamedTuple):
@@ -83,20 +80,7 @@ def run(decoder: Decoder, inputs: int, seed: int, first: int = 0) -> Result:
 
 def steps(check: Callable[[bytes], None], data: bytes) -> int:
     """Count the executed lines, a machine-independent measure of work."""
-    lines = 0
-
-    def count(_frame: FrameType, event: str, _arg: object) -> TraceFunction:
-        nonlocal lines
-        lines += event == "line"
-        return count
-
-    before = sys.gettrace()
-    sys.settrace(count)
-    try:
-        check(data)
-    finally:
-        sys.settrace(before)
-    return lines
+    return count_lines(lambda: check(data))
 
 
 def _measure_peak_bytes(decoder: Decoder, data: bytes) -> int:

@@ -1,8 +1,10 @@
-"""Measures the cost of code in calls and bytes, independently of the machine."""
+"""Measures the cost of code in lines, calls and bytes, independently of the machine."""
 
+import gc
 import sys
 import tracemalloc
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from types import FrameType
 from typing import Any, NamedTuple
 
@@ -32,8 +34,38 @@ def measure_effort(work: Callable[[], object]) -> Effort:
     old_profiler = sys.getprofile()
     sys.setprofile(count)
     try:
-        work()
+        with _without_collection():
+            work()
     finally:
         sys.setprofile(old_profiler)
         tracemalloc.stop()
     return Effort(calls, copied_bytes)
+
+
+def count_lines(work: Callable[[], object]) -> int:
+    """Run `work`, and return the number of lines of Python that it executes."""
+    lines = 0
+
+    def count(_frame: FrameType, event: str, _argument: Any) -> Any:
+        nonlocal lines
+        lines += event == "line"
+        return count
+
+    old_tracer = sys.gettrace()
+    with _without_collection():
+        sys.settrace(count)
+        try:
+            work()
+        finally:
+            sys.settrace(old_tracer)
+    return lines
+
+
+@contextmanager
+def _without_collection() -> Iterator[None]:
+    """Keep the finalizers of other tests' garbage out of a count."""
+    gc.disable()
+    try:
+        yield
+    finally:
+        gc.enable()

@@ -1,8 +1,7 @@
 """Grading time is linear in the number of events."""
 
-import sys
 from collections.abc import Sequence
-from types import FrameType, UnionType
+from types import UnionType
 from typing import Any, get_args, get_origin, get_type_hints
 
 import pytest
@@ -15,6 +14,7 @@ from labctl.classroom.scoring.marking import mark
 from labctl.events.lab_events import LabOpened
 from node.events import EVENTS, Record
 from tests.labctl.classroom.handing_in import performed_cases
+from tests.support.effort import count_lines
 
 NAME = "stale-read"  # judges histories as well
 KINDS = {**EVENTS, **KNOWN_EVENTS}
@@ -69,22 +69,13 @@ def value(hint: Any, number: int) -> Any:
 
 def steps(records: Sequence[Record]) -> int:
     """Count the lines executed to sort, bounds-check and score these records."""
-    count = 0
 
-    def trace(_frame: FrameType, event: str, _arg: object) -> Any:
-        nonlocal count
-        count += event == "line"
-        return trace
-
-    before = sys.gettrace()
-    sys.settrace(trace)
-    try:
+    def grade():
         merged_records = merged(records[1:], records[:1])
         bounds.check(merged_records)
         mark(library.find(NAME), merged_records, 1)
-    finally:
-        sys.settrace(before)
-    return count
+
+    return count_lines(grade)
 
 
 @pytest.mark.slow

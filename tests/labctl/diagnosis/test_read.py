@@ -1,9 +1,7 @@
 """`labctl read` on Java logs, the sample log, older wordings and noise."""
 
 import gzip
-import sys
 from pathlib import Path
-from types import FrameType
 
 import pytest
 from hypothesis import given
@@ -19,6 +17,7 @@ from labctl.diagnosis.logs.templates import recognise
 from labctl.errors import INCONCLUSIVE, NO_MATCH, LabError
 from labctl.i18n.text import CATALOG, LANGUAGES
 from tests.labctl.diagnosis.template_keys import KEYS
+from tests.support.effort import measure_effort
 from tests.support.goldens import assert_matches_golden
 
 VECTORS_DIR = Path(__file__).parents[2] / "vectors" / "logs"
@@ -286,18 +285,8 @@ def test_repeated_line_is_classified_by_its_own_stack_trace() -> None:
 def test_function_calls_per_log_line_are_bounded() -> None:
     """Measures speed by counting function calls, since timing is unreliable."""
     lines = len(read_files(JAVA_LOG_PATHS[:1]))  # warms the regex cache
-    call_count = 0
-
-    def count(_frame: FrameType, event: str, _arg: object) -> None:
-        nonlocal call_count
-        call_count += event == "call"
-
-    sys.setprofile(count)
-    try:
-        read_files(JAVA_LOG_PATHS[:1])
-    finally:
-        sys.setprofile(None)
-    assert call_count / lines < 26
+    effort = measure_effort(lambda: read_files(JAVA_LOG_PATHS[:1]))
+    assert effort.calls / lines < 26
 
 
 def test_lines_of_server_0_have_its_name(tmp_path: Path):
