@@ -17,6 +17,7 @@ from labctl.shipped import our_environment, python
 
 COMMAND_TIMEOUT_S = 90.0
 _CONCURRENT_COMMANDS_MAX = 4
+_REMEMBERED_COMMANDS_MAX = 100
 _OUTPUT_MAX = 20_000  # characters
 
 
@@ -25,22 +26,25 @@ class CommandRequest(NamedTuple):
 
     args: tuple[str, ...]
     lang: str
+    id: str = ""  # a page that repeats a request repeats its id
 
 
 def parse_request(body: bytes) -> CommandRequest | None:
     """Return the command in a request's body; None if a page may not run it.
 
-    The body is `{"words": ["kill", "2"], "lang": "en"}`.
+    The body is `{"words": ["kill", "2"], "lang": "en"}`, with an optional `id`.
     """
     try:
         request: Any = json.loads(body)
         args = tuple(request["words"])
         lang = request["lang"]
+        request_id = request.get("id", "")
     except (ValueError, TypeError, KeyError, RecursionError):
         return None
-    if lang not in LANGUAGES or not all(isinstance(word, str) for word in args):
+    are_strings = all(isinstance(value, str) for value in (*args, lang, request_id))
+    if not are_strings or lang not in LANGUAGES:
         return None
-    return CommandRequest(args, lang) if is_allowed(args) else None
+    return CommandRequest(args, lang, request_id) if is_allowed(args) else None
 
 
 def is_allowed(args: Sequence[str]) -> bool:
@@ -59,8 +63,19 @@ class CommandRunner:
     def __init__(self, lab: str) -> None:
         self.lab = lab
         self.slots = asyncio.Semaphore(_CONCURRENT_COMMANDS_MAX)
+        self.recent: dict[CommandRequest, asyncio.Task[dict[str, object]]] = {}
 
     async def run(self, request: CommandRequest) -> dict[str, object]:
+        """Run a command once, however often a request with its id arrives."""
+        if not request.id:
+            return await self._execute(request)
+        if request not in self.recent:
+            if len(self.recent) == _REMEMBERED_COMMANDS_MAX:
+                del self.recent[next(iter(self.recent))]
+            self.recent[request] = asyncio.create_task(self._execute(request))
+        return await self.recent[request]
+
+    async def _execute(self, request: CommandRequest) -> dict[str, object]:
         """Return a command's exit code and output; it is killed on timeout."""
         options = ("--lab", self.lab, "--lang", request.lang, "--yes")
         argv = python("-m", "labctl", *request.args, *options)

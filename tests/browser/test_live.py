@@ -266,6 +266,17 @@ def test_exercise_can_be_completed_on_the_live_page(browser: Page, cli: Cli) -> 
         assert "3 of 3 in this step" in marks, marks + cli.ok("replay", "--speed", "0")
 
 
+def test_command_runs_once_when_its_request_or_its_answer_is_lost(page: Page) -> None:
+    for path, delivery in (("/request", ""), ("/answer", "await real(...args);")):
+        page.evaluate(
+            "{ const real = fetch; window.fetch = async (...args) => {"
+            "if (args[0] !== 'do') return real(...args);"
+            f"window.fetch = real; {delivery} throw new TypeError(); }}; }}"
+        )
+        assert "created" in run(page, "do", "--node", "1", f"create {path} 1")
+    assert "exists" in run(page, "do", "--node", "1", "create /answer 1").lower()
+
+
 def run(page: Page, *words: str) -> str:
     """Run a command as the page's buttons do, and return its output."""
     page.evaluate(f"quorumlab.run({json.dumps(words)})")

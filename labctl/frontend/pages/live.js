@@ -97,20 +97,36 @@ async function loadEarlier() {
   player.load(new Timeline({ ...data, ...chunk, entries: joined }), player.position);
 }
 
+/**
+ * Sends a command, and again if the connection breaks; the id makes the lab run it once.
+ * Chrome aborts new connections when a network interface changes, as Docker's do.
+ * @param {string[]} args
+ */
+async function postCommand(args) {
+  const id = crypto.getRandomValues(new Uint32Array(4)).join("-");
+  const body = JSON.stringify({ words: args, lang: language(), id });
+  const post = () => fetch("do", { method: "POST", headers: { "Content-Type": "application/json" }, body });
+  try {
+    return await post();
+  } catch {
+    await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+    return post();
+  }
+}
+
 /** @param {string[]} args */
 async function run(args) {
   const prompt = `$ ${commandLine(args)}${data.suffix}\n`;
   output.textContent = `${prompt}…`;
   const before = player.timeline.latest;
-  const body = JSON.stringify({ words: args, lang: language() });
   try {
-    const response = await fetch("do", { method: "POST", headers: { "Content-Type": "application/json" }, body });
+    const response = await postCommand(args);
     const text = await response.text();
     const { code, answer, refusal } = response.ok ? JSON.parse(text) : { code: response.status, answer: text, refusal: null };
     const reason = stage.showRefusal(refusal, before);
     output.textContent = prompt + (reason || answer || (code ? `(exit ${code})` : "✓"));
   } catch {
-    output.textContent = prompt + t("link.lost");
+    output.textContent = prompt + t("link.unanswered");
   }
 }
 

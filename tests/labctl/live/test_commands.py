@@ -69,4 +69,4 @@ def test_malformed_command_body_is_rejected(body: bytes) -> None:
 def test_command_body_is_parsed() -> None:
     request = parse_request(b'{"words": ["kill", "2"], "lang": "zh"}')
     assert request is not None
-    assert request == (("kill", "2"), "zh")
+    assert request == (("kill", "2"), "zh", "")

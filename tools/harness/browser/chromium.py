@@ -71,9 +71,9 @@ class Page(Browser):
         return webdriver.Chrome(options, service)
 
     def _collect_logs(self) -> None:
-        self._console_errors += [
-            line["message"] for line in self.driver.get_log("browser")
-        ]
+        messages = [line["message"] for line in self.driver.get_log("browser")]
+        # Any container that starts on this machine causes that error, not the page.
+        self._console_errors += [m for m in messages if "ERR_NETWORK_CHANGED" not in m]
         for line in self.driver.get_log("performance"):
             event = json.loads(line["message"])["message"]
             if event["method"] == "Network.requestWillBeSent":
