@@ -22,6 +22,7 @@ from labctl.runtimes import servers
 from labctl.runtimes.base import DOWN
 from labctl.runtimes.exits import exception_hint
 from labctl.system import clock
+from labctl.system.revision import Departure
 
 T = TypeVar("T")
 SESSION_MS = 10_000
@@ -30,8 +31,14 @@ _NAMES_MAX = 80  # characters of a listing that are recorded
 
 
 def nodes_by_port(lab: OpenLab) -> dict[int, int]:
-    """Return the node id for each client port."""
-    return {node.client: node.sid for node in lab.topology.nodes}
+    """Return the node id for each client port; a shared port is the running node's."""
+    nodes: dict[int, int] = {}
+    for node in lab.topology.nodes:
+        is_shared = node.client in nodes
+        is_stopped = is_shared and node.client and lab.condition(node.sid) == DOWN
+        if not (is_stopped and Departure.FINDS_PORT_OWNER.applies()):
+            nodes[node.client] = node.sid
+    return nodes
 
 
 def addresses(lab: OpenLab, sids: Iterable[int]) -> list[tuple[str, int]]:
