@@ -1,4 +1,4 @@
-"""Finds the servers that have reported data that differs from their leader's."""
+"""Finds the servers whose data differs, or may differ, from their leader's."""
 
 from collections.abc import Iterable
 
@@ -20,3 +20,27 @@ def recorded_mismatches(records: Iterable[events.Record]) -> dict[int, int]:
             case _:
                 pass
     return mismatches
+
+
+def keeps_solo_writes(records: Iterable[events.Record]) -> bool:
+    """Return whether one server's history may have writes that it took standalone."""
+    shared_zxid = None  # where those writes begin; None: it has none
+    is_standalone = False
+    is_leaving = False  # this start is its first one without the ensemble
+    for record in records:
+        match record.event:
+            case events.NodeStarted(role=role):
+                is_standalone = role == "standalone"
+                is_leaving = is_standalone and shared_zxid is None
+                if is_leaving:
+                    shared_zxid = 0  # a standalone Java server does not say
+            case events.Recovered(last_zxid=zxid) if is_leaving:
+                shared_zxid = zxid
+            case events.SyncReceived(mode="SNAP"):
+                shared_zxid = None
+            case events.Recovered(last_zxid=zxid) | events.SyncReceived("TRUNC", zxid):
+                if shared_zxid is not None and zxid <= shared_zxid:
+                    shared_zxid = zxid if is_standalone else None
+            case _:
+                pass
+    return shared_zxid is not None

@@ -147,7 +147,7 @@ def print_outcome(
         outcome = "none.changed-rule"
         params["rule"] = rule_text(rule)
     elif leader is None:
-        outcome = "none-agreed" if cluster.agree(live_voters) else "none"
+        outcome = _leaderless_outcome(cluster, live_voters)
     elif not has_changed:
         params["out"] = out = _left_out(cluster, leader.sid)
         outcome = "same-without" if out else "same-joined"
@@ -158,6 +158,13 @@ def print_outcome(
     else:
         outcome = "again" if before.leader == leader.sid else "new"
     lab.console.print(Text(f"outcome.{outcome}", params))
+
+
+def _leaderless_outcome(cluster: ClusterState, live_voters: list[int]) -> str:
+    rules = {peer.quorum for peer in cluster.alive() if peer.quorum}
+    if cluster.odd and len(rules) > 1:
+        return "none.own-counts"
+    return "none-agreed" if cluster.agree(live_voters) else "none"
 
 
 def _print_lost_writes(lab: OpenLab) -> None:

@@ -12,6 +12,7 @@ from node.zxid import show
 if TYPE_CHECKING:  # `status` usually needs no events, which take long to import
     from labctl.events.cluster_state import ClusterState
     from labctl.narration.why import Reason
+    from node.events import Record
 
 
 def mismatches(runtime: Runtime, views: Sequence[NodeView]) -> dict[int, int]:
@@ -29,15 +30,21 @@ def mismatches(runtime: Runtime, views: Sequence[NodeView]) -> dict[int, int]:
 
 
 def _recorded_mismatch(runtime: Runtime, sid: int) -> int | None:
-    from labctl.events.divergence import recorded_mismatches  # these load all events
-    from labctl.events.recording import parse
+    from labctl.events.divergence import recorded_mismatches  # it loads all events
+
+    return recorded_mismatches(records_of(runtime, sid)).get(sid)
+
+
+def records_of(runtime: Runtime, sid: int) -> Sequence["Record"]:
+    """Return one server's events so far."""
+    from labctl.events.recording import parse  # these load all events
     from labctl.runtimes.java.streams import history
 
     try:
         lines = history(runtime, sid)
     except LabError:  # a cluster may refuse the log of a server that answers
-        return None
-    return recorded_mismatches(parse("", lines).records).get(sid)
+        return ()
+    return parse("", lines).records
 
 
 def mismatch_texts(

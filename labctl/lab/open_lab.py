@@ -29,6 +29,7 @@ from labctl.i18n.text import Text
 from labctl.lab.admin import AdminClient, admin_client
 from labctl.lab.change_detector import ChangeDetector
 from labctl.lab.fault_sync import end_orphaned_fault, reconcile_faults
+from labctl.lab.solo_history import solo_history_texts
 from labctl.lab.spent_faults import full_disk, remaining_faults, remove_used_up
 from labctl.lab.status import (
     NodeView,
@@ -362,7 +363,10 @@ class OpenLab:
         self.console.print(headline(status))
         if waiting := wait_text(status):
             self.console.print(waiting)
-        if self.console.summarizes and (spare := self._spare_voters(views, status)):
+        if warnings := [*solo_history_texts(self.runtime, views)]:
+            for warning in warnings:
+                self.console.print(warning)
+        elif self.console.summarizes and (spare := self._spare_voters(views, status)):
             self.console.print(spare)
         if mixed := mixed_code_text(self.topology, views):
             self.console.print(mixed)

@@ -38,8 +38,8 @@ def headline(verdict: Verdict) -> Text:
     key = "verdict.no"
     if needs_only_starts(verdict):
         key = "verdict.start.one" if len(verdict.stopped) == 1 else "verdict.start"
-        if not verdict.by.is_plain:  # not any of the stopped voters will do
-            key, params["down"] = "verdict.start.one", verdict.repair.start
+        if len(verdict.stopped) > 1 and not verdict.by.is_plain:  # not any will do
+            key, params["down"] = "verdict.start.enough", verdict.repair.start
     if verdict.is_stalled:
         key = "verdict.stalled"
     elif verdict.quorum and verdict.can_commit:

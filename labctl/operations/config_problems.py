@@ -1,17 +1,18 @@
 """Says what is wrong with the files that a lab's servers start with."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
 
 from labctl.config.capabilities import Containers, LocalServers, Provisioning, has
 from labctl.config.fault_ledger import Ledger
 from labctl.config.lab_configs import config_bytes, config_text, is_utf16
-from labctl.config.server_files import ServerFiles, settings_in
+from labctl.config.server_files import settings_in
 from labctl.config.starts import last_start, read_starts
 from labctl.errors import LabError
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
+from labctl.lab.solo_history import solo_history_texts
 from labctl.lab.spent_faults import full_disk
 from labctl.lab.status import NodeView
 from labctl.runtimes.exits import failed_after_edit
@@ -48,8 +49,9 @@ def config_remarks(lab: OpenLab, views: Sequence[NodeView]) -> Iterator[Text]:
         yield from (edit_remedy(lab, sid) for sid in failed)
     for sid in running:  # Docker may have restarted a container with an edit inside
         if start := last_start(lab.runtime.node_folder(sid)):
-            yield from unhonoured(lab, sid, start.files)
+            yield from unhonoured(lab, sid, start.files.settings)
     yield from unread_edits(lab, running)
+    yield from solo_history_texts(lab.runtime, views)
 
 
 def edit_remedy(lab: OpenLab, sid: int) -> Text:
@@ -75,7 +77,15 @@ def unread_edits(lab: OpenLab, running: Sequence[int]) -> Iterator[Text]:
                 if is_utf16(config_bytes(path)):
                     yield Text("edit.utf-16", {"path": path})
                 elif lines and lines != started.splitlines():
-                    yield Text("edit.unapplied", {"sid": sid, "path": path})
+                    yield from _pending_remarks(lab, sid, path)
+
+
+def _pending_remarks(lab: OpenLab, sid: int, path: Path) -> list[Text]:
+    """Advise a restart, unless the edited file would be refused."""
+    params = {"sid": sid, "path": path}
+    if problems := [*unhonoured(lab, sid, settings_in(config_text(path)))]:
+        return [Text("edit.unusable", params), *problems]
+    return [Text("edit.unapplied", params)]
 
 
 def _started_texts(lab: OpenLab, sid: int) -> Iterator[tuple[Path, str]]:
@@ -103,10 +113,9 @@ def has_own_containers(lab: OpenLab) -> bool:
     return has(runtime, Containers) and has(runtime, Provisioning)
 
 
-def unhonoured(lab: OpenLab, sid: int, files: ServerFiles) -> Iterator[Text]:
+def unhonoured(lab: OpenLab, sid: int, settings: Mapping[str, str]) -> Iterator[Text]:
     """Yield each setting that does not fit the container's ports and volume."""
-    settings = files.settings if has_own_containers(lab) else {}
-    if not settings or lab.topology.dynamic:
+    if not settings or not has_own_containers(lab) or lab.topology.dynamic:
         return
     from labctl.config.config_files import zoo_cfg  # `status` seldom needs it
 

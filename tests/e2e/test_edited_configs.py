@@ -162,6 +162,9 @@ def test_container_refuses_another_port_and_its_errors_name_the_copy(cli, contai
     refused = cli.run("restart", "1")
     assert refused.returncode == USAGE
     assert "cannot use clientPort=2191" in refused.stderr
+    status = cli.ok("status")
+    assert "cannot use clientPort=2191" in status
+    assert "labctl restart" not in status
     assert cli.status()["nodes"][0]["serving"]
 
     replace(folder, 1, "^clientPort=2191", "clientPort=2181\ninitLimit=soon")

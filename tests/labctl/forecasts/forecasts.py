@@ -84,6 +84,12 @@ def write_hangs(lab, _said):
         assert not lab.write(sid) or _epochs(lab).items() - before.items()
 
 
+@check("verdict.start.enough")
+def start_restores_the_quorum(lab, said):
+    lab.run("start " + ",".join(map(str, nodes_in(said["down"]))))
+    assert lab.write()
+
+
 @check("waiting.reconfig")
 def write_needs_both_majorities(lab, said):
     running = lab.nodes(up=True) - lab.nodes(state="PAUSED")
@@ -97,6 +103,7 @@ def write_needs_both_majorities(lab, said):
 @check("waiting.Standalone", "waiting.SecondEnsemble")
 def write_stays_apart(lab, said):
     apart = nodes_in(said["servers"])
+    lab.run("heal --all")  # so that no fault keeps the write from anybody
     assert lab.run(f"do --node {min(apart)} 'create /apart{min(apart)}'")[0] in (0, 1)
     for sid in lab.nodes(serving=True) - apart:
         assert f"apart{min(apart)}" not in lab.run(f"tree --node {sid}")[1]

@@ -107,6 +107,14 @@ repair(
 )(run_commands)
 
 
+@repair("files.solo.next")
+def replace_solo_data(lab, said):
+    """The comparison says what a wipe does; this reader gives up the solo writes."""
+    assert find("data.diff.diverged.repair", run_commands(lab, said))
+    lab.run(f"wipe {said['sid']} --yes")
+    return lab.run(f"start {said['sid']}")[1]
+
+
 @repair("why.repair.two-histories")
 def give_up_newer_writes(lab, said):
     lab.acknowledged.clear()  # as the advice warns
@@ -120,6 +128,9 @@ def next_advice(output):
 def follow_advice(lab, output):
     """Repair until no advice is left, judge the result, and return the keys."""
     running = lab.nodes(up=True)
+    if alone := lab.nodes(state="STANDALONE"):  # a learner tries both sides first
+        lab.run(f"do --node {min(alone)} 'create /solo'")
+        lab.write()
     followed = []
     while advice := next_advice(output):
         key, said = advice

@@ -97,3 +97,60 @@ def test_bare_doctor_does_not_vouch_for_a_refused_file(lab, monkeypatch):
     code, output = lab.run(f"doctor {path.as_posix()}")
     assert code == 1
     assert "tickTime" in output
+
+
+def run_standalone(lab, *, solo_writes, ensemble_writes):
+    """Let n3 serve alone for a while; return what its return prints."""
+    start(lab)
+    path = lab.folder / "n3/zoo.cfg"
+    original = path.read_text()
+    edits.make_standalone(lab.folder, 3)
+    lab.run("restart 3")
+    lab.run("restart 3")
+    for number in range(solo_writes):
+        assert lab.run(f"do --node 3 'create /solo{number}'")[0] == 0
+    for _ in range(ensemble_writes):
+        assert lab.write()
+    path.write_text(original)
+    return lab.run("restart 3")[1]
+
+
+@pytest.mark.parametrize(("solo", "ensemble"), [(0, 1), (1, 0), (1, 2), (2, 1)])
+def test_warning_of_standalone_data_agrees_with_the_trees(lab, solo, ensemble):
+    output = run_standalone(lab, solo_writes=solo, ensemble_writes=ensemble)
+    differs = lab.names_on(3) != lab.names_on(1)
+    assert bool(find("files.solo", output)) == differs
+    assert bool(find("short.spare", output)) != differs
+
+
+def test_standalone_data_is_replaced_even_after_its_server_has_come_to_lead(lab):
+    run_standalone(lab, solo_writes=1, ensemble_writes=1)
+    assert not find("files.solo.next", lab.run("kill 2")[1])
+    assert lab.status()["leader"] == 3
+    assert lab.write()
+    assert follow_advice(lab, lab.run("start 2")[1]) == ["files.solo.next"]
+
+
+def test_server_on_a_stopped_servers_port_takes_writes(lab):
+    start(lab)
+    lab.run("kill 3")
+    set_line(lab.folder / "n2/zoo.cfg", "clientPort", 28102)
+    lab.run("restart 2")
+    assert lab.write(2)
+
+
+def test_simulated_server_says_that_its_log_does_not_move(lab, tmp_path):
+    start(lab)
+    set_line(lab.folder / "n1/zoo.cfg", "dataLogDir", tmp_path.as_posix())
+    assert find("edit.simulated-folder", lab.run("restart 1")[1])["key"] == "dataLogDir"
+    assert lab.write()
+    assert not list(tmp_path.rglob("log.*"))
+
+
+def test_outcome_gives_no_count_while_servers_count_differently(lab):
+    start(lab)
+    edits.append(
+        lab.folder, 1, *(f"server.{n}=127.0.0.1:{n}888:{n}889" for n in (4, 5))
+    )
+    lab.run("restart 1")
+    assert find("outcome.none.own-counts", lab.run("kill 3")[1])

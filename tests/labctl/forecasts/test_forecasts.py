@@ -33,7 +33,7 @@ FORECAST_WORDS = re.compile(
 OF_THE_PRESENT = """
     waiting.both waiting.Uncounted waiting.ClientsHindered waiting.UnheardVotes
     waiting.Misconfigured waiting.Undecided files.disagree files.line files.no-line
-    files.more files.other-id files.strangers files.c-stranger
+    files.more files.other-id files.strangers files.c-stranger files.solo
 """.split()
 WHERE_TO_LOOK = """
     waiting.Hindered waiting.Unexplained short.spare.untried why.repair.files
@@ -66,7 +66,10 @@ SITUATIONS = {
         " step 0; kill 2; go; wait 2s"
     ],
     "why.repair.go": ["step 0; kill 2"],
-    "waiting.Standalone": [partial(edits.make_standalone, sid=1), "restart 1"],
+    "waiting.Standalone files.solo.next": [
+        partial(edits.make_standalone, sid=1),
+        "restart 1",
+    ],
     "waiting.SecondEnsemble": [
         lambda folder: edits.append(folder, 1, "group.1=1:2:3", "weight.1=3"),
         "restart 1",
@@ -89,6 +92,12 @@ SITUATIONS = {
     "edit.lab-line": [
         partial(edits.replace, sid=1, pattern=r"^quorumlab\.lab=.*\n", replacement=""),
         "restart 1",
+    ],
+    "verdict.start.enough": [
+        lambda folder: [
+            edits.append(folder, n, "group.1=1:2:3", "weight.1=2") for n in edits.SIDS
+        ],
+        "restart all; kill 2,3",
     ],
     "edit.unapplied": [partial(steps.set_everywhere, line="snapCount=77"), "wait 1s"],
 }

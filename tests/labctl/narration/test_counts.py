@@ -47,7 +47,7 @@ def test_weights_are_not_put_as_a_number_of_voters():
         assert "2 of 3 voters up, need a majority by groups and weights" in output
         assert "need 1" not in output
         assert "needs 1" not in output
-        assert "· n1 must start" in lab.run("kill 2")[1]
+        assert "· starting n1 is enough" in lab.run("kill 2")[1]
 
 
 def test_standalone_servers_have_no_voters_to_count_and_no_fault_to_heal():
