@@ -14,6 +14,7 @@ from labctl.i18n.text import Text
 # Patterns for `page_args`.
 NODE_RE = r"0|[1-9]\d{0,2}|down"
 LINK_RE = r"\d{1,3}(->|-)\d{1,3}"
+CLIENT_RE = r"client:[A-Za-z0-9]{1,20}|0x[0-9a-f]{1,16}"
 TEXT_RE = r"(?!-)[^\0\n]{1,500}"
 
 

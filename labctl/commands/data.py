@@ -29,7 +29,7 @@ OneNode = Annotated[
 @client(
     'labctl do "create /a 1"',
     common=10,
-    page_args=("--node", r"\d{1,3}", TEXT_RE),
+    page_args=("--node|--client", "[A-Za-z0-9]{1,20}", TEXT_RE),
     takes_requests=True,
 )
 def do(

@@ -7,6 +7,7 @@ import typer
 
 from labctl.commands import completers
 from labctl.commands.common import (
+    CLIENT_RE,
     LINK_RE,
     NODE_RE,
     NODES,
@@ -162,7 +163,9 @@ def wipe(
         wipe(lab, targets, kind, out_of_model=out_of_model)
 
 
-@fault_command('labctl cut "3->1"', page_args=(LINK_RE,), takes_links=True)
+@fault_command(
+    'labctl cut "3->1"', page_args=(f"{LINK_RE}|{CLIENT_RE}",), takes_links=True
+)
 def cut(
     ctx: Context,
     link: LinkOrClient,
@@ -271,7 +274,7 @@ def delay(
         link_faults.delay(lab, link, latency, for_ms, real=real)
 
 
-@fault_command("labctl expire owner:/lock")
+@fault_command("labctl expire owner:/lock", page_args=(CLIENT_RE,))
 def expire(ctx: Context, client: Client) -> None:
     """End clients' sessions now."""
     from labctl.faults.client_faults import expire_sessions

@@ -286,6 +286,7 @@ def reconfig(
 
 @lifecycle_command(
     "labctl wait quorum --timeout 30",
+    page_args=(r"\ds",),
     reveals_outcome=False,
     rerun="events",  # a rerun keeps the pace of the recording anyway
 )

@@ -31,7 +31,12 @@ from labctl.live.answers import is_narration
 from labctl.live.feed import Feed
 from labctl.live.guard import split_target
 from labctl.live.refusals import refusal_receipt
-from labctl.runtimes.sim_script import Script, read_script, simulated
+from labctl.runtimes.sim_script import (
+    Script,
+    read_cached_status,
+    read_script,
+    simulated,
+)
 from labctl.shipped import resolve_conf_path
 from labctl.simlab.checkpoint import DISK_CHECKPOINTS_MAX, MEMORY_CHECKPOINTS_MAX
 from labctl.site import link, terminal
@@ -208,6 +213,7 @@ class Tab:
             "entries": entries and json.loads(f"[{','.join(entries)}]"),
             "voters": self.feed.voters,
             "observers": self.feed.observers,
+            "nowMs": read_cached_status(self.box.folder).now_ms,
             "waiting": self._step_mode_status(),
             "link": str(self._current_link()),
         }

@@ -18,9 +18,9 @@ export function inColourOf(name) {
 /**
  * @param {Client} client
  * @param {Frame} frame
- * @param {{harm: string, nowMs: number | null}} options
+ * @param {{harm: string, nowMs: number | null, control: Element | null}} options
  */
-export function clientCard(client, frame, { harm, nowMs }) {
+export function clientCard(client, frame, { harm, nowMs, control }) {
   const { name, status, claim, isHarmed, link, notice } = client;
   const attributes = {
     "data-card": name, "data-status": status, "data-link": link, "data-acting": frame.actor === name, "data-harmed": isHarmed,
@@ -30,7 +30,8 @@ export function clientCard(client, frame, { harm, nowMs }) {
   return el("li", attributes,
     el("div", { class: "who" }, el("b", { class: "badge" }, name), claimTag(client), statusTag(client, harm)),
     el("div", { class: "facts" }, ...session),
-    el("div", { class: "news" }, ...newsTags(client)));
+    el("div", { class: "news" }, ...newsTags(client)),
+    control);
 }
 
 /** @param {Client} client */
@@ -86,9 +87,9 @@ function recordedSessionTags({ link, server, lease, session, faults }, nowMs) {
 
 /**
  * @param {Lease} lease
- * @param {number | null} nowMs The lab's time, if it passes as the reader's does.
+ * @param {number | null} nowMs The lab's time, if the frame shows the present.
  */
-function leaseTag({ state, timeoutMs, leftS, endsMs }, nowMs) {
+export function leaseTag({ state, timeoutMs, leftS, endsMs }, nowMs) {
   let seconds = timeoutMs / 1000;
   if (state === "silent") seconds = nowMs === null ? leftS : Math.max(0, Math.round((endsMs - nowMs) / 1000));
   const isRunning = state === "silent" || state === "renewed";

@@ -5,7 +5,7 @@
 import { EMPTY_FRAME } from "../core/client-frame.js";
 import { el, fill, svg } from "../core/dom.js";
 import { t } from "../core/i18n.js";
-import { clientCard } from "./cards.js";
+import { clientCard, leaseTag } from "./cards.js";
 import { copyBox, storageBox, znodeRow } from "./tree.js";
 import { parcelOn, wireElement, wiresOf } from "./wires.js";
 
@@ -41,9 +41,11 @@ export class ClientPicture {
 
   /**
    * @param {string} id
-   * @param {() => number | null} clock The lab's time, if it passes as the reader's does.
+   * @param {() => number | null} clock The lab's time, if the frame shows the present.
+   * @param {(name: string) => Element | null} controlOf The button that covers a client's card, if it has moves.
    */
-  constructor(id, clock = () => null) {
+  constructor(id, clock = () => null, controlOf = () => null) {
+    this.controlOf = controlOf;
     this.clock = clock;
     this.element = el("div", { id, class: "client-picture", role: "group", tabindex: 0 }, this.#content);
     const observer = new ResizeObserver(() => this.#drawWires());
@@ -70,14 +72,23 @@ export class ClientPicture {
     const nowMs = this.clock();
     this.#clients.toggleAttribute("data-dense", clients.length > ROOMY_CLIENTS_MAX);
     fill(this.#clientsTitle, t("clients.told"));
-    fill(this.#clients, ...clients.map((client) => clientCard(client, frame, { harm: this.#harm, nowMs })));
+    fill(this.#clients, ...clients.map((client) => clientCard(client, frame, { harm: this.#harm, nowMs, control: this.controlOf(client.name) })));
     fill(this.#clientsEnd,
       !clients.length && !moreClients && remark(t("clients.none")),
       moreClients > 0 && remark(t(moreNotified ? "clients.more.notified" : "clients.more", frame)));
+    this.#countDown();
+  }
+
+  /** Redraw only the timers, so that a card keeps the focus, and a click that has begun. */
+  #countDown() {
     clearTimeout(this.#countdown);
-    if (nowMs !== null && this.element.offsetParent && clients.some(({ lease }) => lease?.state === "silent")) {
-      this.#countdown = setTimeout(() => this.#drawClients(), COUNTDOWN_REDRAW_MS);
+    const nowMs = this.clock();
+    const leases = this.#frame.clients.map(({ lease }) => (lease?.state === "silent" ? lease : null));
+    if (nowMs === null || !this.element.offsetParent || !leases.some(Boolean)) return;
+    for (const [index, lease] of leases.entries()) {
+      if (lease) this.#clients.children[index].querySelector(".lease")?.replaceWith(leaseTag(lease, nowMs));
     }
+    this.#countdown = setTimeout(() => this.#countDown(), COUNTDOWN_REDRAW_MS);
   }
 
   #drawTree() {

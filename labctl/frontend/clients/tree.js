@@ -38,7 +38,7 @@ export function znodeRow(znode, frame, { harm, isDense }) {
     place === 1 && el("span", { class: "first detail" }, t("clients.znode.first")),
     isOwned && el("span", { class: "mark" }, t(isDense ? "clients.znode.owner" : "clients.znode.ephemeral", znode)),
     !isGone(znode) && !owner && prefix && el("span", { class: "detail" }, t("clients.znode.persistent")),
-    ...watchMarks(watches));
+    ...watchMarks(watches, znode.moreWatchers));
 }
 
 /** @param {Znode} znode */
@@ -49,13 +49,19 @@ function contents(znode) {
   return [data && el("code", { class: "data" }, `= ${data}`), showsVersion && el("span", { class: "detail" }, t("clients.version", znode))];
 }
 
-/** @param {Watch[]} watches On one znode. */
-function watchMarks(watches) {
-  const count = new Set(watches.map(({ client }) => client)).size;
-  if (count > WATCHERS_NAMED_MAX) return [el("span", { class: "mark crowd" }, icon("eye"), t("clients.watch.many", { count }))];
+/**
+ * @param {Watch[]} watches On one znode.
+ * @param {number} moreWatchers Its watchers that have no card.
+ */
+function watchMarks(watches, moreWatchers = 0) {
+  const count = new Set(watches.map(({ client }) => client)).size + moreWatchers;
+  if (moreWatchers || count > WATCHERS_NAMED_MAX) {
+    return [el("span", { class: "mark crowd" }, icon("eye"), t(count > 1 ? "clients.watch.many" : "clients.watch.hidden", { count }))];
+  }
   return watches.map((watch) => {
     const kind = watch.onChildren ? "children" : "set";
-    return el("span", { class: "mark", ...inColourOf(watch.client) }, icon("eye"), t(`clients.watch.${watch.hasFired ? "fired" : kind}`, watch));
+    const client = /^\d+$/.test(watch.client) ? t("client.named", watch) : watch.client; // a bare number reads as a count
+    return el("span", { class: "mark", ...inColourOf(watch.client) }, icon("eye"), t(`clients.watch.${watch.hasFired ? "fired" : kind}`, { client }));
   });
 }
 

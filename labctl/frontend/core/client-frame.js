@@ -19,6 +19,7 @@
  * @property {boolean} isUnanswered
  * @property {number | null} staleOn
  * @property {string[]} faults
+ * @property {{target: string, cutBy: string, release: string, look: string} | null} [handle]
  */
 
 /**
@@ -30,6 +31,7 @@
  * @property {string} owner
  * @property {number} place
  * @property {boolean} hasExpired
+ * @property {number} [moreWatchers]
  */
 
 /** @typedef {{client: string, path: string, onChildren: boolean, hasFired: boolean}} Watch */

@@ -65,6 +65,8 @@ export function isStop(entry, depth) {
 }
 
 export class Timeline {
+  /** @type {number | null} The time of a simulated lab, which may have passed without an event. */
+  nowMs = null;
   /** @type {Map<number, Partial<Scene>>} By position: changes that are in no recording. */
   #unrecorded = new Map();
   /** @type {Subject} Each picture has turning points of its own. */

@@ -13,7 +13,7 @@ import { drawMessages, markSaved } from "./messages.js";
 import { regionsOf, sidesOf } from "./sides.js";
 import { heartbeatsOf, runningTimersOf, timersOf } from "./silence.js";
 
-/** @typedef {{kind: "server", sid: number} | {kind: "link", a: number, b: number} | {kind: "client"}} Target */
+/** @typedef {{kind: "server", sid: number} | {kind: "link", a: number, b: number} | {kind: "client"} | {kind: "session", name: string}} Target */
 
 const TIMER_REDRAW_MS = 200;
 const TWO_LINE_BLOCK_EM_MIN = 12; // pixels; text does not shrink with the picture
@@ -22,6 +22,7 @@ const reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
 /** @param {Target | null} target */
 export function keyOf(target) {
   if (target?.kind === "server") return `n${target.sid}`;
+  if (target?.kind === "session") return `session-${target.name}`;
   return target?.kind === "link" ? `l${target.a}-${target.b}` : target?.kind ?? "";
 }
 

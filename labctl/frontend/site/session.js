@@ -120,6 +120,8 @@ export class Session {
     }
     this.stage.setStepping(news.waiting);
     player.append(news.entries);
+    player.timeline.nowMs = news.nowMs;
+    this.stage.draw();
     return news.link;
   }
 

@@ -1,9 +1,10 @@
 // What the reader can do to a part of the picture. Each move stands for one command.
-/** @import {Scene} from "../core/types.js" */
+/** @import {Scene, Subject} from "../core/types.js" */
 /** @import {Target} from "../picture/picture.js" */
 import { t } from "../core/i18n.js";
 import { serverIn } from "../core/timeline.js";
 import { faultName, faultsBetween } from "../picture/links.js";
+import { sessionMoves, waitMove } from "./session-moves.js";
 
 /**
  * @typedef {object} Move
@@ -12,7 +13,7 @@ import { faultName, faultsBetween } from "../picture/links.js";
  * @property {string[]} args The command, without `labctl`.
  */
 
-/** @typedef {(target: Target | null, scene: Scene) => Move[]} Moves The target is null if nothing is selected. */
+/** @typedef {(target: Target | null, scene: Scene, subject?: Subject) => Move[]} Moves The target is null if nothing is selected. */
 
 const PATH = "/x";
 
@@ -64,13 +65,18 @@ function linkMoves(a, b, scene) {
 }
 
 /** @type {Moves} */
-export function standardMoves(target, scene) {
+export function standardMoves(target, scene, subject) {
+  if (target?.kind === "session") {
+    return scene.clients.clients.filter(({ name }) => name === target.name).flatMap((client) => sessionMoves(client, scene));
+  }
   if (target?.kind === "server") return serverMoves(target.sid, scene);
   if (target?.kind === "link") return linkMoves(target.a, target.b, scene);
   const sids = Object.keys(scene.servers).map(Number);
   const running = sids.filter((sid) => !["DOWN", "PAUSED"].includes(serverIn(scene, sid).state));
-  const moves = running.length ? clientMoves(scene.leader ?? running[0], scene) : [];
-  if (target) return moves;
+  const requests = running.length ? clientMoves(scene.leader ?? running[0], scene) : [];
+  if (target) return requests;
+  const showsSessions = subject === "clients" && scene.clients.clients.some(({ handle }) => handle);
+  const moves = showsSessions ? [waitMove()] : requests;
   if (scene.leader !== null) moves.push(move("kill-leader", ["kill", scene.leader]));
   if (sids.some((sid) => serverIn(scene, sid).state === "DOWN" && !scene.removed.includes(sid))) moves.push(move("start-all", ["start", "down"]));
   const awaited = scene.quorum ? [] : sids.filter((sid) => serverIn(scene, sid).state === "PAUSED");

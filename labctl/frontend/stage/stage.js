@@ -58,7 +58,7 @@ export class Stage {
   #suggestion = "";
 
   picture = new Picture(this.player, (target) => this.#click(target));
-  clients = new ClientPicture("clients", () => (this.picture.showsPresent ? this.picture.clock() : null));
+  clients = new ClientPicture("clients", () => this.#presentMs(), (name) => this.#sessionControl(name));
   transport = new Transport(this.player);
   diagram = new DiagramView(this.player);
   /** Covers the picture; a screen may put anything here. */
@@ -251,6 +251,21 @@ export class Stage {
     else picture.draw();
   }
 
+  /** The lab's time, unless the picture shows the past. */
+  #presentMs() {
+    return this.picture.showsPresent ? this.picture.clock() ?? this.player.timeline.nowMs : null;
+  }
+
+  /** @param {string} name */
+  #sessionControl(name) {
+    /** @type {Target} */
+    const target = { kind: "session", name };
+    if (!this.picture.isEnabled(target)) return null;
+    const id = keyOf(target);
+    const attributes = { id, "aria-label": t("client.named", { client: name }), "aria-pressed": id === keyOf(this.picture.selection) };
+    return button(attributes, () => this.#click(target));
+  }
+
   /** @param {Scene} scene */
   #drawVerdict(scene) {
     const { timeline, depth } = this.player;
@@ -312,7 +327,7 @@ export class Stage {
     const { selection } = this.picture;
     this.#moves.hidden = !moves;
     if (!moves) return;
-    const offered = [...(selection ? [] : this.#stepMoves()), ...(sids.length ? moves(selection, latest) : [])];
+    const offered = [...(selection ? [] : this.#stepMoves()), ...(sids.length ? moves(selection, latest, this.player.timeline.subject) : [])];
     const movable = sids.filter((sid) => moves({ kind: "server", sid }, latest).length);
     const servers = movable.length > 0;
     const links = !this.#showsClients && sids.some((a) => sids.some((b) => a < b && moves({ kind: "link", a, b }, latest).length));
@@ -320,11 +335,13 @@ export class Stage {
     if (servers && !links && movable.length < sids.length) {
       parts = new Intl.ListFormat(language(), { type: "disjunction" }).format(movable.map((sid) => `n${sid}`));
     }
+    if (offered.some(({ name }) => name === "wait")) parts = t("moves.client");
     const isFixed = Boolean(this.options.fixedMoves) && !selection && !this.stepping.stepping && offered.length > 0;
     let subject = servers || links ? t(offered.length && !isFixed ? "moves.hint" : "moves.choose", { parts }) : "";
     if (selection?.kind === "server") subject = `n${selection.sid}`;
     if (selection?.kind === "link") subject = t("link", selection);
     if (selection?.kind === "client") subject = t("client");
+    if (selection?.kind === "session") subject = t("client.named", { client: selection.name });
     this.#moves.toggleAttribute("data-selected", Boolean(selection));
     this.#moves.toggleAttribute("data-fixed", isFixed);
     fillKeepingFocus(this.#moves,

@@ -10,7 +10,7 @@ from typing import Literal, NamedTuple
 Status = Literal["", "new", "running", "waiting", "sleeping", "returned", "crashed"]
 Link = Literal["", "connected", "disconnected", "cut-off", "lagging", "closed"]
 Outcome = Literal["ok", "error", "lost-request", "lost-reply", "event"]
-Unrecorded = Literal["", "tree", "writes", "java", "watches"]
+Unrecorded = Literal["", "tree", "writes", "java", "watches", "crowd"]
 STORAGE = "storage"  # in place of a path: the storage that fencing protects
 
 
@@ -43,6 +43,15 @@ class Notice(NamedTuple):
     change: str  # NODE_DELETED, …
 
 
+class Handle(NamedTuple):
+    """The arguments of the commands that act on a client; "" where none applies."""
+
+    target: str  # of a fault, such as client:A
+    cut_by: str  # the fault that isolates it
+    release: str = ""  # the request that deletes its ephemeral znode
+    look: str = ""  # the request that lists that znode's queue
+
+
 class Client(NamedTuple):
     """A client and its session."""
 
@@ -61,6 +70,7 @@ class Client(NamedTuple):
     is_unanswered: bool = False  # `last_call` has no result
     stale_on: int | None = None  # the server that answered it from an old copy
     faults: tuple[str, ...] = ()  # their kinds
+    handle: Handle | None = None
 
 
 class Znode(NamedTuple):
@@ -73,6 +83,7 @@ class Znode(NamedTuple):
     owner: str = ""  # of an ephemeral znode
     place: int = 0  # among ephemeral sequential siblings, from 1
     has_expired: bool = False  # it was deleted because its owner's session expired
+    more_watchers: int = 0  # among the sessions that are not drawn
 
 
 class Copy(NamedTuple):

@@ -2,6 +2,8 @@
 
 import math
 import re
+import shlex
+from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from functools import cached_property
@@ -14,15 +16,17 @@ from labctl.pictures.client_view.frame import (
     Client,
     Copy,
     Frame,
+    Handle,
     Lease,
     Link,
     Watch,
     Znode,
 )
 from labctl.pictures.client_view.session import Session, is_built_in
-from labctl.pictures.client_view.tracker import faults_of, is_cut_off
+from labctl.pictures.client_view.tracker import cuts_of, faults_of, is_cut_off
 from labctl.pictures.client_view.trees import Stat, Tree, Trees, parent_of
 from node.wire.txn_changes import OMITTED_DATA
+from node.zxid import show
 
 CLIENTS_MAX = 10
 ZNODES_MAX = 20
@@ -53,6 +57,7 @@ class Scene:
         mentioned = {watch.path for watch in watches}
         mentioned |= {client.notice.path for client in clients if client.notice}
         paths = self._shown_paths(mentioned)
+        znodes = map(self._decided_znode, paths)
         decided = self.trees.decided
         hidden = {
             k: s for k, s in self.sessions.items() if k not in shown and not s.end
@@ -61,7 +66,9 @@ class Scene:
         is_crowded = len(shown) == CLIENTS_MAX and decided.is_complete
         return Frame(
             clients,
-            tuple(map(self._decided_znode, paths)),
+            tuple(
+                z._replace(more_watchers=self._hidden_watchers[z.path]) for z in znodes
+            ),
             tuple(watch for watch in watches if watch.path in paths),
             storage=None,
             copies=tuple(self._copies.values()),
@@ -74,21 +81,58 @@ class Scene:
 
     @cached_property
     def _shown_sessions(self) -> dict[int, Session]:
-        """The sessions to draw, by name; in a crowd, those with most at stake."""
+        """The sessions to draw, by name; those in a queue by their place."""
 
         def name_order(key: int) -> tuple[bool, int, str]:
             session = self.sessions[key]
             digits = 0 if session.is_named else len(session.name)
             return not session.is_named, digits, session.name
 
-        def is_idle(key: int) -> tuple[bool, bool]:
-            session = self.sessions[key]
-            owns = key in self._ephemerals or session.owned
-            return not owns, not (session.watches or session.notice)
-
         keys = sorted((k for k, s in self.sessions.items() if s.name), key=name_order)
-        chosen = sorted(keys, key=is_idle)[:CLIENTS_MAX]
-        return {key: self.sessions[key] for key in keys if key in chosen}
+        if len(keys) > CLIENTS_MAX:
+            keys = sorted(sorted(keys, key=self._rank)[:CLIENTS_MAX], key=name_order)
+        tickets = self._tickets
+        queued = iter(sorted(tickets.keys() & keys, key=lambda key: tickets[key]))
+        keys = [next(queued) if key in tickets else key for key in keys]
+        return {key: self.sessions[key] for key in keys}
+
+    def _rank(self, key: int) -> tuple[bool, bool, int, bool]:
+        """Sort a crowd: holders, other owners by their place, watchers, the rest."""
+        session = self.sessions[key]
+        owns = key in self._ephemerals or session.owned
+        _, place = self._tickets.get(key, ("", 0))
+        is_idle = not (session.watches or session.notice)
+        return key not in self._holders, not owns, place, is_idle
+
+    @cached_property
+    def _holders(self) -> dict[int, str]:
+        """The sessions that own a lock or the head of a queue, with that znode."""
+        return {
+            key: path
+            for key, paths in self._ephemerals.items()
+            for path in paths
+            if self._places.get(path) == 1
+            or (path not in self._places and _is_lock(path, place=0))
+        }
+
+    @cached_property
+    def _tickets(self) -> dict[int, tuple[str, int]]:
+        """The sessions that stand in a queue: the first such queue, and the place."""
+        return {
+            key: (parent_of(path), self._places[path])
+            for key, paths in self._ephemerals.items()
+            for path in reversed(paths)
+            if path in self._places
+        }
+
+    @cached_property
+    def _hidden_watchers(self) -> Counter[str]:
+        """By path, the number of sessions that watch it and are not drawn."""
+        counts: Counter[str] = Counter()
+        for key, session in self.sessions.items():
+            if key not in self._shown_sessions:
+                counts.update(sorted({watch.path for watch in self._watches(session)}))
+        return counts
 
     def _client(self, key: int, session: Session) -> Client:
         reply = None if session.request else session.reply
@@ -108,6 +152,24 @@ class Scene:
             is_unanswered=reply is not None and reply.result == "unknown",
             stale_on=reply.node if reply and session.is_stale else None,
             faults=tuple(fault.kind for fault in faults if fault.action != "isolate"),
+            handle=self._handle(key, session),
+        )
+
+    def _handle(self, key: int, session: Session) -> Handle | None:
+        if session.end in ("closed", "expired"):
+            return None
+        cut_by = next(iter(cuts_of(key, self.state)), "")
+        if session.end:
+            return Handle("", cut_by)
+        if not session.is_named:
+            return Handle(show(key), cut_by)
+        handle = Handle(f"client:{session.name}", cut_by)
+        if not session.owned:
+            return handle
+        path, _ = session.owned[0]
+        return handle._replace(
+            release=shlex.join(["delete", path]),
+            look=shlex.join(["ls", parent_of(path)]),
         )
 
     def _link(self, key: int, session: Session) -> Link:
@@ -164,8 +226,7 @@ class Scene:
         awaited += session.ahead - decided.znodes.keys()
         if place > 1 or (place and queue in map(parent_of, awaited)):
             return Claim("queued", str(place))
-        is_lock = _LOCK_NAME.search(paths[0].rpartition("/")[0 if place else 2])
-        return Claim("holds") if is_lock else Claim("owns", paths[0])
+        return Claim("holds") if _is_lock(paths[0], place) else Claim("owns", paths[0])
 
     def _awaited_owner(self, key: int, session: Session) -> str:
         for watch in session.watches:
@@ -219,7 +280,9 @@ class Scene:
         ]
         changed = [path for path in known if now.get(path) != before.get(path)]
         paths = {"/"} & mentioned
-        for path in (*sorted(mentioned), *owned, *changed, *known):
+        held = [p for key, p in self._holders.items() if key in self._shown_sessions]
+        wired = (*held, *sorted(mentioned), *owned)
+        for path in (*wired, *changed, *self._hidden_watchers, *known):
             if len(paths) >= ZNODES_MAX:
                 break
             paths |= {p for p in _lineage(path) if p in known or p == path}
@@ -278,6 +341,11 @@ class Scene:
                 readers = _readers(sid, self._shown_sessions.values())
                 copies[sid] = Copy(sid, readers, znodes, has_diverged)
         return copies
+
+
+def _is_lock(path: str, place: int) -> bool:
+    """Return whether a znode, or the queue that it stands in, is named as a lock."""
+    return bool(_LOCK_NAME.search(path.rpartition("/")[0 if place else 2]))
 
 
 def _readers(sid: int, sessions: Iterable[Session]) -> tuple[str, ...]:

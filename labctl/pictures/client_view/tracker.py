@@ -28,6 +28,7 @@ class SessionTracker:
         # By session and fault: how late its notifications are; 0 if they are held.
         self._delays: dict[tuple[int, str], int] = {}
         self._decided = Tree()
+        self.skipped: set[int] = set()  # open sessions beyond the limit
 
     def update(
         self, record: events.Record, state: ClusterState, trees: Trees, names: Sessions
@@ -82,6 +83,7 @@ class SessionTracker:
         ended = self._decided.sessions - tree.sessions
         has_changed = tree.znodes != self._decided.znodes
         self._decided = tree
+        self.skipped -= ended
         for key, session in self.by_id.items():
             if key in ended:
                 self.by_id[key] = session.ended()
@@ -99,6 +101,8 @@ class SessionTracker:
             # Anybody may connect during a named client's command; its reply will tell.
             if name and all(s.end or s.name != name for s in self.by_id.values()):
                 self._name(event.session, name)
+        else:
+            self.skipped.add(event.session)
 
     def _add(self, session_id: int, session: Session) -> None:
         """Add a session, and forget the clients without a name that have left."""
@@ -193,9 +197,15 @@ def faults_of(session_id: int, state: ClusterState) -> list[ClientFault]:
     return [k for k in kinds if isinstance(k, ClientFault) and k.client in targets]
 
 
+def cuts_of(session_id: int, state: ClusterState) -> list[str]:
+    """Return the ids of the faults that isolate a client."""
+    cuts = [f for f in faults_of(session_id, state) if f.action == "isolate"]
+    return [name for name, fault in state.faults.items() if fault.what in cuts]
+
+
 def is_cut_off(session_id: int, state: ClusterState) -> bool:
     """Return whether nothing passes between a client and any server."""
-    return any(fault.action == "isolate" for fault in faults_of(session_id, state))
+    return bool(cuts_of(session_id, state))
 
 
 def _with_connection(

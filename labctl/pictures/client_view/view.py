@@ -140,6 +140,8 @@ class ClientView:
             return "writes"
         if not self.trees.decided.is_complete:
             return "writes" if self.trees.changes else "tree"
+        if self.sessions.skipped:
+            return "crowd"
         may_watch = any(s.name and not s.is_named for s in self.sessions.by_id.values())
         return "watches" if may_watch and not self._has_watches else ""
 

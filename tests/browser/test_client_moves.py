@@ -1,0 +1,44 @@
+"""A reader acts on clients by clicking them."""
+
+from urllib.parse import urlencode
+
+import pytest
+
+from tests.browser.axe import axe_violations, load_axe
+from tests.labctl.pictures.client_runs import QUEUE
+from tools.harness.browser.site import open_reader
+
+pytestmark = pytest.mark.browser
+
+
+def test_lock_passes_on_by_release_and_by_silence(url, tmp_path):
+    with open_reader("chromium", tmp_path) as reader:
+
+        def card(name):
+            return reader.texts(f"[data-card={name}]")[0]
+
+        def act(name, move):
+            reader.click(f"#session-{name}")
+            assert reader.page.evaluate("moves.scrollWidth <= moves.clientWidth")
+            reader.run(f"[data-move={move}]")
+
+        link = urlencode({"seed": 1, "do": QUEUE}, doseq=True)
+        reader.visit(f"{url}#{link}", (1366, 650))
+        reader.click("#subject-clients")
+        reader.skip_playback()
+        act("A", "release")
+        assert "holds the lock" in card("B")
+        act("B", "cut-client")
+        for seconds in (10, 5, 1):  # a command itself takes a moment
+            assert f" {seconds} s" in card("B")
+            reader.run("[data-move=wait]")
+        assert "still believes" in card("B")
+        load_axe(reader.page)
+        assert axe_violations(reader.page) == []
+        act("C", "look")
+        assert "holds the lock" in card("C")
+        act("B", "heal-client")
+        reader.run("[data-move=wait]")
+        assert "still believes" not in card("B")
+        act("C", "expire")
+        assert not reader.texts("[data-claim=holds]")
