@@ -4,9 +4,9 @@
 take their states from it.
 """
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from functools import cached_property
-from itertools import takewhile
+from itertools import accumulate, takewhile
 from operator import is_
 
 from labctl.console.line import Line
@@ -100,15 +100,16 @@ class Timeline:
 
     def record(self, number: int) -> Record:
         """Return a record, with nodes in the place of ids; numbers start at 1."""
-        record = self.recording.records[number - 1]
-        return (
-            with_nodes(self.at(number - 1), record) if self._has_other_ids else record
-        )
+        return self._records[number - 1]
 
     @cached_property
-    def _has_other_ids(self) -> bool:
-        edits = (r.event for r in self.recording.records)
-        return any(isinstance(e, ConfigEdited) and e.server_id != e.sid for e in edits)
+    def _records(self) -> Sequence[Record]:
+        records = self.recording.records
+        edits = (r.event for r in records if isinstance(r.event, ConfigEdited))
+        if all(edit.server_id == edit.sid for edit in edits):
+            return records
+        states = accumulate(records, advance, initial=self.checkpoints[0])
+        return list(map(with_nodes, states, records))
 
     def line(self, number: int) -> Line | None:
         """Return the narration line of a record, if it has one; numbers start at 1."""
@@ -133,5 +134,5 @@ class Timeline:
     def _cause_number(self, number: int) -> int | None:
         cause_ids = self.recording.records[number - 1].cause
         indexes = [self.number_of[c] - 1 for c in cause_ids if c in self.number_of]
-        index = latest_cause(self.recording.records, number - 1, indexes)
+        index = latest_cause(self._records, number - 1, indexes)
         return None if index is None else index + 1
