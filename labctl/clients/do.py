@@ -333,6 +333,8 @@ class NodeReplies(Result):
             )
         console.show(table)
         lagging = tuple(s for s, r in replies.items() if r and r.call.zxid < newest)
+        if not any(replies.values()):
+            return
         if self.all_agree:
             console.print(Text("data.call.same"))
             if lagging and counter_of(newest) == 0:

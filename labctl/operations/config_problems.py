@@ -4,7 +4,13 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
 
-from labctl.config.capabilities import Containers, LocalServers, Provisioning, has
+from labctl.config.capabilities import (
+    Containers,
+    LocalServers,
+    Provisioning,
+    VirtualTime,
+    has,
+)
 from labctl.config.fault_ledger import Ledger
 from labctl.config.lab_configs import config_bytes, config_text, is_utf16
 from labctl.config.server_files import settings_in
@@ -83,9 +89,33 @@ def unread_edits(lab: OpenLab, running: Sequence[int]) -> Iterator[Text]:
 def _pending_remarks(lab: OpenLab, sid: int, path: Path) -> list[Text]:
     """Advise a restart, unless the edited file would be refused."""
     params = {"sid": sid, "path": path}
-    if problems := [*unhonoured(lab, sid, settings_in(config_text(path)))]:
+    settings = settings_in(config_text(path))
+    if problems := [*unhonoured(lab, sid, settings)]:
         return [Text("edit.unusable", params), *problems]
-    return [Text("edit.unapplied", params)]
+    return [*folder_changes(lab, sid, settings), Text("edit.unapplied", params)]
+
+
+def folder_changes(
+    lab: OpenLab, sid: int, settings: Mapping[str, str]
+) -> Iterator[Text]:
+    """Say what becomes of a server's data, if these settings name another folder."""
+    home = lab.runtime.node_folder(sid)
+    start = last_start(home)
+    if not (
+        start and "dataDir" in settings and has(lab.topology.runtime, LocalServers)
+    ):
+        return
+    before = start.files.settings
+    for key in ("dataDir", "dataLogDir"):
+        old, new = (home / s.get(key, s.get("dataDir", "")) for s in (before, settings))
+        if old == new or key not in {*before, *settings}:
+            continue
+        params = {"sid": sid, "key": key, "old": old, "new": new}
+        if has(lab.topology.runtime, VirtualTime):
+            if new != home / "data":
+                yield Text("edit.simulated-folder", params)
+        elif any(old.glob("version-2/log.*")):
+            yield Text("edit.folder-left", params)
 
 
 def _started_texts(lab: OpenLab, sid: int) -> Iterator[tuple[Path, str]]:

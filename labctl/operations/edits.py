@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable, Iterator, Sequence
 
-from labctl.config.capabilities import LocalServers, Provisioning, VirtualTime, has
+from labctl.config.capabilities import LocalServers, Provisioning, has
 from labctl.config.config_files import escape
 from labctl.config.lab_configs import config_bytes, config_text, is_utf16
 from labctl.config.server_files import ServerFiles, settings_in
@@ -16,6 +16,7 @@ from labctl.lab.next_start import next_files, record_starts
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.start_record import edits
 from labctl.operations.config_problems import (
+    folder_changes,
     has_own_containers,
     problems_of,
     unhonoured,
@@ -46,6 +47,8 @@ def review_edits(lab: OpenLab, sids: Sequence[int]) -> dict[int, ServerFiles]:
                 lab.console.remark_once(message)
         upcoming[sid] = files = next_files(lab.runtime, sid, present)
         _check_usable(lab, sid, files)
+        for message in folder_changes(lab, sid, files.settings):
+            lab.console.remark_once(message)
     return upcoming
 
 
@@ -79,9 +82,6 @@ def announce_starts(lab: OpenLab, monitor: EventMonitor, sids: Sequence[int]) ->
     were_alone = [sid for sid in sids if monitor.cluster.peers[sid].is_standalone]
     changed = record_starts(monitor, files, lab.command_id)
     _print_edits(lab, changed)
-    for sid in sorted({edit.sid for edit in changed}):
-        for line in _unused_folders(lab, sid, files[sid]):
-            lab.console.print(line)
     for sid, config in started_configs(lab.folder, were_alone).items():
         if not config.is_standalone:
             lab.console.print(Text("edit.rejoins", {"sid": sid}))
@@ -89,16 +89,6 @@ def announce_starts(lab: OpenLab, monitor: EventMonitor, sids: Sequence[int]) ->
     if changed or (monitor.cluster.odd and not was_new):
         for line in problems_of(lab, [*running, *sids]):
             lab.console.print(line)
-
-
-def _unused_folders(lab: OpenLab, sid: int, files: ServerFiles) -> Iterator[Text]:
-    """Say where a simulated server keeps its data, if its zoo.cfg names elsewhere."""
-    if not has(lab.topology.runtime, VirtualTime):
-        return
-    folder = lab.runtime.node_folder(sid)
-    for key in ("dataDir", "dataLogDir"):
-        if folder / files.settings.get(key, "data") != folder / "data":
-            yield Text("edit.simulated-folder", {"sid": sid, "key": key})
 
 
 def pending_edits(lab: OpenLab, sid: int, present: ServerFiles) -> Iterator[Text]:

@@ -5,6 +5,7 @@ from itertools import chain
 from pathlib import Path
 
 from labctl.config.capabilities import Adopted, LocalServers, has
+from labctl.config.lab_configs import config_text
 from labctl.config.server_config import (
     ServerConfig,
     by_trust,
@@ -20,6 +21,7 @@ from labctl.diagnosis.doctor.forms import zoo_cfg
 from labctl.diagnosis.doctor.lab_ports import blame_edited_member, ports_of_others
 from labctl.diagnosis.doctor.located import Located
 from labctl.diagnosis.doctor.model import Config, IdSource, Server
+from labctl.errors import LabError
 from labctl.i18n.text import CATALOG, Text
 from node.config_keys import MEMBERSHIP_PREFIXES
 
@@ -36,6 +38,7 @@ _SURPRISES = (
 )
 _NOT_FOR_A_LAB = (JAVA_ONLY, "backslash", "backslash-lost", "c-no-servers")
 _TOLD_OTHERWISE = ("list-", "swapped", "members-absent")  # with both servers' lines
+_ANY_HOST = "0.0.0.0"
 _LINES_MAX = 6  # pairs of lines for one server
 
 
@@ -68,7 +71,11 @@ def file_problems(
             faults = (f for f in findings if f.severity == FIX)
             if not any(fault.where.startswith(f"n{sid}/zoo") for fault in faults):
                 yield from _consequences(own, other, lang)  # else those come first
-                yield _repair(sid, config, configs[reference], files)
+                yield (
+                    Text("files.agree-now")
+                    if _agree_now(files, starts[reference].files)
+                    else _repair(sid, config, configs[reference], files)
+                )
     for sid, config in configs.items():
         myid = starts[sid].files.myid.path
         is_own_file = [s.files.myid.path for s in starts.values()].count(myid) == 1
@@ -97,6 +104,17 @@ def _at_edited_lines(
             yield blame_edited_member(finding, server, first_start.files)
         else:
             yield finding
+
+
+def _agree_now(own: ServerFiles, other: ServerFiles) -> bool:
+    """Return whether edits since two servers' starts have ended their disagreement."""
+    try:
+        texts = [config_text(Path(files.editable_path)) for files in (own, other)]
+    except (LabError, OSError):
+        return False
+    configs = [zoo_cfg.parse(Located(text, "")) for text in texts]
+    have_members = all(config.members for config in configs)
+    return have_members and not any(_differing_lines(*configs, is_dynamic=False))
 
 
 def _repair(
@@ -172,6 +190,8 @@ def _differing_lines(own: Config, other: Config, *, is_dynamic: bool) -> Iterato
             params = {"where": f"{config.at(key):<14}", "key": key}
             params["value"] = config.value(key)
             yield Text("files.line" if params["value"] else "files.no-line", params)
+        if other.value(key).startswith(f"{_ANY_HOST}:") and own.value(key):
+            yield Text("files.own-address", {"host": _ANY_HOST, "key": key})
     if more := len(differing[_LINES_MAX:]):
         yield Text("files.more", {"count": more})
 

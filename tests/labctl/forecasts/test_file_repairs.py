@@ -4,6 +4,7 @@ import pytest
 
 from labctl.diagnosis.doctor import machine
 from tests.labctl.forecasts import search, steps
+from tests.labctl.forecasts.labs import RealLab
 from tests.labctl.forecasts.repairs import follow_advice, set_line
 from tests.labctl.forecasts.sentences import find
 from tests.support import config_edits as edits
@@ -154,3 +155,44 @@ def test_outcome_gives_no_count_while_servers_count_differently(lab):
     )
     lab.run("restart 1")
     assert find("outcome.none.own-counts", lab.run("kill 3")[1])
+
+
+def test_edit_of_every_file_is_finished_and_not_taken_back(lab):
+    start(lab)
+    steps.set_everywhere(lab.folder, "server.4=127.0.0.1:4888:4889")
+    lab.run("restart 1")
+    assert follow_advice(lab, lab.describe()) == ["edit.unapplied"] * 2
+
+
+def test_wildcard_address_is_not_offered_for_copying(lab):
+    start(lab)
+    edits.replace(lab.folder, 3, "server.3=127.0.0.1", "server.3=0.0.0.0")
+    lab.run("restart 3")
+    lab.run("kill 2")
+    edits.replace(lab.folder, 1, ":28202:", ":28209:")
+    assert find("files.own-address", lab.run("restart 1")[1])["key"] == "server.3"
+
+
+def test_why_finds_the_kill_of_a_server_with_another_id(lab):
+    start(lab)
+    steps.swap_ids(lab.folder, 1, 2)
+    lab.run("restart all")
+    lab.run("restart 3")
+    assert lab.status()["leader"] == 1
+    lab.run("kill leader")
+    assert "$ labctl kill leader" in lab.run("why")[1]
+
+
+@pytest.mark.e2e
+def test_new_data_folder_is_announced_with_the_place_of_the_old_writes(cli, tmp_path):
+    lab = RealLab(cli)
+    cli.up()
+    assert lab.write()
+    (tmp_path / "myid").write_text("1")
+    set_line(lab.folder / "n1/zoo.cfg", "dataDir", tmp_path.as_posix())
+    for command in ("status", "restart 1"):
+        said = find("edit.folder-left", lab.run(command)[1])
+        assert (said["old"], said["new"]) == (
+            str(lab.folder / "n1/data"),
+            str(tmp_path),
+        )

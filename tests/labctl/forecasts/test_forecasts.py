@@ -34,6 +34,7 @@ OF_THE_PRESENT = """
     waiting.both waiting.Uncounted waiting.ClientsHindered waiting.UnheardVotes
     waiting.Misconfigured waiting.Undecided files.disagree files.line files.no-line
     files.more files.other-id files.strangers files.c-stranger files.solo
+    files.agree-now files.own-address
 """.split()
 WHERE_TO_LOOK = """
     waiting.Hindered waiting.Unexplained short.spare.untried why.repair.files
