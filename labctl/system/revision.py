@@ -47,6 +47,7 @@ class Departure(Enum):
     COUNTS_DEMOTED = 4, "A reconfig that needed a newly demoted server was refused."
     JUDGES_VOTES = 4, "`code check` judged an election's decisions, but not its votes."
     PLAYS_RARE_ELECTIONS = 4, "`code check` played only 27 runs of an election."
+    RECHECKS_STALLS = 4, "`code check` blamed slow rules for a stall under a fault."
     REFUSES_OUR_SOLUTIONS = 4, "`code check` passed a file that called the lab's code."
     WAITS_BY_VERDICT = 4, "A command's wait knew neither earlier faults nor edited ids."
     TRANSLATES_IDS = 4, "Link faults and rolling restarts took a node for its id."

@@ -9,6 +9,7 @@ from labctl.assignments.rules.scenarios import ROLES
 from labctl.errors import BUG, DONE, INTERRUPTED, TIMED_OUT, EndlessSimulation
 from labctl.execution.sandbox import Sandbox
 from labctl.runtimes.sim_script import Script
+from labctl.system.revision import Departure
 from labctl.usercode.rules import BUILT_IN, EndlessElection, RuleCall, StudentRules
 from node.rules import Vote
 from simulator.lab import EPOCH_MS
@@ -154,11 +155,18 @@ class _TrialRunner:
         return result.code == DONE
 
     def _await_recovery(self) -> bool:
-        """Wait for service to resume: a correct rule may need several elections."""
+        """Wait for service to resume: a correct rule may need several elections.
+
+        If a fault has come in the way meanwhile, the rest of the run has to decide.
+        """
         with suppress(_OutOfWork):  # the lab is gone then, and the stall stands
             self._run(_RETRY_WAIT)
         machine = self.sandbox.machine(self.sandbox.folder)
-        if not leaders_of(self.sandbox) or machine is None or machine.monitor is None:
+        if machine is None or machine.monitor is None:
+            return False
+        is_owed = any(v.kind == "stalled" for v in machine.monitor.service.since_ms)
+        is_hindered = not is_owed and Departure.RECHECKS_STALLS.is_enabled()
+        if not (leaders_of(self.sandbox) or is_hindered):
             return False
         del machine.monitor.verdicts["stalled"]
         return True

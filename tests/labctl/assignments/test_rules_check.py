@@ -180,6 +180,16 @@ def test_the_starter_lists_its_functions_in_the_order_of_the_exercise(lang):
     assert list(Source(TRACKS["rules"].starter(lang), "").functions()) == stages
 
 
+@pytest.mark.slow
+def test_slow_rule_is_not_blamed_while_a_fault_keeps_any_rule_from_serving():
+    code = "def new_epoch(own, reported): return own.accepted + 1"
+    commands = ["up", "hold 3->* --from NEWLEADER", "kill leader", "crash leader"]
+    commands += ["start down", "heal --all", 'do "create /a"']
+    trial = play(StudentRules.load(Source(code, "rules.py")), commands)
+    assert "wait 2m" in trial.commands
+    assert (trial.harm, trial.played[-1].succeeded) == (None, True)
+
+
 def test_every_scenario_command_with_an_option_has_an_explanation():
     for scenario in FIXED_SCENARIOS:
         for command in scenario.commands:
