@@ -48,6 +48,8 @@ def _mutate(subject, design, args, results):
     fates = Counter()
     for mutant in mutants_of(right):
         fate, failure, run = search.judge(mutant.text, args.plays)
+        gc.unfreeze()  # a server that got a tree has exempted its lab from collection
+        gc.collect()
         fates[fate] += 1
         _print(f"{fate:9}{failure:15} {design}, {mutant.change}")
         if fate is Fate.ESCAPED:
