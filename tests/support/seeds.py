@@ -41,3 +41,9 @@ def pytest_runtest_makereport(
         command = f"python -m pytest --long {shlex.quote(item.nodeid)}"
         report.sections.append(("replay", f"{_VARIABLE}={run_seed()} {command}"))
     return report
+
+
+def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
+    """Keep the seed even if options hide a failure's sections."""
+    if _VARIABLE in os.environ:
+        terminalreporter.write_line(f"{_VARIABLE}={run_seed()}")

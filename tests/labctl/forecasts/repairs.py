@@ -128,7 +128,8 @@ def next_advice(output):
 def follow_advice(lab, output):
     """Repair until no advice is left, judge the result, and return the keys."""
     running = lab.nodes(up=True)
-    if alone := lab.nodes(state="STANDALONE"):  # a learner tries both sides first
+    # A learner tries both sides first. Under a fault, that would outdate the advice.
+    if (alone := lab.nodes(state="STANDALONE")) and not lab.status()["faults"]:
         lab.run(f"do --node {min(alone)} 'create /solo'")
         lab.write()
     followed = []
