@@ -67,7 +67,7 @@ class JavaServers(Capability):
     """A server can be Apache ZooKeeper: `up --impl`."""
 
 
-class StudentElections(Capability):
+class StudentServers(Capability):
     """A server can run a student's file: `up --election`."""
 
 
@@ -219,11 +219,11 @@ class MovableServers(SeveralHosts):
 # --- the runtimes -------------------------------------------------------------------
 
 
-class ProcessCapabilities(HostProcesses, Provisioning, JavaServers, StudentElections):
+class ProcessCapabilities(HostProcesses, Provisioning, JavaServers, StudentServers):
     """Processes on this machine."""
 
 
-class SimCapabilities(VirtualTime, Provisioning, StudentElections):
+class SimCapabilities(VirtualTime, Provisioning, StudentServers):
     """The simulator."""
 
 
@@ -234,7 +234,7 @@ class DockerCapabilities(
     ContainerControl,
     PreparedStarts,
     JavaServers,
-    StudentElections,
+    StudentServers,
 ):
     """Containers that labctl makes."""
 

@@ -235,7 +235,7 @@ def switches(folder: Path) -> dict[str, bool]:
 def environment(folder: Path, sid: int) -> dict[str, str]:
     """Return the variables that give a starting node its token, faults and code."""
     variables = {"QUORUMLAB_TOKEN": token(folder)}
-    if (election := folder / f"n{sid}/election").exists():  # see election_files.py
+    if (election := folder / f"n{sid}/election").exists():  # see code_files.py
         variables["QUORUMLAB_ELECTION"] = election.read_text("utf-8")
     commands: dict[str, Any] = {**Ledger(folder).commands_for(sid)}
     if is_wire_watched(folder):

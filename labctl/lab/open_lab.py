@@ -75,7 +75,7 @@ class OpenLab:
         self.command_id = ""  # of the latest command
         self.settles = True  # False: a change returns without waiting for its outcome
         self.suffix = lab_option(folder.name)
-        self._has_read_election = False
+        self._has_read_student_code = False
 
     @classmethod
     def at(cls, topology: Topology, folder: Path, console: Console) -> "OpenLab":
@@ -128,17 +128,17 @@ class OpenLab:
         """Make the nodes that start next run the current source."""
         from labctl.console.progress import print_progress
 
-        self.update_election()
+        self.update_student_code()
         print_progress(servers.update_code(self.runtime), self.console)
 
-    def update_election(self) -> None:
+    def update_student_code(self) -> None:
         """Read a student's election for the next starts, once for each command."""
-        if self.topology.election_path and not self._has_read_election:
-            from labctl.config.election_files import update_copies
+        if self.topology.election_path and not self._has_read_student_code:
+            from labctl.config.code_files import update_copies
 
             for message in update_copies(self.topology, self.folder):
                 self.console.print(message)
-            self._has_read_election = True
+            self._has_read_student_code = True
 
     def start_node(self, sid: int) -> None:
         """Start a node that is down, with the faults that it should have."""

@@ -9,7 +9,7 @@ from labctl.config.capabilities import (
     Containers,
     HostProcesses,
     LocalServers,
-    StudentElections,
+    StudentServers,
     has,
 )
 from labctl.config.topology import MAX_NODES_UNCONFIRMED, LabSpec, Topology
@@ -41,7 +41,7 @@ def check_node_count(spec: LabSpec, console: Console, *, sure: bool) -> None:
 def plan_lab(name: str, spec: LabSpec, console: Console) -> OpenLab:
     """Give each node of a new lab its id and its ports; nothing is written yet."""
     folder = lab_folder(name)
-    if spec.election and spec.runtime and not has(spec.runtime, StudentElections):
+    if spec.election and spec.runtime and not has(spec.runtime, StudentServers):
         raise LabError.of("election.runtime", USAGE, runtime=spec.runtime)
     if spec.config is not None:
         topology = _plan_from_files(name, spec, spec.config, console)
@@ -107,7 +107,7 @@ def existing_lab(name: str, spec: LabSpec, console: Console) -> OpenLab | None:
 def _apply_election(topology: Topology, spec: LabSpec) -> Topology:
     if spec.election is None:
         return topology
-    from labctl.config.election_files import with_election  # loads Python's parser
+    from labctl.config.code_files import with_election  # loads Python's parser
 
     return with_election(topology, spec.election, lab_folder(topology.lab))
 

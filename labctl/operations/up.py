@@ -70,7 +70,7 @@ def start_missing(lab: OpenLab, *, together: bool) -> list[NodeView]:
             console.print(Text("up.already.together", {"lab": lab.suffix}))
         lab.conclude()
         return lab.look()
-    lab.update_election()  # first, so that a refused file changes nothing
+    lab.update_student_code()  # first, so that a refused file changes nothing
     console.print(Text("up.missing", {"lab": topology.lab, "nodes": tuple(missing)}))
     if isinstance(lab.runtime, PreparedStarts):
         lab.runtime.cancel_prepared_starts()

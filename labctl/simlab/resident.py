@@ -10,11 +10,11 @@ from labctl.events.recording import Parser
 from labctl.lab import runs
 from labctl.narration.timeline import Timeline
 from labctl.runtimes.sim_script import Script
-from labctl.simlab.election import StoredElection
 from labctl.simlab.simulation import Replay, Simulation
+from labctl.simlab.student_code import StoredElection
 from labctl.usercode.rules import StudentRules
 from simulator.lab.machine import VirtualMachine
-from simulator.lab.server import ElectionLoader
+from simulator.lab.server import CodeLoader
 
 
 class ResidentLabs:
@@ -26,7 +26,7 @@ class ResidentLabs:
         self.is_trial = False  # see `Simulation.is_trial`
         self.runs_checkers = False  # whether the simulator's checkers run
         self.rules: StudentRules | None = None  # stand in for a script's stored rules
-        self.election_loader: ElectionLoader = StoredElection
+        self.election_loader: CodeLoader = StoredElection
         self.parser = Parser()
         self.cleanup = ExitStack()
         weakref.finalize(self, self.cleanup.close)

@@ -56,8 +56,8 @@ from labctl.runtimes.sim_script import (
 )
 from labctl.simlab import checkpoint
 from labctl.simlab.digest import digest_of
-from labctl.simlab.election import StoredElection
 from labctl.simlab.server_departures import server_departures
+from labctl.simlab.student_code import StoredElection
 from labctl.system import clock, revision
 from labctl.system.atomic import replacing_file, write_atomically
 from labctl.system.lock import locked
@@ -72,7 +72,7 @@ from node.events import encode
 from simulator.bugs.bug import patched
 from simulator.lab.budget import WorkBudget, WorkLimitExceeded
 from simulator.lab.machine import TimeLimitExceeded, VirtualMachine
-from simulator.lab.server import ElectionLoader, ServerProcess
+from simulator.lab.server import CodeLoader, ServerProcess
 
 Replay = Callable[[Sequence[str], str], int]  # runs a command again, with its input
 TYPING_S = 0.25  # passes after each command: nobody types the next one sooner
@@ -99,7 +99,7 @@ class Simulation:
         self.is_trial = False
         self.runs_checkers = False
         self.rules_override: StudentRules | None = None  # instead of the stored ones
-        self.election_loader: ElectionLoader = StoredElection
+        self.election_loader: CodeLoader = StoredElection
         self.limit_s = math.inf  # of virtual time for one command
 
     @contextmanager

@@ -407,7 +407,7 @@ class Leader:
         ) is not None:
             effects += self._disconnect(older_link, "replaced")  # one server, one vote
         if self.phase is Phase.BROADCAST:
-            return effects + self._send_up_to_date(learner)
+            return effects + self.send_up_to_date(learner)
         return effects + self._start_broadcast()
 
     def _start_broadcast(self) -> list[do.Effect]:
@@ -432,7 +432,7 @@ class Leader:
         ]
         for learner in list(self.learners.values()):
             if learner.stage is Stage.ACKED_NEWLEADER:
-                effects += self._send_up_to_date(learner)
+                effects += self.send_up_to_date(learner)
         if self.sid not in self.quorum.voters:
             leader = choose_successor(self.learners, self.quorum)
             effects.append(do.Abandon("handed over", leader))
@@ -451,7 +451,7 @@ class Leader:
             and (not learner.observer or self._is_being_promoted(learner))
         }
 
-    def _send_up_to_date(self, learner: LearnerHandler) -> list[do.Effect]:
+    def send_up_to_date(self, learner: LearnerHandler) -> list[do.Effect]:
         learner.stage = Stage.BROADCASTING
         learner.up_to_date_tick = self.tick
         learner.record_activity(self.half_ticks, self.limits)

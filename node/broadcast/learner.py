@@ -177,7 +177,7 @@ class Learner:
             case Phase.BROADCAST, _:
                 return self._receive_control_packet(batch)
             case Phase.SYNCHRONIZATION, kind if kind in _WRITE_PACKETS:
-                batch = self._skip_txns_in_snapshot(batch)
+                batch = self.skip_txns_in_snapshot(batch)
                 return self._synchronize(batch) if batch.pairs else []
             case Phase.SYNCHRONIZATION, _:
                 return self._synchronize(batch)
@@ -254,7 +254,7 @@ class Learner:
             case _:
                 raise ProtocolViolation(f"packet type {batch.type} while syncing")
 
-    def _skip_txns_in_snapshot(self, batch: Batch) -> Batch:
+    def skip_txns_in_snapshot(self, batch: Batch) -> Batch:
         """Skip transactions already in the snapshot, which a Java leader resends."""
         if batch.zxid > self.tree_zxid:
             return batch

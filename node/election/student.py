@@ -26,7 +26,7 @@ from node.events import BY_CODE, ElectionDecided, ElectionStarted, VoteChanged
 from node.membership import Membership
 from node.rules import Vote
 from node.service_events import ElectionCodePrinted
-from node.usercode.actions import Action, ElectionCode
+from node.usercode.actions import Action, StudentCode
 from node.usercode.runner import CodeFailure
 from node.wire.notification import PeerState
 
@@ -45,7 +45,7 @@ class StudentElection(Election):
         self,
         membership: Membership,
         timeouts: ElectionTimeouts,
-        code: ElectionCode,
+        code: StudentCode,
         filename: str,
     ) -> None:
         super().__init__(membership, timeouts)

@@ -19,7 +19,7 @@ from node.shell.timers import monotonic_ms
 from node.storage.store import Store
 
 if TYPE_CHECKING:
-    from node.usercode.actions import ElectionCode
+    from node.usercode.actions import StudentCode
 
 T = TypeVar("T")
 
@@ -40,7 +40,7 @@ class SystemServices:
         """Open the store in the directories that zoo.cfg names."""
         return open_store(config, owner, faults)
 
-    def load_election(self, config: Config, filename: str) -> "ElectionCode":
+    def load_election(self, config: Config, filename: str) -> "StudentCode":
         """Return the student's election that a lab has put beside zoo.cfg."""
         from node.usercode.election import ElectionProgram  # few servers need it
 

@@ -130,7 +130,7 @@ class Node:
             self._use_student_election()
 
     def _use_student_election(self) -> None:
-        from node.shell.student_election import GuardedElection  # few servers need it
+        from node.shell.student_code import GuardedElection  # few servers need it
 
         self.election_port.call_back_wait_s = self.election_port.connect_timeout_s
         peer = self.peer

@@ -18,7 +18,7 @@ class Action(NamedTuple):
     line: int  # in the student's file
 
 
-class ElectionCode(Protocol):
+class StudentCode(Protocol):
     """One server's instance of the student's class, or a recording of it."""
 
     def call(self, method: str, *args: Any) -> list[Action]:

@@ -15,7 +15,7 @@ from simulator.lab import EPOCH_MS
 from simulator.lab.budget import WorkBudget
 from simulator.lab.loop import LoopScheduler
 from simulator.lab.output import ServerOutput
-from simulator.lab.server import ElectionLoader, ServerProcess
+from simulator.lab.server import CodeLoader, ServerProcess
 from simulator.lab.sockets import Process
 from simulator.network import Network
 from simulator.scheduler import US_PER_S
@@ -56,7 +56,7 @@ class VirtualMachine:
         self.process: Callable[..., ServerProcess] = ServerProcess
         self.lab_checker: LabChecker | None = None
         self.monitor: Monitor | None = None
-        self.election_loader: ElectionLoader | None = None
+        self.election_loader: CodeLoader | None = None
         # Whether a repair shortens a sync in progress; a stored run may predate that.
         self.may_hasten_syncs: Callable[[], bool] = lambda: True
 

@@ -22,7 +22,7 @@ from node.shell.zklog import ZkLog, log_configuration, log_context
 from node.storage.disk import StorageError
 from node.storage.store import Store, StoreEnvironment
 from node.tls.settings import admin_tls, client_tls, quorum_tls
-from node.usercode.actions import ElectionCode
+from node.usercode.actions import StudentCode
 from simulator.lab import EPOCH_MS
 from simulator.lab.files import Disk, SimFolder, Worker
 from simulator.lab.loop import ProcessExited
@@ -33,7 +33,7 @@ from simulator.scheduler import US_PER_S
 
 _PREALLOCATED_KB = "16"
 # Gets a stored file's reference, the server's id and the voters.
-ElectionLoader = Callable[[str, int, tuple[int, ...]], ElectionCode]
+CodeLoader = Callable[[str, int, tuple[int, ...]], StudentCode]
 
 
 class ServerProcess(Process, SystemServices):
@@ -64,7 +64,7 @@ class ServerProcess(Process, SystemServices):
         self.start_error: Exception | None = None  # until `perform` reports it
         self.on_node: Callable[[Node], None] | None = None  # before the node starts
         self.may_hasten_syncs: Callable[[], bool] = lambda: True
-        self.election_loader: ElectionLoader | None = None
+        self.election_loader: CodeLoader | None = None
         self.call_later(self.rng.randint(*self.start_us) / US_PER_S, self._begin)
 
     def _begin(self) -> None:
@@ -209,7 +209,7 @@ class ServerProcess(Process, SystemServices):
         )
         return Store(config, environment)
 
-    def load_election(self, config: Config, _filename: str) -> ElectionCode:
+    def load_election(self, config: Config, _filename: str) -> StudentCode:
         """Ask the lab for the student's election; its folder holds no code."""
         assert self.election_loader is not None
         reference = self.variables["QUORUMLAB_ELECTION"]

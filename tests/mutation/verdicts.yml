@@ -213,7 +213,7 @@ test:
   "node/election/machine.py Election._on_vote: return effects → return [] #4": *machine
   "node/broadcast/leader.py Leader.__init__: limits.sync_limit + 1 → limits.sync_limit + 0": &leader
     tests/node/broadcast/test_leader.py
-  "node/broadcast/leader.py Leader._send_up_to_date: learner.record_activity(self.half_ticks, self.limits) → pass": *leader
+  "node/broadcast/leader.py Leader.send_up_to_date: learner.record_activity(self.half_ticks, self.limits) → pass": *leader
   "node/broadcast/leader.py Leader._on_half_tick: self.last_zxid_per_tick[0] → self.last_zxid_per_tick[1]": *leader
   "node/broadcast/learner.py Learner._receive: raise ProtocolViolation(f'packet type {batch.type} in discovery') → pass": &learner
     tests/node/broadcast/test_learner.py

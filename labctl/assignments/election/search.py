@@ -13,7 +13,7 @@ from labctl.assignments.rules.shrink import drop_commands
 from labctl.assignments.track import Progress
 from labctl.execution.preloading import preload_commands
 from labctl.i18n.text import Text
-from labctl.simlab.election import StoredElection
+from labctl.simlab.student_code import StoredElection
 from labctl.system.parallel import mapped
 from labctl.usercode.election import method_lines
 from labctl.usercode.source import Source

@@ -8,9 +8,9 @@ import json
 from typing import Any, NamedTuple
 
 from labctl.assignments.borrowing import BorrowingDetector
-from labctl.simlab.election import StoredElection
+from labctl.simlab.student_code import StoredElection
 from node.rules import Vote
-from node.usercode.actions import Action, ElectionCode, Lab
+from node.usercode.actions import Action, Lab, StudentCode
 from node.usercode.runner import CodeFailure
 
 _SOLUTIONS = (
@@ -35,7 +35,7 @@ class Recorder:
 
     def __call__(
         self, reference: str, me: int, voters: tuple[int, ...]
-    ) -> ElectionCode:
+    ) -> StudentCode:
         """Return the code for a server that starts."""
         return _RecordedCode(StoredElection(reference, me, voters), self)
 
@@ -49,7 +49,7 @@ class Recorder:
 
 
 class _RecordedCode(NamedTuple):
-    code: ElectionCode
+    code: StudentCode
     recorder: Recorder
 
     def call(self, method: str, *args: Any) -> list[Action]:
@@ -67,7 +67,7 @@ class Player:
         self._position = 0
         self._voters: tuple[int, ...] = ()
 
-    def load(self, _reference: str, _me: int, voters: tuple[int, ...]) -> ElectionCode:
+    def load(self, _reference: str, _me: int, voters: tuple[int, ...]) -> StudentCode:
         """Return the code for a server that starts."""
         self._voters = voters
         return self

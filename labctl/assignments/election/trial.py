@@ -16,7 +16,7 @@ from labctl.execution.sandbox import Captured, Sandbox
 from labctl.system.atomic import write_atomically
 from labctl.usercode.source import Source
 from node.events import ElectionStarted, NodeStarted, Record
-from simulator.lab.server import ElectionLoader
+from simulator.lab.server import CodeLoader
 from simulator.monitor.verdict import Verdict
 
 NO_LEADER = "no-leader"
@@ -33,7 +33,7 @@ class ElectionRun(NamedTuple):
     futile: tuple[Record, ...] = ()  # the decisions made during a final, failed wait
 
 
-def play(source: Source, load: ElectionLoader, scenario: Scenario) -> ElectionRun:
+def play(source: Source, load: CodeLoader, scenario: Scenario) -> ElectionRun:
     """Run a scenario's commands until a property is broken."""
     with closing(_Lab(source)) as lab:
         lab.election_loader = load

@@ -19,7 +19,7 @@ from labctl.classroom.grader.grading import grade
 from labctl.console.console import Console
 from labctl.execution.sandbox import Sandbox
 from labctl.i18n.text import LANGUAGES, text
-from labctl.simlab.election import StoredElection
+from labctl.simlab.student_code import StoredElection
 from labctl.system.revision import limited_to
 from labctl.usercode.source import Source
 from node.events import ElectionStarted

@@ -10,7 +10,7 @@ from labctl.assignments.election.scenarios import (
     Scenario,
 )
 from labctl.assignments.election.search import shrink
-from labctl.simlab.election import StoredElection
+from labctl.simlab.student_code import StoredElection
 from labctl.usercode.source import Source
 from node.usercode.election import ElectionProgram
 from node.usercode.runner import CodeFailure
