@@ -22,7 +22,7 @@ from typing import Any, NamedTuple
 from node import fault_events, login_events, members, service_events
 
 SCHEMA_VERSION = 2
-BY_CODE = "code"  # as a reason: a student's election did it
+BY_CODE = "code"  # as a reason: a student's code did it
 
 
 # --- the life of the process ------------------------------------------------
@@ -379,7 +379,7 @@ class SyncPlanned(NamedTuple):
     sid: int
     mode: str  # DIFF | TRUNC | SNAP
     # same | behind | in-log | ahead | unknown-tail | too-far-behind | other-epoch
-    # | forced | promoted
+    # | forced | promoted | code
     because: str
     learner_last: int  # zxid
     min_committed: int  # the leader's window of recent transactions
@@ -457,7 +457,7 @@ class LeaderLost(NamedTuple):
 
     leader: int  # the server it was connected to
     # closed | reset | silent | refused | cannot-truncate | protocol: … | TLS: … |
-    # unreachable: …
+    # unreachable: … | code
     why: str
     after_ms: int  # how long it had followed
 
@@ -468,6 +468,7 @@ class LearnerLost(NamedTuple):
     sid: int
     observer: bool
     # closed | reset | silent | replaced | sid-taken | unread | late-write | protocol: …
+    # | code
     why: str
     have: int  # voters still with the leader, itself included
     need: int

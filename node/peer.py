@@ -6,7 +6,7 @@ This state machine owns the election and at most one role at a time, routes even
 them, and handles the transitions between them.  ZooKeeper calls it QuorumPeer.
 """
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from typing import NamedTuple
 
 from node.broadcast import effects as do
@@ -80,6 +80,8 @@ class Peer:
         # How many times we, as an observer, have tried a voter.
         self.observer_master_attempts = 0
         self.election = election.Election(member.membership, member.election_timeouts)
+        self.new_leader: Callable[..., Leader] = Leader
+        self.new_learner: Callable[..., Learner] = Learner
 
     @property
     def phase(self) -> str:
@@ -250,9 +252,9 @@ class Peer:
         self.state = state
         member = self.member
         if state is PeerState.LEADING:
-            self.role = Leader(member.membership, self.history, member.limits)
+            self.role = self.new_leader(member.membership, self.history, member.limits)
             return [*effects, do.Listen()]
-        self.role = Learner(
+        self.role = self.new_learner(
             vote.leader,
             member.membership,
             self.history,

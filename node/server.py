@@ -366,6 +366,7 @@ class Server:
             self.handle(on.CannotTruncate(effect.zxid))
         else:
             self._use_tree(recovery.tree, recovery.snapshot_zxid)
+            self.perform(self.peer.handle(on.Truncated(), self.env.now_ms()))
 
     def _use_tree(self, tree: Tree, snapshot_zxid: int) -> None:
         self.log_reader.since = snapshot_zxid

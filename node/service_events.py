@@ -89,3 +89,34 @@ class ElectionCodePrinted(NamedTuple):
     """A student's election called `print`."""
 
     text: str = ""  # the default keeps it out of a simulated run's digest
+
+
+class ReplicationCodeLoaded(NamedTuple):
+    """A student's Zab makes this server's decisions as a leader or follower."""
+
+    file: str
+
+
+class ReplicationCodeFailed(NamedTuple):
+    """A student's Zab raised an exception, looped or flooded; the server exits."""
+
+    file: str
+    line: int  # 0: unknown
+    kind: str  # raised | endless | append-order | apply-order | message-flood | …
+    call: str  # the method that was running, if that matters
+    detail: str
+
+    @property
+    def place(self) -> str:
+        """The file, with the line if that is known."""
+        return f"{self.file}:{self.line}" if self.line else self.file
+
+
+class ReplicationCodePrinted(NamedTuple):
+    """A student's Zab called `print`."""
+
+    text: str = ""  # the default keeps it out of a simulated run's digest
+
+
+CodeFailed = ElectionCodeFailed | ReplicationCodeFailed
+CodePrinted = ElectionCodePrinted | ReplicationCodePrinted

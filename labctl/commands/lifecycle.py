@@ -37,7 +37,6 @@ class _RunOptions(NamedTuple):
     seed: int | None
     bug: str | None
     rules: Path | None
-    election: str | None
 
 
 @lifecycle_command(
@@ -48,6 +47,7 @@ class _RunOptions(NamedTuple):
         values["runtime"] not in ("auto", "sim")
         or values["rules"]
         or values["election"]
+        or values["replication"]
     ),
     rerun="events",  # the command may name the student's files and ports
 )
@@ -67,6 +67,7 @@ def up(
     bug: PlantedBug = None,
     rules: Annotated[Path | None, typer.Option(metavar="FILE")] = None,
     election: Annotated[str | None, typer.Option(metavar="[NODES=]FILE")] = None,
+    replication: Annotated[str | None, typer.Option(metavar="[NODES=]FILE")] = None,
 ) -> int:
     """Create a lab, or start those of its nodes that are down."""
     from labctl.config.topology import PATIENT_SETTINGS, LabSpec
@@ -84,6 +85,7 @@ def up(
         dynamic=dynamic,
         impl=impl,
         election=election,
+        replication=replication,
     )
     if file is not None:
         spec, together = _with_lab_file(ctx, file, spec, together=together)
@@ -92,7 +94,7 @@ def up(
         settings.update(PATIENT_SETTINGS)
     if settings:
         spec = spec._replace(settings={**(spec.settings or {}), **settings})
-    options = _RunOptions(bool(together), seed, bug, rules, election)
+    options = _RunOptions(bool(together), seed, bug, rules)
     return _create_or_start(ctx, spec, options)
 
 
@@ -105,7 +107,7 @@ def _create_or_start(ctx: Context, spec: "LabSpec", options: _RunOptions) -> int
     from labctl.operations.up import up
 
     console = ctx.console
-    together, seed, bug, rules, election = options
+    together, seed, bug, rules = options
     retire_ended_lab(ctx.lab, console)
     is_new = not ctx.has_lab
     if ctx.caller.sandbox or (is_new and spec.runtime is None):
@@ -118,8 +120,9 @@ def _create_or_start(ctx: Context, spec: "LabSpec", options: _RunOptions) -> int
     is_new_simulation = is_new and has(spec.runtime, VirtualTime)
     if rules is not None and (bug or not is_new_simulation):
         raise LabError.of("rules.new-lab", USAGE)
-    if election is not None and (bug or rules):
-        raise LabError.of("election.alone", USAGE)
+    for part in spec.code_options:
+        if bug or rules:
+            raise LabError.of("election.alone", USAGE, part=part)
     if is_new:
         check_free(ctx.folder)
     if is_new_simulation:

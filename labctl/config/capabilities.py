@@ -68,7 +68,7 @@ class JavaServers(Capability):
 
 
 class StudentServers(Capability):
-    """A server can run a student's file: `up --election`."""
+    """A server can run a student's file: `up --election` and `--replication`."""
 
 
 # --- capabilities with methods; `runtimes/servers.py` says what happens without -----

@@ -1,7 +1,7 @@
-"""`up --election`: which nodes run a student's file, and their copies of it.
+"""`up --election` and `--replication`: which nodes run a student's file for that part.
 
-nN/election      the stored file's reference, which becomes QUORUMLAB_ELECTION
-nN/election.py   its text, which a real server reads beside its zoo.cfg
+nN/PART      the stored file's reference, which the server gets in a variable
+nN/PART.py   its text, which a real server reads beside its zoo.cfg
 """
 
 import re
@@ -16,47 +16,53 @@ from labctl.errors import USAGE, LabError
 from labctl.i18n.text import Text
 from labctl.system import clock
 from labctl.system.atomic import write_atomically
-from labctl.usercode.election import method_lines
+from labctl.usercode import election, replication
 from labctl.usercode.source import CodeError, Source, read_source
+from node.usercode.parts import ELECTION, REPLICATION
 
 _OPTION_PATTERN = re.compile(r"(?:([n\d,-]+|all)=)?(.*)", re.DOTALL)
 _UNSUPPORTED_SETTINGS = ("group.", "weight.", "oraclePath")
+_FORM_CHECKS = {ELECTION: election.method_lines, REPLICATION: replication.method_lines}
 
 
-def with_election(topology: Topology, option: str, folder: Path) -> Topology:
-    """Apply `--election [NODES=]FILE`; LabError if this lab cannot run the file."""
+def with_code(topology: Topology, part: str, option: str, folder: Path) -> Topology:
+    """Apply `--PART [NODES=]FILE`; LabError if this lab cannot run the file."""
     keys = custom_settings(topology, folder)
     is_weighted = any(key.startswith(_UNSUPPORTED_SETTINGS) for key in keys)
     if topology.observers or topology.dynamic or is_weighted:
-        raise LabError.of("election.plain-voters", USAGE)
+        raise LabError.of("election.plain-voters", USAGE, part=part)
+    if part == REPLICATION and len(topology.voters) < 2:
+        raise LabError.of("replication.one-server", USAGE)
     form = _OPTION_PATTERN.fullmatch(option)
     assert form is not None
     path = Path(form[2]).expanduser()
-    _read_election(path)
+    _read_code(part, path)
     known = [SelectableNode(n.sid, n.voter, up=False, state="") for n in topology.nodes]
     sids = select([form[1] or "all"], known)
     nodes = (
-        node._replace(election_path=str(path.resolve()) if node.sid in sids else "")
+        node.with_code(part, str(path.resolve()) if node.sid in sids else "")
         for node in topology.nodes
     )
     return topology._replace(nodes=tuple(nodes))
 
 
-def update_copies(topology: Topology, folder: Path) -> Iterator[Text]:
+def update_copies(topology: Topology, part: str, folder: Path) -> Iterator[Text]:
     """Give the nodes' next starts the file as it is now; yield what has changed."""
     virtual_clock = clock.current_virtual()
     if virtual_clock and virtual_clock.is_replay:
         return  # the script has the references of that time
-    names = [f"n{node.sid}/election" for node in topology.nodes if node.election_path]
-    path = Path(topology.election_path)
+    names = [
+        f"n{node.sid}/{part}" for node in topology.nodes if part in node.code_paths
+    ]
+    path = Path(topology.code_paths[part])
     first_copy = folder / names[0]
     previous = first_copy.read_text("utf-8") if first_copy.exists() else ""
     if previous and not path.exists():
         source = stored_source(previous)
         yield Text("election.gone", {"path": path})
     else:
-        source = _read_election(path)
-    source = source._replace(filename=topology.election_file or path.name)
+        source = _read_code(part, path)
+    source = source._replace(filename=topology.code_file(part) or path.name)
     reference = store_source(source)
     if previous and previous.partition("/")[0] != reference.partition("/")[0]:
         yield Text("election.edited", {"file": source.filename})
@@ -69,10 +75,10 @@ def update_copies(topology: Topology, folder: Path) -> Iterator[Text]:
             write_atomically(folder / f"{name}.py", source.text.encode())
 
 
-def _read_election(path: Path) -> Source:
-    source = read_source(path, "server-election")
+def _read_code(part: str, path: Path) -> Source:
+    source = read_source(path, f"server-{part}")
     try:
-        method_lines(source)
+        _FORM_CHECKS[part](source)
     except CodeError as error:
         raise error.as_lab_error(source.filename) from None
     return source

@@ -25,6 +25,7 @@ from labctl.events.lab_events import FaultSet
 from labctl.system import clock
 from labctl.system.atomic import load_or_create_secret, write_atomically
 from labctl.system.small_files import read_file
+from node.usercode.parts import VARIABLES
 
 LEDGER_FILE = "faults.json"
 TOKEN_FILE = "token"  # noqa: S105  (a file's name)
@@ -235,8 +236,9 @@ def switches(folder: Path) -> dict[str, bool]:
 def environment(folder: Path, sid: int) -> dict[str, str]:
     """Return the variables that give a starting node its token, faults and code."""
     variables = {"QUORUMLAB_TOKEN": token(folder)}
-    if (election := folder / f"n{sid}/election").exists():  # see code_files.py
-        variables["QUORUMLAB_ELECTION"] = election.read_text("utf-8")
+    for part, variable in VARIABLES.items():
+        if (reference := folder / f"n{sid}/{part}").exists():  # see code_files.py
+            variables[variable] = reference.read_text("utf-8")
     commands: dict[str, Any] = {**Ledger(folder).commands_for(sid)}
     if is_wire_watched(folder):
         commands["tap"] = {"for_ms": TAP_DURATION_MS}

@@ -14,6 +14,7 @@ from labctl.i18n.text import Text
 from labctl.system.atomic import write_atomically
 from labctl.system.ownership import is_ours
 from labctl.system.ports import LOOPBACK, is_port_in_use
+from node.usercode.parts import ELECTION, REPLICATION
 
 # Increase this whenever `lab.json` changes. Older files get defaults for the fields
 # that they lack; newer files are refused.
@@ -21,7 +22,8 @@ from labctl.system.ports import LOOPBACK, is_port_in_use
 # 2: Java servers.  A lab that never had a Java server is still written as 1.
 # 3: the namespace and image of a Kubernetes lab.  Other labs keep their format.
 # 4: a student's election.  Other labs keep their format.
-FORMAT_VERSION = 4
+# 5: a student's replication.  Other labs keep their format.
+FORMAT_VERSION = 5
 PYTHON, JAVA = "python", "java"
 VOTER, OBSERVER = "participant", "observer"
 SIM = "sim"  # the runtime in virtual time
@@ -52,16 +54,34 @@ class Node(NamedTuple):
     impl: str = PYTHON
     distribution: str = ""  # of Java, a folder or an image; kept for a swap back
     election_path: str = ""  # of a student's file; also kept for a swap back
+    replication_path: str = ""  # likewise
+
+    @property
+    def code_paths(self) -> dict[str, str]:
+        """The paths of the student's files, by the part that each replaces."""
+        paths = {ELECTION: self.election_path, REPLICATION: self.replication_path}
+        return {part: path for part, path in paths.items() if path}
 
     @property
     def election_file(self) -> str:
-        """The student's file that the node runs, if any, as a user would type it."""
-        if not self.election_path or self.impl == JAVA:
+        """The student's election that the node runs, if any."""
+        return self.code_file(ELECTION)
+
+    def code_file(self, part: str) -> str:
+        """Return the file that the node runs for a part, as a user would type it."""
+        path = self.code_paths.get(part)
+        if not path or self.impl == JAVA:
             return ""
         with suppress(OSError):
             working_dir = os.getcwd()  # noqa: PTH109  (a string is a cheaper cache key)
-            return _as_typed(self.election_path, working_dir)
-        return self.election_path
+            return _as_typed(path, working_dir)
+        return path
+
+    def with_code(self, part: str, path: str) -> "Node":
+        """Return this node with a student's file for a part; "" for none."""
+        if part == ELECTION:
+            return self._replace(election_path=path)
+        return self._replace(replication_path=path)
 
     def host_ports(self, runtime: str) -> tuple[int, ...]:
         """Return the ports that the node uses on the host, for this runtime."""
@@ -123,14 +143,28 @@ class Topology(NamedTuple):
         return tuple(node.sid for node in self.nodes if node.impl == JAVA)
 
     @property
-    def election_path(self) -> str:
-        """The path of the file given to `up --election`, if any."""
-        return next(filter(None, (node.election_path for node in self.nodes)), "")
+    def code_paths(self) -> dict[str, str]:
+        """The paths of the student's files that `up` was given, by part."""
+        return {part: path for n in self.nodes for part, path in n.code_paths.items()}
 
     @property
     def election_file(self) -> str:
-        """That file as a user would type it, if a node runs it."""
-        return next(filter(None, (node.election_file for node in self.nodes)), "")
+        """The student's election, if a node runs one."""
+        return self.code_file(ELECTION)
+
+    @property
+    def replication_file(self) -> str:
+        """The student's Zab, if a node runs one."""
+        return self.code_file(REPLICATION)
+
+    @property
+    def runs_student_code(self) -> bool:
+        """Whether any node runs a student's file."""
+        return bool(self.election_file or self.replication_file)
+
+    def code_file(self, part: str) -> str:
+        """Return a part's file as a user would type it, if a node runs it."""
+        return next(filter(None, (node.code_file(part) for node in self.nodes)), "")
 
     def require_python(self, sids: Iterable[int], feature: str) -> None:
         """Raise LabError if one of these nodes runs Java, which lacks the feature."""
@@ -183,6 +217,13 @@ class LabSpec(NamedTuple):
     settings: Mapping[str, str] | None = None  # more lines for every zoo.cfg
     impl: Sequence[str] | None = None  # as typed: 2=java
     election: str | None = None  # as typed: 1,3=server_election.py
+    replication: str | None = None  # likewise
+
+    @property
+    def code_options(self) -> dict[str, str]:
+        """The options that name a student's file, by part."""
+        options = {ELECTION: self.election, REPLICATION: self.replication}
+        return {part: value for part, value in options.items() if value is not None}
 
 
 def plan(spec: LabSpec, lab: str, runtime: str, folder: Path) -> Topology:
@@ -310,8 +351,12 @@ def to_json(topology: Topology, indent: int | None = None) -> str:
     """Serialize a topology as JSON, in the oldest format that can hold it."""
     document = topology._asdict()
     document["nodes"] = [node._asdict() for node in topology.nodes]
-    if topology.election_path:
+    if REPLICATION in topology.code_paths:
         return json.dumps({"v": FORMAT_VERSION, **document}, indent=indent)
+    for node in document["nodes"]:
+        del node["replication_path"]
+    if ELECTION in topology.code_paths:
+        return json.dumps({"v": 4, **document}, indent=indent)
     for node in document["nodes"]:
         del node["election_path"]
     if topology.namespace:

@@ -24,6 +24,7 @@ from labctl.events.settled import (
 from labctl.events.verdict import PATIENCE_S, Verdict
 from labctl.faults import earlier_waits
 from labctl.faults.resuming import refresh_resumed_nodes
+from labctl.faults.stuck_code import stuck_code_error
 from labctl.i18n.text import Text
 from labctl.lab.monitor import EventMonitor
 from labctl.lab.open_lab import OpenLab
@@ -51,7 +52,7 @@ def settle(lab: OpenLab, monitor: EventMonitor, goal: Goal | None = None) -> End
     if ending is Ending.RESTLESS:
         lab.console.print(Text("settle.never", {"limit": waited_s}))
     if ending is Ending.FAILED:
-        if not (goal.is_start or lab.topology.election_file):
+        if not (goal.is_start or lab.topology.runs_student_code):
             lab.conclude()
         raise _unsettled_error(lab, monitor.cluster, goal.starting or (), waited_s)
     return ending
@@ -169,9 +170,8 @@ class _Wait:
 def _unsettled_error(
     lab: OpenLab, cluster: ClusterState, starting: Sequence[int], waited_s: int
 ) -> LabError:
-    if file := lab.topology.election_file:
-        waiting = tuple(peer.sid for peer in cluster.alive() if not peer.serving)
-        return NotSettled.of("election.stuck", TIMED_OUT, nodes=waiting, file=file)
+    if lab.topology.runs_student_code:
+        return stuck_code_error(lab.topology, cluster)
     params = {"nodes": starting, "limit": waited_s, "lab": lab.suffix}
     message = Text("start.slow" if starting else "settle.slow", params)
     if hint := exception_hint(lab.runtime):

@@ -72,7 +72,7 @@ from node.events import (
     TxnsCommitted,
 )
 from node.members import PARTICIPANT
-from node.service_events import ElectionCodeFailed, ExceptionRaised
+from node.service_events import CodeFailed, ExceptionRaised
 
 _REORDER_WINDOW_MS = 60.0  # a slower stream may still deliver earlier events
 _POLL_S = 0.02
@@ -302,7 +302,7 @@ class EventMonitor:
                 params = {"what": what, "left": round(deadline - now)}
                 self.hooks.on_long_wait(Text("long-wait", params))
                 what = None
-            if now > explain_at_s and self.runtime.topology.election_path:
+            if now > explain_at_s and self.runtime.topology.code_paths:
                 poll_s = max(poll_s, _LIVENESS_CHECK_S)  # a check simulates many stalls
             clock.sleep(poll_s)
 
@@ -441,7 +441,7 @@ class EventMonitor:
                 self.has_seen_truncation = True
             if isinstance(record.event, ExceptionRaised):
                 self.exceptions.setdefault(record.node, record.event)
-            if isinstance(record.event, ElectionCodeFailed):
+            if isinstance(record.event, CodeFailed):
                 self.code_failures.append(record)
             if isinstance(record.event, NodeStarted):
                 self.exceptions.pop(record.node, None)

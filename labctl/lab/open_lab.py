@@ -132,12 +132,13 @@ class OpenLab:
         print_progress(servers.update_code(self.runtime), self.console)
 
     def update_student_code(self) -> None:
-        """Read a student's election for the next starts, once for each command."""
-        if self.topology.election_path and not self._has_read_student_code:
+        """Read a student's files for the next starts, once for each command."""
+        if self.topology.code_paths and not self._has_read_student_code:
             from labctl.config.code_files import update_copies
 
-            for message in update_copies(self.topology, self.folder):
-                self.console.print(message)
+            for part in self.topology.code_paths:
+                for message in update_copies(self.topology, part, self.folder):
+                    self.console.print(message)
             self._has_read_student_code = True
 
     def start_node(self, sid: int) -> None:
@@ -384,7 +385,7 @@ class OpenLab:
         spare = len(status.backers) - status.need
         # Another leader uses other ports and timeouts, which nothing has tried yet.
         is_edited = any(v.up and v.config and not v.config.is_original for v in views)
-        if spare and (is_edited or self.topology.election_file):
+        if spare and (is_edited or self.topology.runs_student_code):
             return Text("short.spare.untried", {"spare": spare})
         return Text("short.spare" if spare else "short.spare.none", {"spare": spare})
 

@@ -9,17 +9,17 @@ from labctl.events.ballots import Ballot, Ballots
 from labctl.i18n.text import Text
 from labctl.usercode.failures import describe_failure
 from node.events import ElectionDecided
-from node.service_events import ElectionCodeFailed
+from node.service_events import CodeFailed
 from node.zxid import show
 
 
-def failure_text(event: ElectionCodeFailed) -> Text:
+def failure_text(event: CodeFailed) -> Text:
     """Say how the student's code failed."""
     call = PurePath(event.call).name  # a method, or the file in a temporary folder
     return describe_failure(event.kind, call, event.detail)
 
 
-def stop_text(sid: int, event: ElectionCodeFailed) -> Text:
+def stop_text(sid: int, event: CodeFailed) -> Text:
     """Say that a server has stopped, at which line and why."""
     params = {"sid": sid, "place": event.place, "why": failure_text(event)}
     return Text("election.failed", {**params, "file": event.file})

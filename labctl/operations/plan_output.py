@@ -39,9 +39,10 @@ def print_plan(lab: OpenLab, *, together: bool) -> None:
         for note in adoption_notes(topology):
             console.print(note)
     _print_java_nodes(topology, console)
-    if sids := tuple(node.sid for node in topology.nodes if node.election_file):
-        params = {"nodes": sids, "file": topology.election_file}
-        console.print(Text("plan.election", params))
+    for part in sorted(topology.code_paths):
+        if sids := tuple(node.sid for node in topology.nodes if node.code_file(part)):
+            params = {"nodes": sids, "file": topology.code_file(part)}
+            console.print(Text(f"plan.{part}", params))
     if len(topology.voters) % 2 == 0:
         console.print(Text("plan.even", {"n": len(topology.voters)}))
 

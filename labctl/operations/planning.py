@@ -41,17 +41,21 @@ def check_node_count(spec: LabSpec, console: Console, *, sure: bool) -> None:
 def plan_lab(name: str, spec: LabSpec, console: Console) -> OpenLab:
     """Give each node of a new lab its id and its ports; nothing is written yet."""
     folder = lab_folder(name)
-    if spec.election and spec.runtime and not has(spec.runtime, StudentServers):
-        raise LabError.of("election.runtime", USAGE, runtime=spec.runtime)
+    for part in spec.code_options:
+        if spec.runtime and not has(spec.runtime, StudentServers):
+            raise LabError.of(
+                "election.runtime", USAGE, part=part, runtime=spec.runtime
+            )
     if spec.config is not None:
         topology = _plan_from_files(name, spec, spec.config, console)
     else:
         spec = spec._replace(runtime=spec.runtime or runtime_for(spec.impl or ()))
         topology = plans.plan(spec, name, choose_runtime(spec, console), folder)
     topology = apply_choices(place(topology), spec.impl or ())
-    topology = _apply_election(topology, spec)
-    if topology.election_path and not topology.election_file:
-        raise LabError.of("election.only-java", USAGE)
+    topology = _apply_code(topology, spec)
+    for part in topology.code_paths:
+        if not topology.code_file(part):
+            raise LabError.of("election.only-java", USAGE, part=part)
     if has(topology.runtime, HostProcesses):
         from labctl.system.processes.table import find  # a browser lacks psutil
 
@@ -99,17 +103,17 @@ def existing_lab(name: str, spec: LabSpec, console: Console) -> OpenLab | None:
         raise LabError.of(
             "up.conflict", CONFLICT, "impl.conflict.hint", name=topology.lab
         )
-    if _apply_election(topology, spec).nodes != topology.nodes:
+    if _apply_code(topology, spec).nodes != topology.nodes:
         raise LabError.of("up.conflict", CONFLICT, name=topology.lab)
     return lab
 
 
-def _apply_election(topology: Topology, spec: LabSpec) -> Topology:
-    if spec.election is None:
-        return topology
-    from labctl.config.code_files import with_election  # loads Python's parser
+def _apply_code(topology: Topology, spec: LabSpec) -> Topology:
+    for part, option in spec.code_options.items():
+        from labctl.config.code_files import with_code  # loads Python's parser
 
-    return with_election(topology, spec.election, lab_folder(topology.lab))
+        topology = with_code(topology, part, option, lab_folder(topology.lab))
+    return topology
 
 
 def _print_differences(

@@ -24,7 +24,7 @@ def rolled_back_on_failure(
 ) -> Iterator[None]:
     """Stop these nodes if the block fails or gets Ctrl-C, and remove a fresh lab.
 
-    In an existing lab, or with a student's election, a server that exits or cannot
+    In an existing lab, or with a student's code, a server that exits or cannot
     join is an outcome to look into. The others go on running then.
     """
     # A lab may have lost its lab.json, and have its data: those are not ours to undo.
@@ -35,7 +35,7 @@ def rolled_back_on_failure(
         is_outcome = isinstance(error, NotSettled | StartFailed)
         if (
             is_outcome
-            and (lab.topology.election_path or not fresh)
+            and (lab.topology.code_paths or not fresh)
             and Departure.KEEPS_FAILED_UP.applies()
         ):
             raise

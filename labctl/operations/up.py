@@ -104,7 +104,7 @@ def start_servers(
 ) -> list[NodeView]:
     """Write these nodes' files and start them; LabError unless a quorum forms."""
     prepare(lab, sids, fresh=fresh, together=together)
-    is_undone = fresh and not lab.topology.election_path  # if it fails
+    is_undone = fresh and not lab.topology.code_paths  # if it fails
     with lab.monitor() as monitor:
         start_nodes(lab, monitor, sids, together=together, fails_fast=is_undone)
         # In step mode, no election ends by itself.

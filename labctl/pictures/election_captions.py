@@ -15,7 +15,7 @@ from labctl.pictures.writes import Writes
 from node import events
 from node.events import Record
 from node.fault_events import MessageLost
-from node.service_events import ElectionCodeFailed
+from node.service_events import CodeFailed
 
 _RULE_BY_REASON = {
     "higher id": "id",
@@ -90,7 +90,7 @@ class ElectionCaptions:
     ) -> Caption | None:
         if len(self.state.peers) == 1:
             return None
-        if isinstance(event, ElectionCodeFailed):
+        if isinstance(event, CodeFailed):
             return caption("code.failed", node=sid, why=failure_text(event))
         if sid in self.state.peers and self.state.peers[sid].ballots.code:
             return self._student_caption(sid, event)

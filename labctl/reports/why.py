@@ -30,7 +30,7 @@ from labctl.narration.why import (
     explain_node,
 )
 from node.events import LeaderLost, LearnerLost, NodeStarted, Record
-from node.service_events import ElectionCodeFailed, ExceptionRaised
+from node.service_events import CodeFailed, ExceptionRaised
 from node.zxid import show
 
 if TYPE_CHECKING:  # a saved run needs no lab
@@ -98,7 +98,7 @@ def _exceptions(records: Sequence[Record], only_sid: int | None) -> list[Text]:
         if isinstance(event, ExceptionRaised):
             why = f"{event.place}: {event.error}"
             raised.setdefault(sid, Text("source.raised", {"sid": sid, "why": why}))
-        elif isinstance(event, ElectionCodeFailed):
+        elif isinstance(event, CodeFailed):
             raised[sid] = stop_text(sid, event)
         elif isinstance(event, NodeStarted):
             raised.pop(sid, None)

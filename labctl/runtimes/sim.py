@@ -61,9 +61,10 @@ class SimRuntime(LocalFiles, SimCapabilities):
 
     def start(self, sid: int) -> None:
         """Start one node."""
-        self._clock.machine.start(
-            sid, self.node_folder(sid), environment(self.folder, sid)
-        )
+        machine = self._clock.machine
+        if machine.monitor is None and self.topology.replication_file:
+            machine.start_monitor()
+        machine.start(sid, self.node_folder(sid), environment(self.folder, sid))
 
     def send_signal(self, sid: int, name: Signal) -> None:
         """Signal the node's simulated process, if it is running."""

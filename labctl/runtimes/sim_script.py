@@ -8,7 +8,7 @@ labs/NAME/sim/N.snapshot    the checkpoint after N commands
 import json
 import os
 import re
-from collections.abc import Mapping
+from collections.abc import Container, Mapping
 from functools import cache
 from pathlib import Path
 from typing import Any, NamedTuple
@@ -18,6 +18,7 @@ from labctl.shipped import SHIPPED
 from labctl.system import revision
 from labctl.system.atomic import write_atomically
 from labctl.system.clock import Clock
+from node.usercode.parts import ELECTION, PARTS, REPLICATION
 
 SCRIPT_FILE = "sim/script.json"
 CACHED_STATUS_FILE = "sim/still.json"
@@ -29,7 +30,8 @@ _MARKER_VERSIONS = {
     EXPIRY_MARKER: 2,
     **{marker: number + 1 for number, marker in revision.MARKERS.items()},
 }
-_ELECTION_VERSION = _OMITTED_SETTINGS_VERSION = 4
+_CODE_VERSIONS = {ELECTION: 4, REPLICATION: 5}
+_OMITTED_SETTINGS_VERSION = 4
 FORMAT_VERSION = max(_MARKER_VERSIONS.values())
 _RELEASES_WITHOUT_SETTINGS = ("0.1.", "0.2.", "0.3.", "0.4.")
 _EVENTS_SETTING = re.compile(
@@ -66,16 +68,15 @@ class Script(NamedTuple):
         files = (file for entry in self.commands for file in entry.files.items())
         return {name: text for name, text in files if name.endswith("/myid")}
 
-    @property
-    def elections(self) -> set[str]:
-        """The references of each version of the file given to `up --election`."""
+    def code_references(self, parts: Container[str] = PARTS) -> set[str]:
+        """Return the references of each version of a student's files for the parts."""
         files = (file for entry in self.commands for file in entry.files.items())
-        return {text for name, text in files if name.endswith("/election")}
+        return {text for name, text in files if name.partition("/")[2] in parts}
 
     @property
     def changes_servers(self) -> bool:
         """Whether the servers run a planted bug or a student's code."""
-        return bool(self.bug or self.rules or self.elections)
+        return bool(self.bug or self.rules or self.code_references())
 
     def begins_with(self, prefix: "Script") -> bool:
         """Return whether this script equals or extends `prefix`."""
@@ -135,8 +136,9 @@ def write_script(folder: Path, script: Script) -> None:
         for marker, version in _MARKER_VERSIONS.items()
         if any(marker in entry.stdin for entry in script.commands)
     ]
-    if script.elections:
-        versions.append(_ELECTION_VERSION)
+    for part, version in _CODE_VERSIONS.items():
+        if script.code_references([part]):
+            versions.append(version)
     if script.omits_settings:
         versions.append(_OMITTED_SETTINGS_VERSION)
     document: dict[str, Any] = {"v": max(versions, default=1), **script._asdict()}

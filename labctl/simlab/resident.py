@@ -11,10 +11,9 @@ from labctl.lab import runs
 from labctl.narration.timeline import Timeline
 from labctl.runtimes.sim_script import Script
 from labctl.simlab.simulation import Replay, Simulation
-from labctl.simlab.student_code import StoredElection
+from labctl.simlab.student_code import STORED_LOADERS
 from labctl.usercode.rules import StudentRules
 from simulator.lab.machine import VirtualMachine
-from simulator.lab.server import CodeLoader
 
 
 class ResidentLabs:
@@ -26,7 +25,7 @@ class ResidentLabs:
         self.is_trial = False  # see `Simulation.is_trial`
         self.runs_checkers = False  # whether the simulator's checkers run
         self.rules: StudentRules | None = None  # stand in for a script's stored rules
-        self.election_loader: CodeLoader = StoredElection
+        self.code_loaders = dict(STORED_LOADERS)
         self.parser = Parser()
         self.cleanup = ExitStack()
         weakref.finalize(self, self.cleanup.close)
@@ -53,7 +52,7 @@ class ResidentLabs:
         simulation.is_trial = self.is_trial
         simulation.runs_checkers = self.runs_checkers
         simulation.rules_override = self.rules
-        simulation.election_loader = self.election_loader
+        simulation.code_loaders = dict(self.code_loaders)
         simulation.limit_s = self.limit_s
         return simulation
 

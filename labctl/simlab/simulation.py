@@ -57,7 +57,7 @@ from labctl.runtimes.sim_script import (
 from labctl.simlab import checkpoint
 from labctl.simlab.digest import digest_of
 from labctl.simlab.server_departures import server_departures
-from labctl.simlab.student_code import StoredElection
+from labctl.simlab.student_code import STORED_LOADERS
 from labctl.system import clock, revision
 from labctl.system.atomic import replacing_file, write_atomically
 from labctl.system.lock import locked
@@ -72,7 +72,7 @@ from node.events import encode
 from simulator.bugs.bug import patched
 from simulator.lab.budget import WorkBudget, WorkLimitExceeded
 from simulator.lab.machine import TimeLimitExceeded, VirtualMachine
-from simulator.lab.server import CodeLoader, ServerProcess
+from simulator.lab.server import ServerProcess
 
 Replay = Callable[[Sequence[str], str], int]  # runs a command again, with its input
 TYPING_S = 0.25  # passes after each command: nobody types the next one sooner
@@ -81,7 +81,9 @@ TYPING_S = 0.25  # passes after each command: nobody types the next one sooner
 _WORK_PER_SERVER = 70_000
 _WORK_PER_SERVER_WITH_RULES = 7000
 _WORK_PER_SERVER_FIRST_UP = 7000  # its replay is silent; nine servers need about 800
-_CONFIG_FILE_PATTERN = re.compile(r"lab\.json|n\d+/(zoo\.cfg|data/myid|election)")
+_CONFIG_FILE_PATTERN = re.compile(
+    r"lab\.json|n\d+/(zoo\.cfg|data/myid|election|replication)"
+)
 
 
 class Simulation:
@@ -99,7 +101,7 @@ class Simulation:
         self.is_trial = False
         self.runs_checkers = False
         self.rules_override: StudentRules | None = None  # instead of the stored ones
-        self.election_loader: CodeLoader = StoredElection
+        self.code_loaders = dict(STORED_LOADERS)
         self.limit_s = math.inf  # of virtual time for one command
 
     @contextmanager
@@ -320,7 +322,7 @@ class Simulation:
         machine.deadline_s = began_s + self.limit_s
         virtual_clock = clock.VirtualClock(machine, is_replay=is_replay)
         virtual_clock.omits_settings = self.script.omits_settings
-        has_tape = self.election_loader is not StoredElection
+        has_tape = self.code_loaders != STORED_LOADERS
         virtual_clock.checks_code = has_tape or self.rules_override is not None
         outcome: int | LabError
         with clock.use_clock(virtual_clock):
@@ -348,7 +350,7 @@ class Simulation:
         """Restore the simulation and the folder to the state after this script."""
         if self.machine is not None and self.script == script:
             return
-        for reference in script.elections:
+        for reference in script.code_references():
             stored_source(reference)  # without it, a replay would rewrite the run
         self.close()
         (self.folder / "sim").mkdir(parents=True, exist_ok=True)
@@ -385,7 +387,7 @@ class Simulation:
         machine = VirtualMachine(script.seed, script.origin_ms)
         machine.writes_logs = not self.is_trial
         machine.may_hasten_syncs = Departure.HEALS_RUNNING_SYNCS.applies
-        machine.election_loader = self.election_loader
+        machine.code_loaders = dict(self.code_loaders)
         if script.bug or script.rules:
             machine.start_monitor(strict=bool(script.rules))
         if self.runs_checkers:

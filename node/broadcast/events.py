@@ -87,6 +87,10 @@ class LogRead(NamedTuple):
     proposals: Sequence[Proposal]
 
 
+class Truncated(NamedTuple):
+    """The log is truncated, and the tree is rebuilt from it."""
+
+
 @hex_repr
 class CannotTruncate(NamedTuple):
     """Our oldest usable snapshot is newer than the truncation point."""
@@ -119,6 +123,7 @@ Event = (
     | TreeReceived
     | TreeSent
     | TreeProgressed
+    | Truncated
     | CannotTruncate
     | Propose
     | OwnAck

@@ -266,11 +266,11 @@ class Leader:
             if older_link is None:
                 effects += self._send_epoch(claim)
             elif older_link.last_packet_half_tick > claim.claim_half_tick:
-                effects += self._disconnect(claim, "sid-taken")
+                effects += self.disconnect(claim, "sid-taken")
             elif claim_expired and older_link.stage is Stage.SYNCHRONIZING:
                 effects += self._send_epoch(claim)
             elif claim_expired:
-                effects += self._disconnect(older_link, "replaced")
+                effects += self.disconnect(older_link, "replaced")
         return effects
 
     def _propose_epoch(self) -> list[do.Effect]:
@@ -405,7 +405,7 @@ class Leader:
         while (
             older_link := find_same_sid_link(self.learners, learner, Stage.KNOWN)
         ) is not None:
-            effects += self._disconnect(older_link, "replaced")  # one server, one vote
+            effects += self.disconnect(older_link, "replaced")  # one server, one vote
         if self.phase is Phase.BROADCAST:
             return effects + self.send_up_to_date(learner)
         return effects + self._start_broadcast()
@@ -452,6 +452,7 @@ class Leader:
         }
 
     def send_up_to_date(self, learner: LearnerHandler) -> list[do.Effect]:
+        """Let a learner serve clients; from now on it gets pings."""
         learner.stage = Stage.BROADCASTING
         learner.up_to_date_tick = self.tick
         learner.record_activity(self.half_ticks, self.limits)
@@ -493,7 +494,7 @@ class Leader:
         for learner in timed_out_learners(
             self.learners, self.tick, overdue_zxid, since
         ):
-            effects += self._disconnect(learner, "silent")
+            effects += self.disconnect(learner, "silent")
         if self.phase is Phase.BROADCAST and not self.quorum.agrees(
             self._synced_sids()
         ):
@@ -511,7 +512,8 @@ class Leader:
         self.history.replace(zxid)
         return [do.AdoptTree(zxid), *self._step_down("restored")]
 
-    def _disconnect(self, learner: LearnerHandler, why: str) -> list[do.Effect]:
+    def disconnect(self, learner: LearnerHandler, why: str) -> list[do.Effect]:
+        """Close a learner's link, and forget the learner."""
         return [do.CloseLink(learner.link), *self._remove_learner(learner.link, why)]
 
     def _remove_learner(self, link: int, why: str) -> list[do.Effect]:

@@ -142,7 +142,7 @@ class ObserverMaster:
                 acked_note = note(EpochAcked(observer.sid, epoch, batch.zxid))
                 return [acked_note, *self._synchronize(observer)]
             case Stage.SYNCHRONIZING, PacketType.ACK if not observer.receiving_snap:
-                return self.send_up_to_date(observer, batch)
+                return self._send_up_to_date(observer, batch)
             case _:
                 raise ProtocolViolation(
                     f"packet type {batch.type} from an observer that is"
@@ -178,7 +178,7 @@ class ObserverMaster:
         config = config_to_sync(self.membership, serving=True)
         return [Batch.of(PacketType.NEWLEADER, make_zxid(self.epoch, 0), config)]
 
-    def send_up_to_date(self, observer: LearnerHandler, ack: Batch) -> list[do.Effect]:
+    def _send_up_to_date(self, observer: LearnerHandler, ack: Batch) -> list[do.Effect]:
         if ack.zxid != make_zxid(self.epoch, 0):
             raise ProtocolViolation(f"ACK of 0x{ack.zxid:x} instead of NEWLEADER")
         observer.stage = Stage.BROADCASTING

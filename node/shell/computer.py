@@ -40,12 +40,15 @@ class SystemServices:
         """Open the store in the directories that zoo.cfg names."""
         return open_store(config, owner, faults)
 
-    def load_election(self, config: Config, filename: str) -> "StudentCode":
-        """Return the student's election that a lab has put beside zoo.cfg."""
-        from node.usercode.election import ElectionProgram  # few servers need it
+    def load_code(self, part: str, config: Config, filename: str) -> "StudentCode":
+        """Return the student's file for a part, which a lab has put beside zoo.cfg."""
+        from node.usercode.election import ElectionProgram  # few servers need these
+        from node.usercode.parts import ELECTION
+        from node.usercode.replication import ReplicationProgram
 
-        text = Path(config.path).with_name("election.py").read_text("utf-8")
-        return ElectionProgram(text, filename, config.my_id, tuple(config.servers))
+        program = ElectionProgram if part == ELECTION else ReplicationProgram
+        text = Path(config.path).with_name(f"{part}.py").read_text("utf-8")
+        return program(text, filename, config.my_id, tuple(config.servers))
 
     def run_in_thread(self, job: Callable[[], T], done: Callable[[T], None]) -> None:
         """Run a job in a thread; the event loop passes its result to `done`."""

@@ -5,7 +5,7 @@ import socket
 import sys
 from collections.abc import Callable, Iterator, Sequence
 from functools import partial
-from typing import Protocol, TypeVar
+from typing import TYPE_CHECKING, Protocol, TypeVar
 
 from node.admin.commands import Commands
 from node.admin.metrics import Metrics
@@ -47,6 +47,9 @@ from node.tls.settings import client_tls, quorum_tls, secure_endpoint
 from node.txn_ranges import WRITE_EVENTS_DELAY_MS
 from node.wire.notification import Notification
 from node.wire.quorum import Batch
+
+if TYPE_CHECKING:
+    from node.shell.student_code import CodeInstaller
 
 EVENTS_FLUSH_S = 0.2  # how long an event about writes may be gathered
 LOG_CLOSE_TIMEOUT_S = 1.0  # how long an immediate exit waits for the last log lines
@@ -126,17 +129,20 @@ class Node:
         self.fault_commands = self._fault_commands() if lab else {}
         restore(self.fault_commands, system.variables.get("QUORUMLAB_FAULTS", ""))
         self._init_admin()
-        if lab and "QUORUMLAB_ELECTION" in system.variables:
-            self._use_student_election()
+        if lab:
+            self._use_student_code()
 
-    def _use_student_election(self) -> None:
-        from node.shell.student_code import GuardedElection  # few servers need it
+    def _use_student_code(self) -> None:
+        if "QUORUMLAB_ELECTION" in self.system.variables:
+            self.election_port.call_back_wait_s = self.election_port.connect_timeout_s
+            self._code_installer().replace_election()
+        if "QUORUMLAB_REPLICATION" in self.system.variables:
+            self.publish(self._code_installer().replace_replication())
 
-        self.election_port.call_back_wait_s = self.election_port.connect_timeout_s
-        peer = self.peer
-        peer.election = GuardedElection(
-            self.config, peer.member, self.system, self.stop
-        )
+    def _code_installer(self) -> "CodeInstaller":
+        from node.shell.student_code import CodeInstaller  # few servers need it
+
+        return CodeInstaller(self.config, self.peer, self.system, self.stop)
 
     def _init_admin(self) -> None:
         """Set up the four-letter words, the AdminServer and the metrics port."""

@@ -56,7 +56,7 @@ class VirtualMachine:
         self.process: Callable[..., ServerProcess] = ServerProcess
         self.lab_checker: LabChecker | None = None
         self.monitor: Monitor | None = None
-        self.election_loader: CodeLoader | None = None
+        self.code_loaders: Mapping[str, CodeLoader] = {}  # by part
         # Whether a repair shortens a sync in progress; a stored run may predate that.
         self.may_hasten_syncs: Callable[[], bool] = lambda: True
 
@@ -97,7 +97,7 @@ class VirtualMachine:
         output = ServerOutput(folder, self.events[sid], writes_logs=self.writes_logs)
         self.servers[sid] = self.process(self.network, output, variables, self.stamp_s)
         self.servers[sid].may_hasten_syncs = self.may_hasten_syncs
-        self.servers[sid].election_loader = self.election_loader
+        self.servers[sid].code_loaders = self.code_loaders
         if self.monitor is not None:
             self.servers[sid].on_node = self.monitor.attach
 
@@ -120,7 +120,7 @@ class VirtualMachine:
 
     def start_monitor(self, *, strict: bool = False) -> None:
         """Monitor servers launched from now on; `strict` adds liveness checks."""
-        from simulator.lab.monitored import Monitor  # only a planted bug needs it
+        from simulator.lab.monitored import Monitor  # few labs need it
 
         self.monitor = Monitor(self.servers, self.timers)
         self.monitor.service.strict = strict

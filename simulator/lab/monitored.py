@@ -6,6 +6,7 @@ from functools import partial
 from node.clients.connection import Connection
 from node.effects import Note
 from node.events import ServingClients, SessionExpired
+from node.service_events import CodeFailed
 from node.shell.server import Node
 from node.tree.apply import TxnResult
 from node.wire.client import Op
@@ -32,6 +33,7 @@ class Monitor:
         self.service = ServiceMonitor(self._report, self.clients.sessions)
         self.committed_zxid = 0
         self.voters: frozenset[int] = frozenset()  # as the last node to start saw them
+        self.failed_sids: set[int] = set()  # stopped by an error in a student's code
         self._inspect_regularly()
 
     @property
@@ -53,7 +55,7 @@ class Monitor:
         links: list[tuple[int, int]] = []
         refusing_sids = set()
         for sid, process in sorted(self.servers.items()):
-            if process.exit_code == _EXIT_BAD_DATA:
+            if process.exit_code == _EXIT_BAD_DATA and sid not in self.failed_sids:
                 refusing_sids.add(sid)
             node = process.node
             if node is None or process.backlog is not None:
@@ -75,6 +77,7 @@ class Monitor:
     def attach(self, node: Node) -> None:
         """Attach the monitor to a node's events, transactions and clients."""
         self.voters = frozenset(node.config.voters)
+        self.failed_sids.discard(node.config.my_id)
         service = node.service
         vars(node)["publish"] = partial(self._publish, node, node.publish)
         vars(service)["deliver"] = partial(self._deliver, node, service.deliver)
@@ -90,6 +93,8 @@ class Monitor:
             self.loop.call_soon(self.inspect)
         elif isinstance(note.event, SessionExpired):
             sessions.expired(sid, note.event.session, node.config.tick_ms, self.now_ms)
+        elif isinstance(note.event, CodeFailed):
+            self.failed_sids.add(sid)
         return publish(note, *args)  # last, because a schedule's checker may raise
 
     def _deliver(

@@ -23,6 +23,7 @@ from node.storage.disk import StorageError
 from node.storage.store import Store, StoreEnvironment
 from node.tls.settings import admin_tls, client_tls, quorum_tls
 from node.usercode.actions import StudentCode
+from node.usercode.parts import VARIABLES
 from simulator.lab import EPOCH_MS
 from simulator.lab.files import Disk, SimFolder, Worker
 from simulator.lab.loop import ProcessExited
@@ -64,7 +65,7 @@ class ServerProcess(Process, SystemServices):
         self.start_error: Exception | None = None  # until `perform` reports it
         self.on_node: Callable[[Node], None] | None = None  # before the node starts
         self.may_hasten_syncs: Callable[[], bool] = lambda: True
-        self.election_loader: CodeLoader | None = None
+        self.code_loaders: Mapping[str, CodeLoader] = {}  # by part
         self.call_later(self.rng.randint(*self.start_us) / US_PER_S, self._begin)
 
     def _begin(self) -> None:
@@ -209,11 +210,10 @@ class ServerProcess(Process, SystemServices):
         )
         return Store(config, environment)
 
-    def load_election(self, config: Config, _filename: str) -> StudentCode:
-        """Ask the lab for the student's election; its folder holds no code."""
-        assert self.election_loader is not None
-        reference = self.variables["QUORUMLAB_ELECTION"]
-        return self.election_loader(reference, config.my_id, tuple(config.servers))
+    def load_code(self, part: str, config: Config, _filename: str) -> StudentCode:
+        """Ask the lab for a student's code; the server's folder holds none."""
+        reference = self.variables[VARIABLES[part]]
+        return self.code_loaders[part](reference, config.my_id, tuple(config.servers))
 
     def run_in_thread(
         self, job: Callable[[], Any], done: Callable[[Any], None]

@@ -1,5 +1,5 @@
 # Every variable that the source reads must be here; `make docs` checks that.
-internal: [COMP_CWORD, COMP_WORDS, PYTHONPATH, QUORUMLAB_BOOT, QUORUMLAB_ELECTION, QUORUMLAB_FAULTS, QUORUMLAB_TOKEN]
+internal: [COMP_CWORD, COMP_WORDS, PYTHONPATH, QUORUMLAB_BOOT, QUORUMLAB_ELECTION, QUORUMLAB_FAULTS, QUORUMLAB_REPLICATION, QUORUMLAB_TOKEN]
 
 LABCTL_LAB:
   en: The lab to use when `--lab` is not given; `default` otherwise.

@@ -33,9 +33,7 @@ class Recorder:
         """The recording, as JSON values."""
         return {"results": list(map(json.loads, self._results)), "calls": self._calls}
 
-    def __call__(
-        self, reference: str, me: int, voters: tuple[int, ...]
-    ) -> StudentCode:
+    def __call__(self, reference: str, me: int, voters: tuple[int, ...]) -> StudentCode:
         """Return the code for a server that starts."""
         return _RecordedCode(StoredElection(reference, me, voters), self)
 

@@ -16,6 +16,7 @@ from labctl.execution.sandbox import Captured, Sandbox
 from labctl.system.atomic import write_atomically
 from labctl.usercode.source import Source
 from node.events import ElectionStarted, NodeStarted, Record
+from node.usercode.parts import ELECTION
 from simulator.lab.server import CodeLoader
 from simulator.monitor.verdict import Verdict
 
@@ -36,7 +37,7 @@ class ElectionRun(NamedTuple):
 def play(source: Source, load: CodeLoader, scenario: Scenario) -> ElectionRun:
     """Run a scenario's commands until a property is broken."""
     with closing(_Lab(source)) as lab:
-        lab.election_loader = load
+        lab.code_loaders[ELECTION] = load
         return _Runner(lab, scenario).play()
 
 
@@ -54,9 +55,10 @@ class RecordingLabs:
         if key not in self._labs:
             self._labs[key] = _Lab(self._source, is_shared=self._uses[key] > 1)
         lab = self._labs[key]
-        lab.election_loader = Recorder()
+        lab.code_loaders[ELECTION] = Recorder()
         run = _Runner(lab, scenario).play()
-        recorder = lab.election_loader  # `up` may have replaced it
+        recorder = lab.code_loaders[ELECTION]  # `up` may have replaced it
+        assert isinstance(recorder, Recorder)
         recorder.detector.raise_if_borrowed()
         return run, recorder.tape
 
@@ -93,8 +95,7 @@ class _Lab(Sandbox):
         self.keep_commands(1)
         machine = self.machine(self.folder)
         assert machine is not None
-        assert machine.election_loader is not None
-        self.election_loader = machine.election_loader  # with what it has recorded
+        self.code_loaders = dict(machine.code_loaders)  # with what they have recorded
         return self._up
 
 

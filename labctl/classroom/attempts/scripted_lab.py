@@ -266,7 +266,7 @@ def parse_untrusted(args: Sequence[str]) -> Invocation:
     command = invocation.command
     if command is None or command.access in (Access.NONE, Access.REWIND):
         raise not_allowed_error
-    file_pattern = r"(^|=)java:|^--rules|^--election"
+    file_pattern = r"(^|=)java:|^--rules|^--election|^--replication"
     names_local_files = any(re.search(file_pattern, arg) for arg in args)
     if invocation.shared.lab or invocation.shared.breaks or names_local_files:
         raise not_allowed_error

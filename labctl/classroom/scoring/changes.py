@@ -293,7 +293,9 @@ def _with_typed(change: Change, options: Options, typed: Sequence[str]) -> Optio
     """Add the options that the lab's own events do not show."""
     invocation = invocation_of(typed)
     if change.kind == "up":
-        code = typed_options(["bug", "rules", "election"], "up", invocation)
+        code = typed_options(
+            ["bug", "rules", "election", "replication"], "up", invocation
+        )
         return {**options, **code}
     if change.kind in REQUESTS and "client" in options:
         timeout = typed_options(["session_timeout"], "do", invocation)

@@ -118,7 +118,7 @@ def _election_decided(
     return turning(text_key, reason, have=len(event.votes))
 
 
-def _code_failed(event: service_events.ElectionCodeFailed) -> Narration:
+def _code_failed(event: service_events.CodeFailed) -> Narration:
     why = Text("code.at", {"place": event.place, "message": failure_text(event)})
     return turning("ElectionCodeFailed", why)
 
@@ -160,6 +160,11 @@ NARRATORS: Narrators = {
     events.ElectionDecided: StatefulNarrator(_election_decided),
     service_events.ElectionCodeFailed: _code_failed,
     service_events.ElectionCodePrinted: story("ElectionCodePrinted", "as-is"),
+    service_events.ReplicationCodeFailed: _code_failed,
+    service_events.ReplicationCodePrinted: story("ElectionCodePrinted", "as-is"),
+    service_events.ReplicationCodeLoaded: detail(
+        "ReplicationCodeLoaded", "ReplicationCodeLoaded.why"
+    ),
     events.PeerConnected: detail("PeerConnected"),
     events.PeerLost: _peer_lost,
     events.PeerUnreachable: StatefulNarrator(_peer_unreachable),

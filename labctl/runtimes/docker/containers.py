@@ -157,9 +157,10 @@ class DockerRuntime(EngineRuntime, DockerCapabilities):
         files = {"data/myid": b"%d\n" % sid}
         if sid in self.topology.java:
             files = java.files() | files
-        elif self.topology.node(sid).election_path:
-            election = self.node_folder(sid) / "election.py"
-            files["conf/election.py"] = election.read_bytes()
+        else:
+            for part in self.topology.node(sid).code_paths:
+                code = self.node_folder(sid) / f"{part}.py"
+                files[f"conf/{code.name}"] = code.read_bytes()
         if not saved_conf:
             files["conf/zoo.cfg"] = config_bytes(self.node_folder(sid) / "zoo.cfg")
         boot = os.urandom(4).hex()
