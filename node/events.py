@@ -478,7 +478,8 @@ class LearnerLost(NamedTuple):
 class LeadershipLost(NamedTuple):
     """The leader steps down."""
 
-    why: str  # no-quorum | no-epoch-quorum | no-newleader-quorum | no-epoch-left
+    # no-quorum | no-epoch-quorum | no-newleader-quorum | no-epoch-left | never-served
+    why: str
     synced: tuple[int, ...]
     need: int
 

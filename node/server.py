@@ -258,6 +258,7 @@ class Server:
             SetTimer: lambda e: env.set_timer(e.name, e.after_ms),
             StopTimer: lambda e: env.stop_timer(e.name),
             Note: self._publish,
+            do.NoteWithWrites: lambda e: self.txn_ranges.notes.append(e.note),
         }
 
     def publish_txn_ranges(self) -> None:

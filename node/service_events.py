@@ -97,6 +97,17 @@ class ReplicationCodeLoaded(NamedTuple):
     file: str
 
 
+class ReplicationCodeStep(NamedTuple):
+    """A student's Zab sent a PROPOSAL, ACK or COMMIT, or its leader applied writes."""
+
+    action: str  # PROPOSAL | ACK | COMMIT: sent | apply: by a leader
+    first: int
+    last: int
+    to: tuple[int, ...]
+    on_disk: bool  # this server's own fsync of them had ended
+    acked: tuple[int, ...]  # the followers whose ACK had arrived
+
+
 class ReplicationCodeFailed(NamedTuple):
     """A student's Zab raised an exception, looped or flooded; the server exits."""
 

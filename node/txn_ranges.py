@@ -91,6 +91,7 @@ class TxnRanges:
         self.proposed = ProposedRange(in_lab=in_lab)
         self.logged = TxnRange(TxnsLogged)
         self.committed = TxnRange(TxnsCommitted)
+        self.notes: list[Note] = []  # other events about writes; they precede commits
         self._window_start_ms = -WINDOW_MS  # when it began
         self._published_count = 0  # in this window
 
@@ -104,10 +105,16 @@ class TxnRanges:
     @property
     def waiting(self) -> bool:
         """Whether any zxid range has not been published yet."""
-        return bool(self.proposed.txns or self.logged.txns or self.committed.txns)
+        return bool(
+            self.proposed.txns or self.logged.txns or self.committed.txns or self.notes
+        )
 
     def take(self) -> list[Note]:
         """Return the events for the pending ranges, and reset them."""
         self._published_count += 1
-        ranges = (self.proposed, self.logged, self.committed)
-        return [note(span.take()) for span in ranges if span.txns]
+        ranges = (self.proposed, self.logged)
+        notes = [note(span.take()) for span in ranges if span.txns] + self.notes
+        self.notes = []
+        if self.committed.txns:
+            notes.append(note(self.committed.take()))
+        return notes

@@ -1,7 +1,8 @@
 """`labctl do`, `send` and `call`: run client commands and explain the replies."""
 
 import math
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
@@ -108,12 +109,25 @@ def do(lab: OpenLab, options: DoOptions) -> SessionReplies:
     explains = not lab.console.prints_json and not has_planted_bug()
     views = lab.look() if explains and not lab.console.is_mute else []
     work = partial(_run_commands, lab, commands, options.source, views)
-    with showing_write_steps(lab) as results:
+    with _naming_code_failures(lab), showing_write_steps(lab) as results:
         replies = run_in_session(lab, sids, work, options.timeout_ms)
         results.extend(replies.results)
     if views:
         _print_new_mismatches(lab, views)
     return replies
+
+
+@contextmanager
+def _naming_code_failures(lab: OpenLab) -> Iterator[None]:
+    """Afterwards, name the servers that a student's Zab has stopped."""
+    try:
+        yield
+    finally:
+        if lab.topology.replication_file and not lab.console.is_mute:
+            from labctl.lab.code_alarms import failure_lines  # few labs need it
+
+            for line in failure_lines(lab, lab.look()):
+                lab.console.print(line)
 
 
 def _print_new_mismatches(lab: OpenLab, before: Sequence[NodeView]) -> None:
@@ -124,8 +138,7 @@ def _print_new_mismatches(lab: OpenLab, before: Sequence[NodeView]) -> None:
         v.node.sid for v in before if v.answer and v.answer.diverged_at is not None
     }
     serving = [view.node.sid for view in views if view.serving]
-    for line in mismatch_texts(found, found.keys() - known, serving):
-        lab.console.print(line)
+    lab.print_alarms(mismatch_texts(found, found.keys() - known, serving))
 
 
 def do_as_named_client(lab: OpenLab, options: DoOptions, name: str) -> SessionReplies:
@@ -143,7 +156,7 @@ def do_as_named_client(lab: OpenLab, options: DoOptions, name: str) -> SessionRe
         notices.append(notice)
         lab.console.print(notice.text(name))
 
-    with showing_write_steps(lab) as results:
+    with _naming_code_failures(lab), showing_write_steps(lab) as results:
         for line in options.lines:
             lab.record_command("do", ["--client", name, line], ())
             result = request(lab, spec, line, report, options.source)
@@ -186,7 +199,7 @@ async def _run_commands(
 
 def _print_result(lab: OpenLab, result: CommandResult) -> None:
     lab.console.print(result_text(result))
-    lab.console.print(zxid_text(result, lab.folder))
+    lab.console.print(zxid_text(result, lab.topology, lab.folder))
 
 
 def _is_write(result: CommandResult) -> bool:
@@ -200,6 +213,8 @@ def _explain_write_path(
     view = next((view for view in views if view.node.sid == write.node), None)
     if view is None or view.answer is None or not view.serving:
         return
+    if lab.topology.replication_file:
+        return  # `do -v` shows what the student's code did
     leader = view.answer.leader
     if leader is None or view.answer.epoch != epoch_of(write.call.zxid):
         return  # the leader has changed since we looked

@@ -120,6 +120,8 @@ def _no_session_hint(lab: OpenLab, sids: Sequence[int]) -> Text:
         return Text("data.silent.step", {"lab": lab.suffix})
     if all(view.is_silent for view in views):
         return Text("data.silent.unreachable", {"lab": lab.suffix})
+    if file := lab.topology.replication_file:
+        return Text("replication.no-session", {"file": file})
     if not clock.current_virtual() and (hint := exception_hint(lab.runtime)):
         return hint
     if not any(view.serving for view in views):

@@ -7,6 +7,7 @@ from labctl.clients.client import Client, SessionExpired, request_body
 from labctl.clients.grammar import RECURSIVE, WITH_STAT, Command
 from labctl.clients.history import Call, ZnodeStat
 from labctl.config.starts import started_configs
+from labctl.config.topology import Topology
 from labctl.console.glyphs import CONTROL_CHARS, one_line
 from labctl.i18n.text import Text, text_or_literal
 from labctl.system import clock
@@ -217,7 +218,7 @@ def _shown_value(value: str) -> str | Text:
     return Text("data.binary", {"head": head}) if len(value) > _BINARY_SHOWN else head
 
 
-def zxid_text(result: CommandResult, lab_folder: Path) -> Text:
+def zxid_text(result: CommandResult, topology: Topology, lab_folder: Path) -> Text:
     """Return the line that explains the reply's zxid, and names the node."""
     if result.is_expired:
         return Text("data.place.expired")
@@ -230,13 +231,18 @@ def zxid_text(result: CommandResult, lab_folder: Path) -> Text:
         "ms": f"{result.took_ms:.0f}",
     }
     config = started_configs(lab_folder, [result.node]).get(result.node)
-    has_no_quorum = has_planted_bug() or (config and config.is_standalone)
+    has_no_quorum = not follows_zab(topology) or (config and config.is_standalone)
     if result.command.writes and result.ok and has_no_quorum:
         return Text("data.place.unproven", params)
     only_listed = result.call.kind == "children"  # a `deleteall` may get no further
     if result.command.writes and not only_listed:
         return Text("data.place.write" if result.ok else "data.place.refused", params)
     return Text("data.place.read", params)
+
+
+def follows_zab(topology: Topology) -> bool:
+    """Return whether Zab's rules explain what the servers do with a write."""
+    return not (topology.replication_file or has_planted_bug())
 
 
 def has_planted_bug() -> bool:

@@ -85,7 +85,7 @@ def _run_line(lab: OpenLab, run: clock.Runner, client: Client, line: str) -> int
         return Err.BAD_ARGUMENTS
     lab.console.print(result_text(result))
     if result.command.writes or result.is_expired:
-        lab.console.print(zxid_text(result, lab.folder))
+        lab.console.print(zxid_text(result, lab.topology, lab.folder))
     lab.console.pipe.flush()
     return int(result.call.err)
 

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 
-from labctl.clients.execute import CommandResult, has_planted_bug
+from labctl.clients.execute import CommandResult, follows_zab
 from labctl.console.line import PROTOCOL, WIRE, Line
 from labctl.errors import LabError
 from labctl.events.cluster_state import ClusterState
@@ -15,9 +15,10 @@ from labctl.lab.monitor import EventMonitor
 from labctl.lab.open_lab import OpenLab
 from labctl.system import clock
 from node.events import Record, TxnsCommitted, TxnsLogged, TxnsProposed
+from node.service_events import ReplicationCodeStep
 from node.zxid import show
 
-_STEPS = (TxnsProposed, TxnsLogged, TxnsCommitted)
+_STEPS = (TxnsProposed, TxnsLogged, TxnsCommitted, ReplicationCodeStep)
 _LAGGING_SERVER_S = 1.0  # the reply does not wait for every server, so we do
 
 
@@ -74,7 +75,7 @@ def _print_steps(
 ) -> None:
     for record in causal_order(lines):
         line = lines[record]
-        if not has_planted_bug():  # a bug may send an ACK at another time
+        if follows_zab(lab.topology):  # other code may send an ACK at another time
             line = _explained(line, record, cluster)
         lab.console.narrate(line)
     if lab.topology.java:

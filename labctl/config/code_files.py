@@ -31,8 +31,6 @@ def with_code(topology: Topology, part: str, option: str, folder: Path) -> Topol
     is_weighted = any(key.startswith(_UNSUPPORTED_SETTINGS) for key in keys)
     if topology.observers or topology.dynamic or is_weighted:
         raise LabError.of("election.plain-voters", USAGE, part=part)
-    if part == REPLICATION and len(topology.voters) < 2:
-        raise LabError.of("replication.one-server", USAGE)
     form = _OPTION_PATTERN.fullmatch(option)
     assert form is not None
     path = Path(form[2]).expanduser()

@@ -79,6 +79,7 @@ class NodeState(NamedTuple):
     sync_limit_s: float = 0.0  # 0: unknown
     progress: JoinProgress = JoinProgress()
     proposal: Proposal = Proposal()  # on disk: the other voters of a reconfig in flight
+    replication_file: str = ""  # a student's, which is its leader and follower
 
     @property
     def status(self) -> str:
@@ -103,6 +104,7 @@ class ClusterState(NamedTuple):
     server_ids: Mapping[int, int] = {}  # of the nodes whose myid has another number
     odd: tuple[int, ...] = ()  # the nodes whose files disagree with the others'
     counter: int | None = None  # the node by whose rule to count; see `seen_by`
+    replication_file: str = ""  # a student's, if any node has run one
 
     @property
     def voters(self) -> tuple[int, ...]:
@@ -280,6 +282,9 @@ def advance(cluster: ClusterState, record: events.Record) -> ClusterState:
         return with_peer(cluster, _advance_standalone(peer, event))
     if isinstance(event, _FAULT_CLEARED_EVENTS) and event.why != "asked":
         cluster = _without_ended_fault(cluster, record)
+    if isinstance(event, service_events.ReplicationCodeLoaded):
+        cluster = cluster._replace(replication_file=event.file)
+        return with_peer(cluster, peer._replace(replication_file=event.file))
     if isinstance(event, events.QuorumGrouped):
         return _with_groups(cluster, peer, parse_groups(event.lines))
     after = _advance_node(peer, with_epoch(cluster, record))

@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 _ID_FIELDS = frozenset(
     """
     sid leader old_leader new_leader heard_from sender to master votes heard sids synced
-    vote failed_under
+    vote failed_under acked
     """.split()
 )
 

@@ -15,12 +15,19 @@ from operator import attrgetter
 from labctl.events.lab_events import reporter_of
 from node import events
 from node.events import Record
+from node.service_events import ReplicationCodeStep
 from node.zxid import epoch_of
 
 LATE_MS = 100.0  # no node publishes a write later than this after it happened
 CYCLE_WAIT_MS = 2 * LATE_MS  # a longer wait means a cycle
 _AT_MS = attrgetter("at_ms")
-_WRITE_EVENTS = (events.TxnsProposed, events.TxnsLogged, events.TxnsCommitted)
+_WRITE_EVENTS = (
+    events.TxnsProposed,
+    events.TxnsLogged,
+    events.TxnsCommitted,
+    ReplicationCodeStep,
+)
+_Kind = type | str  # of an event; for a step of a student's code, its action
 
 
 def causal_order(records: Iterable[Record]) -> list[Record]:
@@ -119,14 +126,15 @@ class _Batches:
     def __init__(self, by_time: Sequence[Record]) -> None:
         self.by_time = by_time
         # By kind and node: the first zxid, last zxid and index of each batch.
-        self.published: dict[tuple[type, int], list[tuple[int, int, int]]] = {}
+        self.published: dict[tuple[_Kind, int], list[tuple[int, int, int]]] = {}
         self.leaders: dict[int, int] = {}  # by epoch
         self.needs: dict[int, int] = {}  # by epoch
         observers = set()
         for index, record in enumerate(by_time):
             event = record.event
             if isinstance(event, _WRITE_EVENTS):
-                batches = self.published.setdefault((type(event), record.node), [])
+                kind = getattr(event, "action", type(event))
+                batches = self.published.setdefault((kind, record.node), [])
                 if not batches or event.first >= batches[-1][0]:  # a restart recounts
                     batches.append((event.first, event.last, index))
                 if isinstance(event, events.TxnsProposed):
@@ -151,9 +159,20 @@ class _Batches:
                 if commit != index and self.by_time[commit].event.last <= event.last:
                     return {commit, *self._first_disks(index)}
             return set(self._first_disks(index))
-        if isinstance(event, events.TxnsLogged) and leader != record.node:
-            return set(self._find(events.TxnsProposed, leader, event.first))
+        if leader != record.node and not isinstance(event, events.TxnsProposed):
+            sent = self._find("PROPOSAL", leader, event.first)
+            return set(sent or self._find(events.TxnsProposed, leader, event.first))
+        if isinstance(event, ReplicationCodeStep):
+            return self._acks_before(event)
         return set()
+
+    def _acks_before(self, step: ReplicationCodeStep) -> set[int]:
+        """Return the records of the ACKs that a student's leader had received."""
+        acks = set()
+        for sid in step.acked:
+            kind = "ACK" if ("ACK", sid) in self.published else events.TxnsLogged
+            acks.update(self._find(kind, sid, step.last))
+        return acks
 
     def _first_disks(self, commit: int) -> list[int]:
         """Return the first quorum of records that log a commit's last transaction.
@@ -170,7 +189,7 @@ class _Batches:
         need = self.needs.get(epoch_of(zxid), len(self.voters) // 2 + 1)
         return sorted(logged)[:need]
 
-    def _find(self, kind: type, sid: int, zxid: int) -> list[int]:
+    def _find(self, kind: _Kind, sid: int, zxid: int) -> list[int]:
         """Return the index of the node's batch that contains the zxid, if any."""
         batches = self.published.get((kind, sid), [])
         position = bisect_right(batches, (zxid, inf))

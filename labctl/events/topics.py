@@ -32,6 +32,7 @@ TOPICS: Mapping[str, set[type]] = {
         events.TxnsProposed,
         events.TxnsLogged,
         events.TxnsCommitted,
+        service_events.ReplicationCodeStep,
         events.SnapshotTaken,
         events.OldFilesRemoved,
         events.SlowSync,

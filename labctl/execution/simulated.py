@@ -19,6 +19,7 @@ from labctl.runtimes.sim_script import (
 )
 from labctl.system import clock
 from labctl.system.server_source import SourceError
+from node.usercode.parts import REPLICATION
 
 if TYPE_CHECKING:
     from labctl.simlab.simulation import Simulation
@@ -110,10 +111,11 @@ def run_in_virtual_time(ctx: Context, action: Action, new: Script | None = None)
             with _report_violations(ctx):
                 return simulation.remove(args, action, console)
         script = new or simulation.stored_script()
-        needs_monitor = script.bug or script.rules
-        if needs_monitor:  # the evidence of a bug is in the steps that a summary omits
+        has_bug = script.bug or script.rules
+        if has_bug:  # the evidence of a bug is in the steps that a summary omits
             ctx.console.prefers_summary = False
-        reports = needs_monitor and not ctx.console.is_mute
+        has_monitor = has_bug or script.code_references([REPLICATION])
+        reports = has_monitor and not ctx.console.is_mute
         with _report_violations(ctx) if reports else nullcontext():
             return simulation.perform(script, args, action, console)
 
@@ -127,9 +129,11 @@ def _report_violations(ctx: Context) -> Iterator[None]:
     try:
         yield
     finally:
-        new = recorded_verdicts(ctx.folder)[len(old_verdicts) :]
-        for verdict in new if ctx.has_lab else old_verdicts:
-            ctx.console.print(verdict_line(verdict))
+        if not ctx.has_lab:
+            for verdict in old_verdicts:
+                ctx.console.print(verdict_line(verdict))
+        elif new := recorded_verdicts(ctx.folder)[len(old_verdicts) :]:
+            ctx.open_lab().print_alarms([verdict_line(verdict) for verdict in new])
 
 
 def simulation_of(ctx: Context) -> "Simulation":

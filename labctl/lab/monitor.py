@@ -73,6 +73,7 @@ from node.events import (
 )
 from node.members import PARTICIPANT
 from node.service_events import CodeFailed, ExceptionRaised
+from node.usercode.parts import REPLICATION
 
 _REORDER_WINDOW_MS = 60.0  # a slower stream may still deliver earlier events
 _POLL_S = 0.02
@@ -523,6 +524,7 @@ def state_from_views(topology: Topology, views: Sequence[NodeView]) -> ClusterSt
             is_standalone=view.role == STANDALONE_ROLE,
             sync_limit_s=view.sync_limit_s,
             ballots=Ballots(code=view.node.election_file),
+            replication_file=view.node.code_file(REPLICATION),
         )
         if answer is not None:
             peer = peer._replace(
@@ -549,4 +551,5 @@ def state_from_views(topology: Topology, views: Sequence[NodeView]) -> ClusterSt
             v.node.sid: v.server_id for v in views if v.server_id != v.node.sid
         },
         odd=tuple(view.node.sid for view in views if view.is_odd),
+        replication_file=topology.replication_file,
     )

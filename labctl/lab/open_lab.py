@@ -369,10 +369,21 @@ class OpenLab:
             self.console.print(mixed)
         if disk_message := self.full_disk(views):
             self.console.print(disk_message)
+        if self.topology.replication_file:
+            from labctl.lab.code_alarms import harm_lines  # it loads all events
+
+            self.print_alarms(harm_lines(self))
         if isinstance(status.wait, Undecided):
             self.console.print(Text("next.code-check", {"file": status.wait.file}))
         else:
             self.console.print(self._next_step_hint(views, status))
+
+    def print_alarms(self, lines: Sequence[Text]) -> None:
+        """Print lines about lost or differing data; a student's Zab is the suspect."""
+        for line in lines:
+            self.console.print(line)
+        if lines and (file := self.topology.replication_file):
+            self.console.print(Text("replication.check", {"file": file}))
 
     def _spare_voters(self, views: Sequence[NodeView], status: Verdict) -> Text | None:
         """Say how many voters may fail; None unless a plain count decides that."""

@@ -4,7 +4,7 @@ A server with a planted bug reports its decisions like any other. Code that expl
 decision checks here first, so that it reports a broken rule instead of justifying it.
 """
 
-from labctl.events.cluster_state import ClusterState
+from labctl.events.cluster_state import ClusterState, NodeState
 from labctl.i18n.text import Text
 from node import events
 
@@ -14,7 +14,7 @@ def deviation(cluster: ClusterState, sid: int, event: object) -> Text | None:
     peer = cluster.peers[sid]
     cluster = cluster.seen_by(sid)
     match event:
-        case events.ElectionDecided(how=events.BY_CODE):
+        case _ if _is_by_student(peer, event):
             return None  # it need not follow these rules; `code check` judges it
         case events.ElectionDecided() if peer.ballots.seen is None:
             # Votes may be missing from the recording, so check only the size.
@@ -42,6 +42,12 @@ def deviation(cluster: ClusterState, sid: int, event: object) -> Text | None:
             return _wrong_quorum_size(cluster, event.need, cluster.voter_count)
         case _:
             return None
+
+
+def _is_by_student(peer: NodeState, event: object) -> bool:
+    if isinstance(event, events.EpochProposed | events.LeaderEstablished):
+        return bool(peer.replication_file)
+    return isinstance(event, events.ElectionDecided) and event.how == events.BY_CODE
 
 
 def with_deviation(cluster: ClusterState, count: Text, problem: Text) -> Text:

@@ -5,7 +5,7 @@ disk supply the contents.
 """
 
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
 from labctl.console.console import Console
@@ -112,6 +112,9 @@ class LogComparison(Result):
     java_nodes: tuple[int, ...] = ()
     has_earlier: bool = False  # older transactions are left out
     loss: Text | None = None  # of committed transactions
+    by_code: bool = False  # the lab runs a student's Zab; the rest is about that code
+    confirmed: Mapping[int, Sequence[int]] = field(default_factory=dict)  # by zxid
+    findings: Sequence[Text] = ()
 
     def show(self, console: Console) -> None:
         """Print one row for each zxid, one column for each node."""
@@ -127,9 +130,14 @@ class LogComparison(Result):
             console.print(Text("log.sessions"))
         seen = {row.fates[sid] for row in rows for sid in sids} - {"committed", ""}
         for name in sorted(seen):
-            console.print(Text(f"fate.{name}.why"))
-        if self.loss:
-            console.print(self.loss)
+            legend = Text(f"fate.{name}.why")
+            if self.by_code:
+                legend = legend.variant("replication.{}") or legend
+            console.print(legend)
+        if self.confirmed:
+            console.print(Text("replication.confirmed"))
+        for line in filter(None, (self.loss, *self.findings)):
+            console.print(line)
         if self.java_nodes:
             console.print(Text("java.log", {"nodes": self.java_nodes}))
 
@@ -148,7 +156,14 @@ class LogComparison(Result):
         if any(row.what for row in self.rows):  # a kept run has no disks
             details.append(column("txn", (row.what or "?" for row in self.rows)))
             details.append(column("path", (row.path for row in self.rows)))
+        if self.confirmed:
+            details.append(column("confirmed", map(self._confirmers, self.rows)))
         return zxids, details, [states(sid) for sid in self.sids]
+
+    def _confirmers(self, row: LogRow) -> str:
+        if row.zxid not in self.confirmed:
+            return ""
+        return " ".join(f"n{sid}" for sid in self.confirmed[row.zxid]) or "-"
 
     def document(self, console: Console) -> Json:
         """Return the transactions and their status as JSON."""

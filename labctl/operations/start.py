@@ -69,7 +69,7 @@ def start_nodes(
         try:
             ending = settle(lab, monitor, Goal(tuple(batch), must_settle))
         except NotSettled as unsettled:
-            if not _stalled_by_bug():
+            if lab.topology.replication_file or not _stalled_by_bug():
                 timeout = timeout or unsettled
         exits += [_exit_error(lab, sid) for sid in batch if sid not in monitor.expected]
         error = timeout or next(iter(exits), None)

@@ -10,6 +10,7 @@ from labctl.events.cluster_state import ClusterState
 from labctl.events.lab_events import ClientDid, GuaranteeBroken, NodeWiped, VerbGiven
 from labctl.events.states import LEADING
 from labctl.i18n.text import Text
+from labctl.narration.guarantees import guarantee_text
 from labctl.pictures.requests import request_of
 from labctl.pictures.write_captions import Caption, caption
 from labctl.pictures.writes import Write, Writes, acknowledged_zxid, label_of
@@ -36,6 +37,7 @@ class Alarms:
         self.raised: Alarm | None = None  # by the last record
         self.broken: Alarm | None = None  # stays while true, until a write is saved
         self.stale: Alarm | None = None  # stays until the next command
+        self.harm: Alarm | None = None  # the first that a student's Zab did; it stays
         self.committed: dict[tuple[int, str], Write] = {}  # by zxid and label
         self.saved: list[Write] = []  # their clients were told so
         self.lost: list[Write] = []  # committed, and the newest leader lacks them
@@ -84,7 +86,8 @@ class Alarms:
                 pass
         if self.broken and not _still_holds(self.broken, state, writes):
             self.broken = None
-        self.shown = self.broken or self.stale or _rival_leaders(state)
+        self.harm = self.harm or _code_harm(record, state)
+        self.shown = self.broken or self.harm or self.stale or _rival_leaders(state)
 
     def caption_beside_banner(
         self, record: events.Record, usual: Caption | None
@@ -221,6 +224,30 @@ def _any_divergence(sid: int, state: ClusterState, writes: Writes) -> Alarm | No
             if alarm := _divergence(sid, write.label, state, writes):
                 return alarm
     return None
+
+
+def _code_harm(record: events.Record, state: ClusterState) -> Alarm | None:
+    """Return an alarm for lost or differing data that no new leader's log shows."""
+    event = record.event
+    is_report = isinstance(event, GuaranteeBroken | events.TreeDiffers)
+    if not (is_report and state.replication_file):
+        return None
+    if isinstance(event, events.TreeDiffers):
+        text = caption("zab.differs", node=record.node)
+        return Alarm("diverged", text, (record.node,))
+    kind = event.kind.partition("-")[0]
+    if kind not in ("lost", "diverged"):
+        return None
+    return Alarm(kind, caption("zab.harm", harm=guarantee_text(event)), event.nodes)
+
+
+def with_code_advice(alarm: Alarm, state: ClusterState) -> Alarm:
+    """Point to `code check`, and make none of Zab's promises for a student's code."""
+    if not state.replication_file or alarm.kind == "stale":
+        return alarm
+    params = {"why": alarm.caption.why, "file": state.replication_file}
+    key = "caption.zab.deposed" if alarm.kind == "deposed" else "caption.zab.check"
+    return alarm._replace(caption=alarm.caption._replace(why=Text(key, params)))
 
 
 def _still_holds(alarm: Alarm, state: ClusterState, writes: Writes) -> bool:

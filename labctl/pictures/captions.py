@@ -13,6 +13,7 @@ from labctl.narration.deviations import deviation
 from labctl.pictures.election_captions import ElectionCaptions
 from labctl.pictures.fault_captions import crash_caption, fault_caption
 from labctl.pictures.frames import shown_epoch
+from labctl.pictures.student_captions import factual_caption
 from labctl.pictures.write_captions import Caption, caption, sync_caption, write_caption
 from labctl.pictures.writes import Writes
 from node import events, service_events
@@ -65,8 +66,7 @@ class Captions:
             fault_caption(before, state, event)
             or election_caption
             or _server_caption(state, record.node, event)
-            or write_caption(record, state, writes)
-            or sync_caption(record, before, state, writes)
+            or _zab_caption(record, before, state, writes)
             or _epoch_caption(before, state, record.node)
         )
         needs_line = not result and isinstance(event, _NARRATED_EVENTS)
@@ -92,6 +92,16 @@ class Captions:
         nodes, self.killed = self.killed, ()
         have = sum(peer.voter for peer in state.alive())
         return caption("several-down", nodes=nodes, have=have, voters=state.voter_count)
+
+
+def _zab_caption(
+    record: Record, before: ClusterState, state: ClusterState, writes: Writes
+) -> Caption | None:
+    usual = write_caption(record, state, writes)
+    usual = usual or sync_caption(record, before, state, writes)
+    if state.replication_file:
+        return factual_caption(record, usual, state, writes)
+    return usual
 
 
 def _apply_deviation(state: ClusterState, record: Record, original: Caption) -> Caption:

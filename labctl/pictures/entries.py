@@ -19,7 +19,7 @@ from labctl.events.cluster_state import (
 from labctl.events.topics import topic_of
 from labctl.i18n.text import translations
 from labctl.narration.narrator.narrate import narrate
-from labctl.pictures.alarms import Alarm, Alarms
+from labctl.pictures.alarms import Alarm, Alarms, with_code_advice
 from labctl.pictures.captions import Captions
 from labctl.pictures.client import Clients
 from labctl.pictures.client_view.view import ClientView
@@ -97,13 +97,14 @@ class Entries:
         client_caption = self.client_view.update(
             record, self.state, self.writes, self.clients.sessions, caption
         )
+        alarm = self.alarms.shown and with_code_advice(self.alarms.shown, self.state)
         extra_fields = {
             "clients": self.client_view.fields,
             "receipts": self.clients.receipts,
             "majorities": self.captions.elections.majorities,
             "marks": self.captions.elections.marks,
             "removed": self.captions.removed,
-            "alarm": self.alarms.shown and _alarm_to_json(self.alarms.shown),
+            "alarm": alarm and _alarm_to_json(alarm),
         }
         optional_fields = {
             "changes": self.frames.update(

@@ -17,6 +17,7 @@ from labctl.events.recording import Recording
 from labctl.narration.timeline import fold
 from node import events
 from node.events import Record
+from node.service_events import ReplicationCodeStep
 from node.zxid import counter_of, epoch_of, make_zxid, show
 
 ELECTION = "election"
@@ -76,6 +77,8 @@ class Messages:
             case events.TxnsCommitted(first=first, last=last):
                 for batch in self._batches_up_to(first, last):
                     yield from self._on_committed(batch, record.node)
+            case ReplicationCodeStep():
+                yield from self._on_code_step(record.node, record.event)
             case lab_events.NodeEnded(sid=sid):
                 yield from self._disconnect(sid, has_exited=True)
             case events.NodeStopped():
@@ -147,8 +150,23 @@ class Messages:
         insort(self.batches, batch, key=_last_zxid)
         if len(self.batches) > _IN_FLIGHT_MAX:
             del self.batches[0]
-        for learner in sorted(batch.voters):
-            yield self._send("PROPOSAL", batch, (record.node, learner))
+        if batch.leader not in batch.by_code:
+            for learner in sorted(batch.voters):
+                yield self._send("PROPOSAL", batch, (record.node, learner))
+
+    def _on_code_step(
+        self, sid: int, step: ReplicationCodeStep
+    ) -> Iterator[NumberedArrow]:
+        """Draw the messages that a student's code sent, and not those of Zab."""
+        for batch in self._batches_up_to(step.first, step.last):
+            for follower in step.acked:
+                yield from self._deliver_arrow("ACK", batch, (follower, sid))
+            if step.action == "ACK":
+                yield from self._on_acked(batch, sid)
+            elif batch.last >= step.first:
+                for follower in step.to:
+                    if (step.action, sid, follower) not in batch.open:
+                        yield self._send(step.action, batch, (sid, follower))
 
     def _send(self, kind: str, batch: "_Batch", ends: tuple[int, int]) -> NumberedArrow:
         number, arrow = self._new_arrow(kind, BROADCAST, ends, f"{kind} {batch.label}")
@@ -163,8 +181,12 @@ class Messages:
             yield self._mark_received(pending, ends[1])
 
     def _on_logged(self, batch: "_Batch", sid: int) -> Iterator[NumberedArrow]:
-        if sid in batch.observers:
-            return
+        if sid in batch.by_code:
+            yield from self._deliver_arrow("PROPOSAL", batch, (batch.leader, sid))
+        elif sid not in batch.observers:
+            yield from self._on_acked(batch, sid)
+
+    def _on_acked(self, batch: "_Batch", sid: int) -> Iterator[NumberedArrow]:
         yield from self._deliver_arrow("PROPOSAL", batch, (batch.leader, sid))
         if sid in batch.waiting and not batch.committed:  # later, none is needed
             batch.waiting.discard(sid)
@@ -177,7 +199,8 @@ class Messages:
                 yield from self._deliver_arrow("ACK", batch, (learner, sid))
             for learner in sorted(batch.voters | batch.observers):
                 kind = "COMMIT" if learner in batch.voters else "INFORM"
-                yield self._send(kind, batch, (sid, learner))
+                if sid not in batch.by_code:
+                    yield self._send(kind, batch, (sid, learner))
                 if learner in batch.early_committers:
                     yield from self._deliver_arrow(kind, batch, (sid, learner))
         elif sid != batch.leader:
@@ -215,6 +238,7 @@ class _Batch:
         learners = state.peers[self.leader].learners
         self.voters = {sid for sid in learners if state.peers[sid].voter}
         self.observers = set(learners) - self.voters
+        self.by_code = {sid for sid, p in state.peers.items() if p.replication_file}
         self.waiting = set(self.voters)  # followers that have not logged it
         self.committed = False  # by the leader
         self.early_committers = set[int]()  # learners that committed before it

@@ -60,7 +60,7 @@ def write_caption(
             successor = state.quorum_leader()
             if successor and successor.epoch > state.peers[sid].epoch:
                 reason = "replaced"
-            labels_text = _named(writes.proposed)
+            labels_text = named(writes.proposed)
             proposed = caption(
                 "proposed", reason, write=labels_text, node=write.via_sid, leader=sid
             )
@@ -89,19 +89,19 @@ def sync_caption(
                 return _sync_sent_caption(mode, sid, learner, state, writes)
         case events.SyncReceived() if writes.dropped:
             why = "safe" if any(write.safe for write in writes.dropped) else ""
-            result = caption("dropped", why, node=sid, write=_named(writes.dropped))
+            result = caption("dropped", why, node=sid, write=named(writes.dropped))
             return result._replace(why=None) if state.changed_rule else result
         case events.UpToDate() if sid in state.peers:
             if unlogged := writes.unlogged_on(sid, state):
-                return caption("unlogged", node=sid, write=_named(unlogged))
+                return caption("unlogged", node=sid, write=named(unlogged))
         case events.SnapshotTaken() if sid in before.peers:
             held = writes.held_by(sid, state)
             if saved := [w for w in writes.unlogged_on(sid, before) if w in held]:
-                return caption("snapshot-taken", node=sid, write=_named(saved))
+                return caption("snapshot-taken", node=sid, write=named(saved))
         case events.LeaderEstablished(epoch=epoch) if state.voter_count > 1:
             if warning := _unlogged_history_caption(record.event, sid, state, writes):
                 return warning
-            adopted_writes = _named(writes.newly_safe_writes)
+            adopted_writes = named(writes.newly_safe_writes)
             why = "adopted" if adopted_writes else ""
             result = caption("ready", why, node=sid, epoch=epoch, write=adopted_writes)
             if state.quorum.groups:
@@ -116,7 +116,7 @@ def _unlogged_history_caption(
     """Caption an epoch whose history is not on the disks that acknowledged it."""
     for sid in event.sids:
         if sid in state.peers and (unlogged := writes.unlogged_on(sid, state)):
-            params = {"epoch": event.epoch, "holder": sid, "write": _named(unlogged)}
+            params = {"epoch": event.epoch, "holder": sid, "write": named(unlogged)}
             return caption("ready", "unlogged", node=leader, **params)
     return None
 
@@ -130,9 +130,9 @@ def _sync_sent_caption(
     if mode == "SNAP" and (missing or extra_writes):
         return caption("snapshot", **node_params)
     if mode == "TRUNC" and extra_writes:
-        return caption("truncated", write=_named(extra_writes), **node_params)
+        return caption("truncated", write=named(extra_writes), **node_params)
     if missing:
-        return caption("caught-up", write=_named(missing), **node_params)
+        return caption("caught-up", write=named(missing), **node_params)
     return None
 
 
@@ -151,7 +151,7 @@ def _logged_caption(
     if state.voter_count == 1:
         reason = "alone"
     count = {"have": len(writes.holders(write, state)), "voters": state.voter_count}
-    return caption("logged", reason, node=sid, write=_named(logged), **count)
+    return caption("logged", reason, node=sid, write=named(logged), **count)
 
 
 def _committed(sid: int, committed: list[Write], state: ClusterState) -> Caption | None:
@@ -159,7 +159,7 @@ def _committed(sid: int, committed: list[Write], state: ClusterState) -> Caption
     own_writes = [write for write in committed if epoch_of(write.zxid) == peer.epoch]
     if not own_writes or peer.state != LEADING or state.voter_count == 1:
         return None
-    result = caption("committed", node=sid, write=_named(own_writes))
+    result = caption("committed", node=sid, write=named(own_writes))
     if all(write.safe for write in own_writes) and not state.changed_rule:
         return result
     return result._replace(why=None)  # a changed rule, or a disk that reports late
@@ -173,8 +173,8 @@ def _reply_caption(event: lab_events.ClientDid, writes: Writes) -> Caption:
     if event.op == "children" and succeeded:  # the names are not recorded
         generic_caption = generic_caption._replace(why=Text("caption.client.children"))
     if client := client_of(event):
-        named = Text("caption.client.named", {"client": client, **params})
-        return generic_caption._replace(what=named)
+        what = Text("caption.client.named", {"client": client, **params})
+        return generic_caption._replace(what=what)
     if event.op in WRITE_OPS and succeeded:
         label = label_of(request)
         write = writes.by_zxid.get(acknowledged_zxid(event))
@@ -191,7 +191,8 @@ def _reply_caption(event: lab_events.ClientDid, writes: Writes) -> Caption:
     return generic_caption
 
 
-def _named(writes: list[Write]) -> str:
+def named(writes: list[Write]) -> str:
+    """Return the labels of these writes, or of the first and the last of many."""
     labels = [write.label for write in writes]
     if len(labels) > _WRITES_NAMED_MAX:
         return f"{labels[0]} … {labels[-1]}"

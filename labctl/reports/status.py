@@ -65,14 +65,13 @@ class StatusReport(Result):
         heading = [Text("status.starting")] if is_starting else self._verdict()
         for line in heading:
             console.print(line)
-        serving = [view.node.sid for view in self.views if view.serving]
-        for line in mismatch_texts(self.diverged, self.lab.topology.sids, serving):
-            console.print(line)
-        for after_s, event in self.broken:
-            time_params = {"after": f"{after_s:.0f}", "verdict": guarantee_text(event)}
-            console.print(Text("guarantee.earlier", time_params))
+        self.lab.print_alarms(self._alarms())
         shown_views = [view for view in self.views if view.node.sid in self.sids]
         remarks = _remarks(self.lab, shown_views)
+        if self.lab.topology.runs_student_code:
+            from labctl.lab.code_alarms import failure_lines  # it loads all events
+
+            remarks += failure_lines(self.lab, shown_views)
         told = {remark.params.get("fault") for remark in remarks}
         active = [fault for fault in self.active if fault.id not in told]
         console.show(_table(self.lab, shown_views, active))
@@ -101,6 +100,19 @@ class StatusReport(Result):
             console.print(Text("data.clients" if helper.pid else "sim.clients", params))
         if active:
             print_faults(console, active)
+
+    def _alarms(self) -> list[Text]:
+        """Return the lines about differing data and broken guarantees."""
+        serving = [view.node.sid for view in self.views if view.serving]
+        lines = mismatch_texts(self.diverged, self.lab.topology.sids, serving)
+        for after_s, event in self.broken:
+            time_params = {"after": f"{after_s:.0f}", "verdict": guarantee_text(event)}
+            lines.append(Text("guarantee.earlier", time_params))
+        if self.lab.topology.replication_file:
+            from labctl.lab.code_alarms import harm_lines  # it loads all events
+
+            lines += harm_lines(self.lab)
+        return lines
 
     def _verdict(self) -> Iterator[Text]:
         """Yield the verdict, and any exception in a real server's output."""

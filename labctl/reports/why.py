@@ -75,9 +75,10 @@ def reasons(timeline: Timeline, targets: Sequence[str], event: int) -> list[Reas
         repair = answer.repair
         if failed_joins and repair:
             repair = repair_text(cluster.verdict(), joins_fail=True)
+        repair = _code_repair(cluster) or repair
         exceptions = _exceptions(records[: timeline.end], answer.sid)
         for exception in exceptions:
-            if file := exception.params.get("file"):  # of a student's election
+            if file := exception.params.get("file"):  # of a student's code
                 repair = Text("why.repair.failed-code", {"file": file})
         failures = (
             *outside,
@@ -88,6 +89,19 @@ def reasons(timeline: Timeline, targets: Sequence[str], event: int) -> list[Reas
         )
         explained.append(answer._replace(failures=failures, repair=repair))
     return explained
+
+
+def _code_repair(cluster: ClusterState) -> Text | None:
+    """Point to a student's Zab if servers do not serve, and nothing else says why."""
+    if not cluster.replication_file or all(p.serving for p in cluster.alive()):
+        return None
+    verdict = cluster.verdict()
+    if verdict.faults or verdict.odd or verdict.is_stepping or any(verdict.repair):
+        return None
+    params = {"file": cluster.replication_file}
+    if election := next(filter(None, (p.ballots.code for p in cluster.alive())), ""):
+        return Text("why.repair.code.both", {**params, "election": election})
+    return Text("why.repair.code", params)
 
 
 def _exceptions(records: Sequence[Record], only_sid: int | None) -> list[Text]:

@@ -175,6 +175,12 @@ class ApplyTail(NamedTuple):
     proposals: Sequence[Proposal]
 
 
+class NoteWithWrites(NamedTuple):
+    """Publish an event along with the next batch of events about writes."""
+
+    note: Note
+
+
 class Prepare(NamedTuple):
     """Queue a learner's requests, to become `Propose` and `SyncRequested` in order."""
 
@@ -280,6 +286,7 @@ Effect = (
     | StopServing
     | Abandon
     | Note
+    | NoteWithWrites
     | SetTimer
     | StopTimer
 )

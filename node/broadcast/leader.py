@@ -152,7 +152,7 @@ class Leader:
                 return effects
             case on.Propose():
                 if len(event.proposals) > self.agreement.zxids_left:
-                    return self._step_down("rollover")
+                    return self.step_down("rollover")
                 return self.agreement.propose(event.proposals)
             case do.OwnAck():
                 return self.agreement.on_own_ack(event.zxid)
@@ -290,7 +290,7 @@ class Leader:
             self.history.epochs, [learner.accepted_epoch for learner in known_learners]
         )
         if epoch > EPOCH_MAX:
-            return self._step_down(NO_EPOCH_LEFT)
+            return self.step_down(NO_EPOCH_LEFT)
         self.epoch = self.history.accepted_epoch = epoch
         self.epoch_acked = {self.sid}
         return [
@@ -464,8 +464,8 @@ class Leader:
     def _on_init_timeout(self) -> list[do.Effect]:
         """Step down because too few learners joined within initLimit."""
         if self.phase is Phase.SYNCHRONIZATION:
-            return self._step_down("no-newleader-quorum")
-        return self._step_down("no-epoch-acks" if self.epoch else "no-epoch-quorum")
+            return self.step_down("no-newleader-quorum")
+        return self.step_down("no-epoch-acks" if self.epoch else "no-epoch-quorum")
 
     # --- liveness ---------------------------------------------------------
 
@@ -498,7 +498,7 @@ class Leader:
         if self.phase is Phase.BROADCAST and not self.quorum.agrees(
             self._synced_sids()
         ):
-            return effects + self._step_down("no-quorum")
+            return effects + self.step_down("no-quorum")
         return effects + self.agreement.advance()  # one ack may be enough now
 
     def _restore_tree(self, zxid: int) -> list[do.Effect]:
@@ -510,7 +510,7 @@ class Leader:
         """
         self.agreement.outstanding.clear()
         self.history.replace(zxid)
-        return [do.AdoptTree(zxid), *self._step_down("restored")]
+        return [do.AdoptTree(zxid), *self.step_down("restored")]
 
     def disconnect(self, learner: LearnerHandler, why: str) -> list[do.Effect]:
         """Close a learner's link, and forget the learner."""
@@ -533,7 +533,8 @@ class Leader:
         }
         return [note(lost(learner, why, remaining_sids, self.quorum))]
 
-    def _step_down(self, why: str) -> list[do.Effect]:
+    def step_down(self, why: str) -> list[do.Effect]:
+        """End this term, and report who was still with us."""
         alive = self.quorum.voters & self._synced_sids()
         return [
             note(LeadershipLost(why, tuple(sorted(alive)), self.quorum.need)),

@@ -58,7 +58,7 @@ class StudentFollower(Learner):
                 self.silent_half_ticks = 0
                 effects = [] if self.term.is_over else self._pass_packets(batch)
             case do.OwnAck(zxid):
-                effects = self.term.call("on_logged", zxid)
+                effects = self.term.on_logged(zxid)
             case on.LinkUp():
                 effects = self._pass_connection()
             case on.TreeReceived(zxid):
@@ -73,7 +73,7 @@ class StudentFollower(Learner):
                 effects = []
             case _:
                 effects = super().handle(event)
-        return effects + self.term.fsync()
+        return effects + self.term.finish(event)
 
     def _leave(self, why: str) -> None:
         """End the role at the next half tick, so that failing joins cannot spin."""
@@ -160,6 +160,7 @@ class StudentFollower(Learner):
         match action.args:
             case "ACK", zxid if counter_of(zxid):
                 self.term.record_sent(self.highest_zxids, "ACK", zxid)
+                self.term.steps.add("ACK", action.line, zxid, self.leader)
                 return [_packet(PacketType.ACK, zxid)]
             case "FOLLOWERINFO", epoch:
                 info = pack_learner_info(LearnerInfo(self.sid))
@@ -194,6 +195,7 @@ class StudentFollower(Learner):
         (zxid,) = action.args
         received = events.SyncReceived("TRUNC", zxid, self.history.last_zxid)
         self.truncated_tail = self.history.cut(zxid)
+        self.term.steps.logged_zxid = zxid
         self.term.is_paused = True
         self.term.needs_fsync = False
         return [self.term.note(received, action), do.Truncate(zxid)]
@@ -207,6 +209,7 @@ class StudentFollower(Learner):
     def _adopt_tree(self, zxid: int) -> do.Effect:
         self.has_snapshot = self.term.needs_fsync = False
         self.term.unapplied.clear()
+        self.term.steps.logged_zxid = zxid
         self.history.replace(zxid)
         return do.AdoptTree(zxid)
 

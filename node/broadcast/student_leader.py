@@ -24,7 +24,7 @@ from node.broadcast.limits import Limits
 from node.broadcast.phase import Phase
 from node.broadcast.reconfig import config_to_sync
 from node.broadcast.student_term import StudentFile, StudentTerm, take_due_syncs
-from node.effects import SetTimer, StopTimer, note
+from node.effects import SetTimer, StopTimer, TimerFired, note
 from node.membership import Membership
 from node.usercode.actions import Action
 from node.usercode.replication_lab import LEADER, Term
@@ -41,6 +41,7 @@ class _Follower:
 
     handler: LearnerHandler
     has_acked_newleader: bool = False
+    history_zxid: int = 0  # the last PROPOSAL before NEWLEADER; ACKLEADER covers it
     highest_zxids: dict[str, int] = field(default_factory=dict)  # sent, by message
     syncs: deque[int] = field(default_factory=deque)  # the COMMIT that each awaits
 
@@ -91,9 +92,11 @@ class StudentLeader(Leader):
             case on.Propose(txns) if len(txns) <= self.agreement.zxids_left:
                 effects = self._pass_requests(txns)
             case do.OwnAck(zxid):
-                effects = self.term.call("on_logged", zxid)
+                effects = self.term.on_logged(zxid)
             case on.SyncRequested(link):
                 effects = self._queue_sync(link)
+            case TimerFired("init") if self.phase is not Phase.BROADCAST:
+                effects = self.step_down("never-served")  # only the code knows why
             case on.TreeSent():
                 effects = []  # the code's later messages are queued behind the tree
             case on.TreeReceived() if self.phase is Phase.BROADCAST:
@@ -103,7 +106,7 @@ class StudentLeader(Leader):
                 effects = super().handle(event)
                 if not any(isinstance(effect, do.Abandon) for effect in effects):
                     effects += self._pass_disconnects()
-        return effects + self.term.fsync()
+        return effects + self.term.finish(event)
 
     # --- calls into the student's code ------------------------------------------
 
@@ -149,11 +152,13 @@ class StudentLeader(Leader):
         learner = follower.handler
         learner.acked = max(learner.acked, zxid, learner.synced_zxid)
         if counter_of(zxid):
+            self.term.steps.record_ack(learner.sid, zxid)
             return self.term.call("on_ack", learner.sid, zxid)
         if follower.has_acked_newleader:
             return []  # ZooKeeper repeats that ACK after UPTODATE
         follower.has_acked_newleader = True
         learner.stage = max(learner.stage, Stage.ACKED_NEWLEADER)
+        self.term.steps.record_ack(learner.sid, follower.history_zxid)
         self.synced.add(learner.sid)
         acked = note(events.NewLeaderAcked(learner.sid, epoch_of(zxid)))
         return [acked, *self.term.call("on_ackleader", learner.sid)]
@@ -203,8 +208,10 @@ class StudentLeader(Leader):
                 return self._send_message(self.followers[sid], action)
             case "append", _:
                 return self.term.append(action)
-            case "apply", _:
-                return self.term.apply(action) + self._answer_own_syncs()
+            case "apply", txn:
+                effects = self.term.apply(action)
+                self.term.steps.add("apply", action.line, txn.zxid)
+                return effects + self._answer_own_syncs()
             case "save_accepted_epoch", epoch:
                 return self._save_promise(epoch, action)
             case "save_current_epoch", epoch:
@@ -220,21 +227,28 @@ class StudentLeader(Leader):
         learner = follower.handler
         match action.args[1:]:
             case "PROPOSAL", txn:
-                self.term.record_sent(follower.highest_zxids, "PROPOSAL", txn.zxid)
+                self._record_sent(follower, action, txn.zxid)
                 return [follower.packet("PROPOSAL", *txn)]
             case "COMMIT", zxid:
-                self.term.record_sent(follower.highest_zxids, "COMMIT", zxid)
+                self._record_sent(follower, action, zxid)
                 return [follower.packet("COMMIT", zxid), *follower.answer_syncs()]
             case "LEADERINFO", epoch:
                 return [leader_info_packet(learner.link, epoch)]
             case "NEWLEADER", epoch:
                 learner.synced_zxid = self.history.committed_zxid
+                follower.history_zxid = follower.highest_zxids.get("PROPOSAL", 0)
                 config = config_to_sync(self.membership, serving=True)
                 return [follower.packet("NEWLEADER", make_zxid(epoch, 0), config)]
             case ("UPTODATE",):
                 return self.send_up_to_date(learner)
             case _:
                 return self._send_sync_mode(follower, action)
+
+    def _record_sent(self, follower: _Follower, action: Action, zxid: int) -> None:
+        sid, kind, _ = action.args
+        self.term.record_sent(follower.highest_zxids, kind, zxid)
+        if follower.handler.synced_zxid >= 0:  # else SyncPlanned reports the message
+            self.term.steps.add(kind, action.line, zxid, sid)
 
     def _send_sync_mode(self, follower: _Follower, action: Action) -> list[do.Effect]:
         sid, mode = action.args[:2]

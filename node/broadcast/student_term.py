@@ -9,8 +9,10 @@ from collections.abc import Callable
 from typing import NamedTuple
 
 from node.broadcast import effects as do
+from node.broadcast import events as on
 from node.broadcast.history import History
-from node.effects import Note, note
+from node.broadcast.student_steps import StepReporter
+from node.effects import Note, TimerFired, note
 from node.service_events import ReplicationCodePrinted
 from node.usercode.actions import Action, StudentCode
 from node.usercode.runner import CodeFailure
@@ -50,6 +52,7 @@ class StudentTerm:
         self.needs_fsync = False
         self.idle_actions = 0  # see FLOOD_LIMIT
         self.newest_zxid = history.last_zxid  # that the code has been given
+        self.steps = StepReporter(file.name, history.last_zxid)
 
     def call(self, method: str, *args: object) -> list[do.Effect]:
         """Call a method of the student's class, and return its effects."""
@@ -114,12 +117,20 @@ class StudentTerm:
         self.idle_actions = 0
         return txn
 
-    def fsync(self) -> list[do.Effect]:
-        """Return an event's last effects: the fsync that leads to `on_logged`."""
-        if not self.needs_fsync:
-            return []
-        self.needs_fsync = False
-        return [do.FSYNC, do.OwnAck(self.history.last_zxid)]
+    def on_logged(self, zxid: int) -> list[do.Effect]:
+        """Tell the code that the log is on disk up to this zxid."""
+        self.steps.logged_zxid = zxid
+        return self.call("on_logged", zxid)
+
+    def finish(self, event: on.Event) -> list[do.Effect]:
+        """Return an event's last effects: its steps, and the fsync for `on_logged`."""
+        if isinstance(event, TimerFired) and event.name == "tick":
+            self.steps.on_half_tick()
+        effects = self.steps.take()
+        if self.needs_fsync:
+            self.needs_fsync = False
+            effects += [do.FSYNC, do.OwnAck(self.history.last_zxid)]
+        return effects
 
     def note(self, event: object, action: Action) -> Note:
         """Return the effect that publishes an event with the student's line."""

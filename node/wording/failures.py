@@ -12,6 +12,7 @@ _JAVA_EXCEPTION_BY_REASON = {
     "unread": "java.io.IOException: the peer has stopped reading",
     "sid-taken": "java.io.IOException: a running server already has this id",
     "late-write": "java.io.IOException: a write of a session that has moved",
+    "code": "java.io.IOException: lab.disconnect was called",
     "cannot-truncate": "java.io.IOException: Not able to truncate the log",
 }
 _TLS_ERROR_TEXTS = {

@@ -337,6 +337,14 @@ def log_node_stopped(context: LogContext, event: events.NodeStopped) -> Lines:
         yield Line(thread, "ZooKeeperCriticalThread", text, "ERROR", trace)
 
 
+def log_code_failed(context: LogContext, event: service_events.CodeFailed) -> Lines:
+    """Log the line at which a student's code has stopped the server."""
+    what = f"{event.kind} in {event.call}" if event.call else event.kind
+    detail = f" ({event.detail})" if event.detail else ""
+    trace = f"java.lang.RuntimeException: {event.place}: {what}{detail}"
+    yield Line(context.peer, "QuorumPeer", "Unexpected exception", "WARN", trace)
+
+
 def _session_hex(session: int) -> str:
     return f"0x{session & _UINT64_MASK:x}"
 
@@ -364,5 +372,7 @@ FORMATTERS: Mapping[type[Any], Callable[[LogContext, Any], Lines]] = {
     events.TlsRefused: log_tls_refused,
     login_events.PeerLoggedIn: log_peer_logged_in,
     login_events.PeerLoginRefused: log_peer_login_refused,
+    service_events.ElectionCodeFailed: log_code_failed,
+    service_events.ReplicationCodeFailed: log_code_failed,
     events.NodeStopped: log_node_stopped,
 }

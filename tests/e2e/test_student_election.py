@@ -21,6 +21,8 @@ def test_file_elects_and_an_edit_with_a_loop_stops_one_server(cli, tmp_path, run
     place = f"{file}:{line_of(EAGER, 'self.mine = mine')}"
     assert f"n1 stopped at {place}: on_start is still" in cli.run("start", "1").stderr
     cli.ok("wait", "n1=DOWN")
+    assert f"n1 stopped at {place}" in cli.ok("status")
+    assert f"{place}: endless in on_start" in cli.ok("logs", "1")
 
 
 def test_flood_stops_the_server(cli, tmp_path):
@@ -32,8 +34,9 @@ def test_flood_stops_the_server(cli, tmp_path):
 
 
 @pytest.mark.parametrize("runtime", ["swarm", "kubernetes"])
-def test_other_runtimes_are_refused_in_one_line(cli, runtime):
-    result = cli.run("up", "--runtime", runtime, "--election", "mine.py")
+@pytest.mark.parametrize("option", ["--election", "--replication"])
+def test_other_runtimes_are_refused_in_one_line(cli, runtime, option):
+    result = cli.run("up", "--runtime", runtime, option, "mine.py")
     assert result.returncode == 2
     (line,) = result.stderr.splitlines()
-    assert f"--election does not work on {runtime}" in line
+    assert f"{option} does not work on {runtime}" in line

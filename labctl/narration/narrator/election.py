@@ -162,9 +162,6 @@ NARRATORS: Narrators = {
     service_events.ElectionCodePrinted: story("ElectionCodePrinted", "as-is"),
     service_events.ReplicationCodeFailed: _code_failed,
     service_events.ReplicationCodePrinted: story("ElectionCodePrinted", "as-is"),
-    service_events.ReplicationCodeLoaded: detail(
-        "ReplicationCodeLoaded", "ReplicationCodeLoaded.why"
-    ),
     events.PeerConnected: detail("PeerConnected"),
     events.PeerLost: _peer_lost,
     events.PeerUnreachable: StatefulNarrator(_peer_unreachable),

@@ -22,6 +22,7 @@ from labctl.narration.narrator import (
     lab,
     process,
     reconfig,
+    student_zab,
     zab,
 )
 from labctl.narration.narrator.narration import (
@@ -38,6 +39,7 @@ NARRATORS: Narrators = {
     **process.NARRATORS,
     **election.NARRATORS,
     **zab.NARRATORS,
+    **student_zab.NARRATORS,
     **reconfig.NARRATORS,
     **clients.NARRATORS,
     **faults.NARRATORS,
@@ -72,6 +74,9 @@ def narrate(cluster: ClusterState, record: events.Record) -> Line | None:
             return None
         if isinstance(event, events.ServingClients):
             narrator = turning("Standalone", "Standalone.why")
+    if cluster.replication_file and not is_lab_event:
+        factual = student_zab.factual_narration(cluster, record.node, event)
+        narrator = factual or narrator
     if isinstance(narrator, StatefulNarrator):
         narration = narrator.narrate(cluster.seen_by(record.node), record.node, event)
     else:

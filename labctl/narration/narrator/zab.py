@@ -15,6 +15,7 @@ from labctl.narration.narrator.narration import (
     story,
     turning,
 )
+from labctl.narration.student_replication import zxids_text
 from node import events
 from node.zxid import show
 
@@ -71,7 +72,10 @@ def _epoch_accepted(
 
 def _sync_planned(event: events.SyncPlanned) -> Narration:
     text_key = "SyncPlanned.with-txns" if event.sent_txns else "SyncPlanned"
-    level = routine if event.because == "same" else story
+    is_same = event.because == "same"
+    if event.because == events.BY_CODE:
+        is_same = event.mode == "DIFF" and event.learner_last == event.max_committed
+    level = routine if is_same else story
     return level(text_key, "SyncPlanned.{because}")
 
 
@@ -99,9 +103,7 @@ def _up_to_date(cluster: ClusterState, sid: int, _event: events.UpToDate) -> Nar
 
 
 def _narrate_txns(event: TxnEvent) -> Narration:
-    ends = {"first": show(event.first), "last": show(event.last)}
-    zxid_text = ends["first"] if event.first == event.last else Text("txns.span", ends)
-    return detail(type(event).__name__, which=zxid_text)
+    return detail(type(event).__name__, which=zxids_text(event.first, event.last))
 
 
 def _serving_stopped(event: events.ServingStopped) -> Narration:

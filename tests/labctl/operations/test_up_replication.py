@@ -1,0 +1,269 @@
+"""`labctl up --replication` on a simulated lab."""
+
+import json
+import re
+from pathlib import Path
+
+import pytest
+
+from labctl.classroom.attempts.scripted_lab import parse_untrusted
+from labctl.errors import CONFLICT, DONE, TIMED_OUT, USAGE, LabError
+from labctl.events.cluster_state import initial_state
+from labctl.execution.sandbox import Sandbox
+from labctl.pictures.entries import Entries
+from node.service_events import ReplicationCodeLoaded, ReplicationCodeStep
+from tests.labctl.assignments.elections import EAGER
+from tests.support.student_zab import FOLDER, ZAB, edited, line_of, source_of
+
+UP = "up --replication mine.py"
+ADVICE = "labctl code check mine.py"
+WRITE = 'do -v --node 2 "create /a 1"'
+HOLD = "hold 2->* --from PROPOSAL"
+DEFERRED_WRITE = 'do --async --later --session-timeout 40s --node 2 "create /b 1"'
+LONE_WRITE = (DEFERRED_WRITE, HOLD, "send", "kill 2", "heal --all", "start 2")
+ZABS_REASONS = (
+    r"a quorum had|from a quorum|disks? holds?|is durable|whole history|in sync with n"
+    r"|never follow|one above|changed rule|majority (now has|has confirmed|has now)"
+    r"|to every follower|must match|never committed|will remove|too few|too different"
+)
+
+
+@pytest.fixture
+def sandbox(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    save(ZAB)
+    with Sandbox() as sandbox:
+        yield sandbox
+
+
+def save(source):
+    Path("mine.py").write_text(source, encoding="utf-8")
+
+
+def play(sandbox, *commands):
+    results = [sandbox.run(command) for command in commands]
+    assert {result.code for result in results} <= {DONE, TIMED_OUT}
+    return "".join(result.out + result.err for result in results)
+
+
+def picture(sandbox):
+    entries = Entries(initial_state((1, 2, 3), ()))
+    return [entries.add(record) for record in sandbox.records()]
+
+
+def explanations(sandbox):
+    questions = ("why", "why 2 -v", "log", "status", "replay -v", "export -f svg")
+    return play(sandbox, *questions) + str(picture(sandbox))
+
+
+def arrows(sandbox):
+    messages = (m for entry in picture(sandbox) for m in entry.get("messages", ()))
+    return [message.get("kind") for message in messages]
+
+
+def test_right_file_replicates_and_raises_no_alarm(sandbox):
+    Path("election.py").write_text(EAGER)
+    story = play(sandbox, f"{UP} --election election.py", WRITE, *LONE_WRITE)
+    assert "syncs n2 by TRUNC" in story
+    assert "all serving nodes agree" in play(sandbox, "call ls /")
+    assert "code check" not in story + explanations(sandbox)
+    assert {"PROPOSAL", "ACK", "COMMIT"} <= {*arrows(sandbox)}
+
+
+@pytest.mark.full(in_system=["serve-early", "no-trunc"])
+@pytest.mark.parametrize("name", sorted(path.stem for path in FOLDER.glob("*/*.txt")))
+def test_decisions_are_told_without_zabs_reasons(sandbox, name):
+    save(source_of(name))
+    story = "".join(sandbox.run(command).out for command in (UP, WRITE, *LONE_WRITE))
+    assert not re.search(ZABS_REASONS, story + explanations(sandbox))
+
+
+@pytest.mark.system
+def test_built_in_servers_are_told_with_zabs_reasons(sandbox):
+    story = play(sandbox, "up", WRITE, *LONE_WRITE) + explanations(sandbox)
+    assert len({match[0] for match in re.finditer(ZABS_REASONS, story)}) >= 10
+
+
+@pytest.mark.system
+@pytest.mark.parametrize(
+    ("name", "fault", "facts"),
+    [
+        ("zab", "disk 2 --fsync-delay 1s", "not on its own disk; had ACK from n1, n3"),
+        ("zab", "hold 1->2 --from ACK", "on its own disk; had ACK from n3"),
+        ("commit-on-too-few", HOLD, "on its own disk; had no ACK"),
+    ],
+)
+def test_apply_is_told_with_what_the_fault_allowed(sandbox, name, fault, facts):
+    save(source_of(name))
+    line = line_of("self.lab.apply(txn)", source_of(name))
+    story = play(sandbox, UP, fault, WRITE)
+    assert re.search(rf"applies 0x100000002 +{facts} \(your line {line}\)", story)
+    assert f"At your line {line}: {facts}." in str(picture(sandbox))
+    is_early = "before a majority had confirmed it" in play(sandbox, "why")
+    assert is_early == (name != "zab")
+
+
+@pytest.mark.system
+def test_early_ack_is_named_also_under_a_built_in_leader(sandbox):
+    save(source_of("ack-before-fsync"))
+    story = play(sandbox, "up --replication 1,3=mine.py", WRITE)
+    assert re.search("n1 +ACK 0x100000002 to n2 +not on its own disk", story)
+    assert "a quorum had" not in story
+    assert "before its fsync" in play(sandbox, "log")
+
+
+@pytest.mark.system
+@pytest.mark.parametrize(
+    ("name", "verdict", "evidence"),
+    [
+        ("commit-on-too-few", "/b was saved and is now gone", "2 without 0x100000002"),
+        ("no-trunc", "different answers for /b", "with 0x100000002, which its leader"),
+    ],
+)
+def test_harm_raises_the_alarm_everywhere(sandbox, name, verdict, evidence):
+    save(source_of(name))
+    story = play(sandbox, UP, *LONE_WRITE)
+    for output in (story, *(play(sandbox, ask) for ask in ("status", "why", "log"))):
+        assert verdict in output
+        assert ADVICE in output
+    assert evidence in play(sandbox, "why")
+    assert ADVICE in str([entry.get("changes") for entry in picture(sandbox)])
+
+
+@pytest.mark.system
+def test_proposal_that_was_never_sent_is_neither_told_nor_drawn(sandbox):
+    save(source_of("never-proposes"))
+    story = play(sandbox, UP, WRITE)
+    assert ADVICE in story
+    assert "PROPOSAL" not in story
+    assert "PROPOSAL" not in arrows(sandbox)
+    assert "shows it on the disk of n2\n" in play(sandbox, "why")
+
+
+@pytest.mark.system
+def test_lab_that_never_serves_stays_up_until_the_file_is_corrected(sandbox):
+    save(edited("self.is_majority(self.reported)", "False"))
+    assert ADVICE in sandbox.run(UP).err
+    assert "did not call lab.serve within initLimit" in play(sandbox, "why")
+    assert not re.search(f"{ZABS_REASONS}|never-served", play(sandbox, "replay -v"))
+    save(ZAB)
+    assert "quorum: yes (3/3 voters)" in play(sandbox, "restart all")
+
+
+APPLY = "self.lab.apply(txn)"
+ACKLEADER = 'self.lab.send("ACKLEADER")'
+UNACKED = "self.unacked.append(txn.zxid)"
+FAILURES = {
+    "exception": (APPLY, "1 / 0", "raised ZeroDivisionError"),
+    "loop": (ACKLEADER, "while True: pass", "on_newleader is still"),
+    "burst": (ACKLEADER, f"[{ACKLEADER} for _ in range(5000)]", "more than 2,000"),
+    "bad message": (ACKLEADER, 'self.lab.send("ACK")', "ACK takes zxid"),
+    "zxid for txn": (APPLY, "self.lab.apply(txn.zxid)", "must be a transaction"),
+    "applies twice": (APPLY, f"{APPLY}; {APPLY}", "lab.apply got"),
+    "appends twice": (UNACKED, "self.lab.append(txn)", "lab.append got"),
+    "no snapshot": (ACKLEADER, "self.lab.install_snapshot()", "no SNAP is waiting"),
+}
+
+
+@pytest.mark.system(in_quick=["exception"])
+@pytest.mark.parametrize("name", FAILURES)
+def test_failure_stops_the_server_and_names_the_line(sandbox, name):
+    old, new, message = FAILURES[name]
+    save(edited(old, new))
+    place = f"mine.py:{line_of(old)}: "
+    assert place in play(sandbox, UP) or place in play(sandbox, WRITE)
+    for question in ("status", "why"):
+        assert re.search(f"stopped at {place}.*{message}", play(sandbox, question))
+    assert place in play(sandbox, "logs")
+    assert "verdict" not in play(sandbox, "status")
+
+
+@pytest.mark.system
+def test_endless_exchange_stops_a_server(sandbox):
+    echo = 'self.commit(); self.lab.send(sid, "COMMIT", 0)'
+    on_commit = "def on_commit(self, zxid):"
+    answer = f'{on_commit}\n        self.lab.send("ACK", self.durable)'
+    save(edited(on_commit, answer, edited("self.commit()", echo)))
+    play(sandbox, UP, WRITE, "wait 5s")
+    assert re.search(r"at mine.py:\d+: more than 2,000", play(sandbox, "status"))
+
+
+@pytest.mark.system
+def test_leader_cannot_reuse_its_logs_zxids(sandbox):
+    save(edited("max(self.reported.values()) + 1", "1").replace("!= -1", "!= -2"))
+    assert "lab.serve needs an epoch above" in play(sandbox, UP, WRITE, "kill 2")
+
+
+@pytest.mark.system
+def test_failed_truncation_drops_the_later_actions_and_leads_to_a_snap(sandbox):
+    cut = "self.lab.truncate(zxid + 9); self.lab.save_accepted_epoch(99)"
+    save(edited("self.lab.truncate(zxid)", cut))
+    story = play(sandbox, UP, *LONE_WRITE)
+    assert "syncs n2 by SNAP" in story
+    assert "3/3 voters" in play(sandbox, "status")
+
+
+@pytest.mark.system
+def test_sync_waits_for_a_follower_that_applies_late(sandbox):
+    source = edited("[0].zxid <= zxid:", "[0].zxid <= min(zxid, self.durable):")
+    source += (
+        "\n\nclass Follower(Follower):\n"
+        "    commit = 0\n"
+        "    def on_commit(self, zxid): self.commit = zxid; super().on_commit(zxid)\n"
+        "    def on_logged(self, z): super().on_logged(z); self.on_commit(self.commit)"
+    )
+    save(source)
+    reader = "do --client reader --node 1"
+    play(sandbox, UP, f'{reader} "ls /"', "disk 1 --fsync-delay 2s", WRITE)
+    assert sandbox.run(f'{reader} "sync /" "get /a"').code == DONE
+
+
+def test_only_the_named_nodes_run_the_file(sandbox):
+    play(sandbox, "up --replication 1,3=mine.py")
+    records = sandbox.records()
+    assert [r.node for r in records if type(r.event) is ReplicationCodeLoaded] == [1, 3]
+    assert sandbox.run(UP).code == CONFLICT
+    assert not list(sandbox.folder.rglob("*.py"))
+    for name in ("lab.json", "sim/script.json"):
+        assert json.loads((sandbox.folder / name).read_bytes())["v"] == 5
+
+
+@pytest.mark.system
+def test_checkpoint_and_replay_restore_the_students_objects(sandbox):
+    save(edited("self.unacked = []", "self.unacked = []; self.odd = (n for n in ())"))
+    play(sandbox, UP, "restart 2")
+    sandbox.checkpoint(sandbox.folder)
+    save("syntax error")
+    first = play(sandbox, WRITE)
+    play(sandbox, "undo")
+    assert play(sandbox, WRITE) == first
+    records = sandbox.records()
+    assert any(isinstance(record.event, ReplicationCodeStep) for record in records)
+    sandbox.unload()
+    assert sandbox.run("wait 1s").err == ""
+    assert sandbox.records()[: len(records)] == records
+
+
+def test_submission_cannot_make_the_grader_run_a_file():
+    with pytest.raises(LabError):
+        parse_untrusted(["up", "--replication=mine.py"])
+
+
+@pytest.mark.parametrize(
+    ("options", "message"),
+    [
+        ("--observers 1", "--replication needs plain voters"),
+        ("--dynamic", "--replication needs plain voters"),
+        ("--nodes 1", "a single voter"),
+        ("--bug half-is-enough", "--replication cannot be combined"),
+        ("--replication absent.py", "labctl code new server-replication"),
+        ("--replication typo.py", "Leader needs the method on_ack(self, sid, zxid)"),
+        ("--election mine.py", "no class named Election"),
+    ],
+)
+def test_unsupported_lab_is_refused_before_anything_starts(sandbox, options, message):
+    Path("typo.py").write_text(edited("def on_ack(", "def on_acks("))
+    result = sandbox.run(f"{UP} {options}")
+    assert (result.code, result.out) == (USAGE, "")
+    assert message in result.err
+    assert not sandbox.folder.exists()
