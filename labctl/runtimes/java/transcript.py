@@ -19,7 +19,7 @@ from labctl.events.lab_events import JavaStarted
 from labctl.events.states import LEADING, LOOKING
 from node import events
 from node.members import ServerSpec
-from node.zxid import epoch_of
+from node.zxid import counter_of, epoch_of
 
 _LINE = re.compile(r"(\d{4}-\d\d-\d\dT[\d:.]+[+-]\d{4}) \[(.*?)\] [A-Z]+ (\S+) - (.*)")
 _BOOT_MESSAGE = "Reading configuration from: "
@@ -349,11 +349,14 @@ class _Boot:
     # --- a leader -------------------------------------------------------------
 
     def on_sync_start(self, sid: str, *zxids: str) -> None:
-        newest, oldest, last = map(_signed, zxids)
+        newest, oldest, processed, last = map(_signed, zxids)
         self.handlers[self.thread] = int(sid)
         self.plans[self.thread] = events.SyncPlanned(
             int(sid), "", "", last, oldest, newest, truncate_to=-1, sent_txns=0
         )
+        is_ahead = last > newest and last != processed and counter_of(last) > 0
+        if is_ahead and not self.config.flag("forceSnapshotSync"):
+            self.on_sync_sent("TRUNC", zxids[0])  # Java logs this one only at DEBUG
 
     def on_sync_sent(self, mode: str, zxid: str) -> None:
         plan = self.plans.pop(self.thread, None)
@@ -428,7 +431,8 @@ _HANDLERS: dict[str, Callable[..., object]] = {
     r"Peer state changed: \w+ - broadcast": _Boot.on_serving,
     "shutdown (?:Follower|Observer)$": _Boot.on_leader_lost,
     rf"Synchronizing with Learner sid: (\d+) maxCommittedLog={_HEX}"
-    rf" minCommittedLog={_HEX} .* peerLastZxid={_HEX}": _Boot.on_sync_start,
+    rf" minCommittedLog={_HEX} lastProcessedZxid={_HEX}"
+    rf" peerLastZxid={_HEX}": _Boot.on_sync_start,
     rf"Sending (DIFF|TRUNC|snapshot) .*?{_HEX}": _Boot.on_sync_sent,
     rf"Have quorum of supporters, sids: (.*);.* zxid: {_HEX}": _Boot.on_established,
     r"\*+ GOODBYE": _Boot.on_learner_lost,
