@@ -144,7 +144,7 @@ def _runs_student_code(script: Script) -> bool:
     """Return whether the lab was created by `labctl code check` or on such a file."""
     second_args = script.commands[1].args if len(script.commands) > 1 else ()
     is_recipe = second_args[: len(SETUP_COMMAND)] == SETUP_COMMAND
-    return bool(script.rules or script.elections) or is_recipe
+    return bool(script.rules or script.code_references()) or is_recipe
 
 
 def _open_lab(ctx: Context, path: Path, source: Source, failure: Failure) -> None:

@@ -119,8 +119,7 @@ def print_outcome(
         return
     if lab.sync_limit_s > PATIENCE_S and verdict(lab.look()).is_stalled:
         return  # there is no outcome yet
-    if monitor.has_seen_truncation and not clock.current().monitor():
-        _print_lost_writes(lab)  # with a planted bug, the simulation's monitor does
+    _print_harm(lab, monitor)
     before = verdict(monitor.before)
     cluster = monitor.cluster
     if not cluster.voter_count:
@@ -158,6 +157,15 @@ def print_outcome(
     else:
         outcome = "again" if before.leader == leader.sid else "new"
     lab.console.print(Text(f"outcome.{outcome}", params))
+
+
+def _print_harm(lab: OpenLab, monitor: EventMonitor) -> None:
+    if lab.topology.replication_file:
+        from labctl.lab.code_alarms import harm_lines  # few labs need it
+
+        lab.print_alarms(harm_lines(lab))
+    elif monitor.has_seen_truncation and not clock.current().monitor():
+        _print_lost_writes(lab)  # with a planted bug, the simulation's monitor does
 
 
 def _print_lost_writes(lab: OpenLab) -> None:

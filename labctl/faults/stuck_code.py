@@ -12,5 +12,7 @@ def stuck_code_error(topology: Topology, cluster: ClusterState) -> LabError:
     if election and zab:
         hint = "replication.stuck.both"
     waiting = tuple(peer.sid for peer in cluster.alive() if not peer.serving)
+    if not waiting:  # all of them serve, but not under one leader
+        waiting = tuple(peer.sid for peer in cluster.alive())
     params = {"nodes": waiting, "file": zab or election, "election": election}
     return NotSettled.of("election.stuck", TIMED_OUT, hint, **params)

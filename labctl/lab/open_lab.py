@@ -369,10 +369,6 @@ class OpenLab:
             self.console.print(mixed)
         if disk_message := self.full_disk(views):
             self.console.print(disk_message)
-        if self.topology.replication_file:
-            from labctl.lab.code_alarms import harm_lines  # it loads all events
-
-            self.print_alarms(harm_lines(self))
         if isinstance(status.wait, Undecided):
             self.console.print(Text("next.code-check", {"file": status.wait.file}))
         else:

@@ -68,17 +68,20 @@ def harms(timeline: Timeline) -> list[Text]:
     found: dict[str, Text] = {}
     for number, record in enumerate(timeline.recording.records, start=1):
         sid, event = record.node, record.event
-        is_log_known = not record.src.endswith(".java")
-        if not (is_log_known and isinstance(event, LeaderEstablished | UpToDate)):
+        if not isinstance(event, LeaderEstablished | UpToDate):
             continue
         cluster = timeline.at(number)
-        log = cluster.peers[sid].log
-        if isinstance(event, LeaderEstablished):
-            gap = gaps[sid, event.epoch] = log.last, make_zxid(event.epoch, 0)
+        peer = cluster.peers[sid]
+        is_java = record.src.endswith(".java")  # only its vote shows its log
+        if isinstance(event, LeaderEstablished) and peer.ballots.decided:
+            last = peer.ballots.decided.zxid if is_java else peer.log.last
+            gap = gaps[sid, event.epoch] = last, make_zxid(event.epoch, 0)
             key, spans = "replication.lost", _between(cluster.agreed, *gap)
-        else:
+        elif isinstance(event, UpToDate) and not is_java:
             gap = gaps.get((event.leader, event.epoch), (0, 0))
-            key, spans = "replication.stray", _between(log.logged, *gap)
+            key, spans = "replication.stray", _between(peer.log.logged, *gap)
+        else:
+            continue
         if spans:
             params = {**event._asdict(), "sid": sid, "which": zxids_text(*spans[0])}
             found.setdefault(key, Text(key, params))

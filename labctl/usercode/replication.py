@@ -41,7 +41,7 @@ def is_replication(source: Source) -> bool:
 @lru_cache(maxsize=1)  # a check starts hundreds of servers
 def method_lines(source: Source) -> dict[str, int]:
     """Return the line of each `CLASS.METHOD`; CodeError if the lab cannot call one."""
-    lines = {}
+    lines: dict[str, int] = {}
     for role, signatures in METHODS.items():
         methods = checked_methods(source, REPLICATION, role, signatures)
         lines |= {f"{role}.{name}": line for name, line in methods.items()}

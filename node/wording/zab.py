@@ -216,6 +216,7 @@ _STEP_DOWN_MESSAGES: Mapping[str, str] = {
     "no-quorum": "Not sufficient followers synced, only synced with sids: {}",
     "no-epoch-quorum": "Timeout while waiting for epoch from quorum",
     "no-epoch-acks": "Timeout while waiting for epoch to be acked by quorum",
+    "never-served": "lab.serve was not called within initLimit",
     "restored": "Another tree was restored",
     "no-epoch-left": "There is no newer epoch to propose",
     "no-newleader-quorum": (

@@ -39,6 +39,7 @@ def start_lab(cli, replication):
 @contextmanager
 def writing(cli, sids=SIDS):
     """Yield one writer for each server, each below a znode of its own."""
+    cli.ok("do", *(f"create /w{sid}" for sid in sids))
     with ExitStack() as stack:
         writers = {
             sid: stack.enter_context(BackgroundWriter(f"{address(cli, sid)}/w{sid}"))
@@ -139,6 +140,7 @@ def test_leader_that_commits_alone_loses_writes_and_the_lab_says_so(cli):
     with writing(cli, [leader]) as writers:
         cut_off_and_crash(cli, leader, lambda: await_writes(writers.values()))
         story = cli.ok("start", str(leader))
+        cli.ok("do", "create /later")  # the writer refuses a server with an older zxid
     assert lost_writes(cli, writers)
     for output in (story, cli.ok("status"), cli.ok("why"), cli.ok("log")):
         assert "committed transactions were lost" in output
