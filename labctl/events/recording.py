@@ -61,18 +61,23 @@ class Parser:
 class CondensingParser(Parser):
     """Merges each long run of a node's writes, so that most need no decoding.
 
-    The final state is the same, but events do not keep their numbers.
+    The final state is the same, but events do not keep their numbers, and the earlier
+    steps of a student's Zab are left out.
     """
 
     def parse(self, name: str, lines: list[str]) -> Recording:
         """Parse a recording whose lines are grouped by node."""
         condensed = []
-        for is_write, group in groupby(lines, key=lambda line: '"event":"Txns' in line):
+        for is_write, group in groupby(lines, key=_is_about_writes):
             run = list(group)
             if is_write and len(run) > 2 * _RECENT_WRITE_LINES:
                 run[:-_RECENT_WRITE_LINES] = _merge_writes(run[:-_RECENT_WRITE_LINES])
             condensed += run
         return parse(name, condensed)
+
+
+def _is_about_writes(line: str) -> bool:
+    return '"event":"Txns' in line or '"event":"ReplicationCodeStep"' in line
 
 
 def _merge_writes(lines: list[str]) -> list[str]:

@@ -98,6 +98,23 @@ def test_java_log_of_a_failover_is_converted_to_events(name, sid, old, reason):
     ] == records
 
 
+@pytest.mark.parametrize(
+    ("learner_last", "cuts"),
+    [("0x100000006", [0x100000003]), ("0x100000002", []), ("0x200000000", [])],
+)
+def test_trunc_of_a_learner_that_is_ahead_needs_no_line_of_its_own(learner_last, cuts):
+    transcript = Transcript(LAB, 3)
+    transcript.read(logged("ended-n3.log"))
+    line = (
+        "2026-01-01T14:44:31.629+0000 [LearnerHandler-/127.0.0.1:57826] INFO"
+        " LearnerHandler - Synchronizing with Learner sid: 2"
+        " maxCommittedLog=0x100000003 minCommittedLog=0x100000001"
+        f" lastProcessedZxid=0x200000000 peerLastZxid={learner_last}"
+    )
+    found = [record.event for record in transcript.read([line])]
+    assert [e.truncate_to for e in found if isinstance(e, events.SyncPlanned)] == cuts
+
+
 def test_java_digest_mismatch_is_converted_to_an_event():
     head = "2026-01-01T14:44:31.629+0000 [CommitProcessor:1] ERROR DataTree - "
     mismatch = [
