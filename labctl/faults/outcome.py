@@ -159,15 +159,6 @@ def print_outcome(
     lab.console.print(Text(f"outcome.{outcome}", params))
 
 
-def _print_harm(lab: OpenLab, monitor: EventMonitor) -> None:
-    if lab.topology.replication_file:
-        from labctl.lab.code_alarms import harm_lines  # few labs need it
-
-        lab.print_alarms(harm_lines(lab))
-    elif monitor.has_seen_truncation and not clock.current().monitor():
-        _print_lost_writes(lab)  # with a planted bug, the simulation's monitor does
-
-
 def _print_lost_writes(lab: OpenLab) -> None:
     """Only the recording knows what was committed before this command."""
     from labctl.lab.runs import current_recording  # few commands need these
@@ -177,6 +168,15 @@ def _print_lost_writes(lab: OpenLab) -> None:
     timeline = Timeline(current_recording(lab))
     if loss := lost_writes_text(timeline.at(timeline.end)):
         lab.console.print(loss)
+
+
+def _print_harm(lab: OpenLab, monitor: EventMonitor) -> None:
+    if lab.topology.replication_file:
+        from labctl.lab.code_alarms import harm_lines  # few labs need it
+
+        lab.print_alarms(harm_lines(lab))
+    elif monitor.has_seen_truncation and not clock.current().monitor():
+        _print_lost_writes(lab)  # with a planted bug, the simulation's monitor does
 
 
 def print_obstacles(lab: OpenLab, cluster: ClusterState) -> None:

@@ -1,4 +1,4 @@
-"""The interface between a server and a student's election class."""
+"""The interface between a server and a student's class, and the election's `lab`."""
 
 from collections.abc import Callable
 from typing import Any, NamedTuple, Protocol
@@ -13,7 +13,7 @@ _TIMER_NAME_MAX = 100  # characters
 class Action(NamedTuple):
     """One call that the student's code has made."""
 
-    name: str  # a method of `Lab`, or "print"
+    name: str  # a method of the class's `lab`, or "print"
     args: tuple[Any, ...]
     line: int  # in the student's file
 

@@ -120,7 +120,7 @@ def _election_decided(
 
 def _code_failed(event: service_events.CodeFailed) -> Narration:
     why = Text("code.at", {"place": event.place, "message": failure_text(event)})
-    return turning("ElectionCodeFailed", why)
+    return turning(type(event).__name__, why)
 
 
 def _peer_lost(event: events.PeerLost) -> Narration:
@@ -161,7 +161,6 @@ NARRATORS: Narrators = {
     service_events.ElectionCodeFailed: _code_failed,
     service_events.ElectionCodePrinted: story("ElectionCodePrinted", "as-is"),
     service_events.ReplicationCodeFailed: _code_failed,
-    service_events.ReplicationCodePrinted: story("ElectionCodePrinted", "as-is"),
     events.PeerConnected: detail("PeerConnected"),
     events.PeerLost: _peer_lost,
     events.PeerUnreachable: StatefulNarrator(_peer_unreachable),

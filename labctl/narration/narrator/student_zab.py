@@ -63,7 +63,7 @@ def _by_code(sid: int, event: object) -> Narration | None:
 def _step(event: service_events.ReplicationCodeStep) -> Narration:
     facts = step_facts(event)
     return detail(
-        "replication.step.{action}",
+        "ReplicationCodeStep.{action}",
         "replication.facts" if facts else _LINE,
         which=zxids_text(event.first, event.last),
         facts=facts or "",
@@ -75,4 +75,5 @@ NARRATORS: Narrators = {
         "ReplicationCodeLoaded", "ReplicationCodeLoaded.why"
     ),
     service_events.ReplicationCodeStep: _step,
+    service_events.ReplicationCodePrinted: story("ReplicationCodePrinted", "as-is"),
 }

@@ -122,6 +122,7 @@ class _Boot:
         self.votes: dict[int, events.NotificationReceived] = {}  # the last of each
         self.vote_ids: dict[int, str] = {}
         self.handlers: dict[str, int] = {}  # a leader's threads, and whom each serves
+        self.forces_snap = False
         self.plans: dict[str, events.SyncPlanned] = {}
         self.disconnect_reasons: dict[str, str] = {}  # by thread
         self.mismatch_zxid: int | None = None  # its digests are in the lines to come
@@ -348,6 +349,9 @@ class _Boot:
 
     # --- a leader -------------------------------------------------------------
 
+    def on_snap_forced(self) -> None:
+        self.forces_snap = True
+
     def on_sync_start(self, sid: str, *zxids: str) -> None:
         newest, oldest, processed, last = map(_signed, zxids)
         self.handlers[self.thread] = int(sid)
@@ -355,7 +359,7 @@ class _Boot:
             int(sid), "", "", last, oldest, newest, truncate_to=-1, sent_txns=0
         )
         is_ahead = last > newest and last != processed and counter_of(last) > 0
-        if is_ahead and not self.config.flag("forceSnapshotSync"):
+        if is_ahead and not self.forces_snap:
             self.on_sync_sent("TRUNC", zxids[0])  # Java logs this one only at DEBUG
 
     def on_sync_sent(self, mode: str, zxid: str) -> None:
@@ -430,6 +434,7 @@ _HANDLERS: dict[str, Callable[..., object]] = {
     rf" .* leader {_HEX}": _Boot.synced,
     r"Peer state changed: \w+ - broadcast": _Boot.on_serving,
     "shutdown (?:Follower|Observer)$": _Boot.on_leader_lost,
+    "Forcing snapshot sync is enabled": _Boot.on_snap_forced,
     rf"Synchronizing with Learner sid: (\d+) maxCommittedLog={_HEX}"
     rf" minCommittedLog={_HEX} lastProcessedZxid={_HEX}"
     rf" peerLastZxid={_HEX}": _Boot.on_sync_start,

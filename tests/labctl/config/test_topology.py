@@ -100,6 +100,7 @@ def test_lab_spec_has_a_field_for_every_topology_flag() -> None:
     assert set(LabSpec._fields) == {
         "impl",
         "election",
+        "replication",
         "nodes",
         "observers",
         "runtime",

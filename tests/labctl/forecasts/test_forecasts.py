@@ -38,6 +38,7 @@ OF_THE_PRESENT = """
 WHERE_TO_LOOK = """
     waiting.Hindered waiting.Unexplained short.spare.untried why.repair.files
     why.repair.connection why.repair.loop why.repair.code why.repair.failed-code
+    why.repair.code.both
 """.split()
 
 WRONG_QUORUM_PORT = [partial(edits.move_quorum_port, sid=3, member=3), "restart 3"]
