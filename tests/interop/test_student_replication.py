@@ -20,6 +20,7 @@ ELECTION = os.environ.get("STUDENT_ELECTION", FOLDER / "../elections/right/eager
 REPLICATION = os.environ.get("STUDENT_REPLICATION", FOLDER / "right/zab.txt")
 SIDS = (1, 2, 3)
 JAVA = 3
+WRITE_PAUSE_S = 0.05  # leaves most of a small machine to the recovering servers
 
 
 def address(cli, sid):
@@ -41,10 +42,10 @@ def writing(cli, sids=SIDS):
     """Yield one writer for each server, each below a znode of its own."""
     cli.ok("do", *(f"create /w{sid}" for sid in sids))
     with ExitStack() as stack:
-        writers = {
-            sid: stack.enter_context(BackgroundWriter(f"{address(cli, sid)}/w{sid}"))
-            for sid in sids
-        }
+        writers = {}
+        for sid in sids:
+            writer = BackgroundWriter(f"{address(cli, sid)}/w{sid}", WRITE_PAUSE_S)
+            writers[sid] = stack.enter_context(writer)
         await_writes(writers.values())
         yield writers
 

@@ -38,8 +38,9 @@ def connected(
 class BackgroundWriter:
     """Creates `/log/n` for n = 0, 1, 2… and records the acknowledged writes."""
 
-    def __init__(self, hosts: str):
+    def __init__(self, hosts: str, pause_s: float = 0.0):
         self.hosts = hosts
+        self.pause_s = pause_s  # between two writes
         self.acknowledged: list[int] = []
         self.failures: list[BaseException] = []
         self._stop_requested = Event()
@@ -74,7 +75,7 @@ class BackgroundWriter:
             with connected(self.hosts) as client:
                 client.ensure_path("/log")
                 number = 0
-                while not self._stop_requested.is_set():
+                while not self._stop_requested.wait(self.pause_s):
                     self._write(client, number)
                     number += 1
         except BaseException as error:  # noqa: BLE001 (told to the test's thread)
