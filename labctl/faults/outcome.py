@@ -156,6 +156,8 @@ def print_outcome(
         outcome = "first"
     else:
         outcome = "again" if before.leader == leader.sid else "new"
+    if outcome == "none" and lab.topology.replication_file:
+        outcome = "none.by-code"  # only Zab promises that an outage loses nothing
     lab.console.print(Text(f"outcome.{outcome}", params))
 
 

@@ -59,6 +59,7 @@ class LogContext:
         self.leader = UNKNOWN  # its address
         self.synced = False  # whether it got UPTODATE from that leader
         self.has_log_file = False  # whether it already writes to a log file
+        self.has_code_failed = False  # then the failure stays the last line
         self.is_first_proposal = (
             False  # whether the next proposal is this leader's first
         )

@@ -19,4 +19,6 @@ def lines_for(context: LogContext, event: Any) -> list[Line]:
     The server's events must come in order: a line may use facts from an earlier event.
     """
     formatter = FORMATTERS.get(type(event))
-    return list(formatter(context, event)) if formatter else []
+    if formatter is None or context.has_code_failed:
+        return []
+    return list(formatter(context, event))

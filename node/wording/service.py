@@ -339,6 +339,7 @@ def log_node_stopped(context: LogContext, event: events.NodeStopped) -> Lines:
 
 def log_code_failed(context: LogContext, event: service_events.CodeFailed) -> Lines:
     """Log the line at which a student's code has stopped the server."""
+    context.has_code_failed = True
     what = f"{event.kind} in {event.call}" if event.call else event.kind
     detail = f" ({event.detail})" if event.detail else ""
     trace = f"java.lang.RuntimeException: {event.place}: {what}{detail}"

@@ -25,6 +25,7 @@ ZABS_REASONS = (
     r"a quorum had|from a quorum|disks? holds?|is durable|whole history|in sync with n"
     r"|never follow|one above|changed rule|majority (now has|has confirmed|has now)"
     r"|to every follower|must match|never committed|will remove|too few|too different"
+    r"|loses no data"
 )
 
 
@@ -74,7 +75,8 @@ def test_right_file_replicates_and_raises_no_alarm(sandbox):
 @pytest.mark.parametrize("name", sorted(path.stem for path in FOLDER.glob("*/*.txt")))
 def test_decisions_are_told_without_zabs_reasons(sandbox, name):
     save(source_of(name))
-    story = "".join(sandbox.run(command).out for command in (UP, WRITE, *LONE_WRITE))
+    commands = (UP, WRITE, *LONE_WRITE, "crash 1,2")
+    story = "".join(sandbox.run(command).out for command in commands)
     assert not re.search(ZABS_REASONS, story + explanations(sandbox))
 
 
@@ -174,7 +176,7 @@ def test_failure_stops_the_server_and_names_the_line(sandbox, name):
     assert place in play(sandbox, UP) or place in play(sandbox, WRITE)
     for question in ("status", "why"):
         assert re.search(f"stopped at {place}.*{message}", play(sandbox, question))
-    assert place in play(sandbox, "logs")
+    assert place in play(sandbox, "logs -n 1")
     assert "verdict" not in play(sandbox, "status")
 
 
