@@ -258,6 +258,7 @@ class Server:
             SetTimer: lambda e: env.set_timer(e.name, e.after_ms),
             StopTimer: lambda e: env.stop_timer(e.name),
             Note: self._publish,
+            do.NoteWithWrites: lambda e: self.txn_ranges.notes.append(e.note),
         }
 
     def publish_txn_ranges(self) -> None:
@@ -366,6 +367,7 @@ class Server:
             self.handle(on.CannotTruncate(effect.zxid))
         else:
             self._use_tree(recovery.tree, recovery.snapshot_zxid)
+            self.perform(self.peer.handle(on.Truncated(), self.env.now_ms()))
 
     def _use_tree(self, tree: Tree, snapshot_zxid: int) -> None:
         self.log_reader.since = snapshot_zxid

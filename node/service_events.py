@@ -89,3 +89,45 @@ class ElectionCodePrinted(NamedTuple):
     """A student's election called `print`."""
 
     text: str = ""  # the default keeps it out of a simulated run's digest
+
+
+class ReplicationCodeLoaded(NamedTuple):
+    """A student's Zab makes this server's decisions as a leader or follower."""
+
+    file: str
+
+
+class ReplicationCodeStep(NamedTuple):
+    """A student's Zab sent a PROPOSAL, ACK or COMMIT, or its leader applied writes."""
+
+    action: str  # PROPOSAL | ACK | COMMIT: sent | apply: by a leader
+    first: int
+    last: int
+    to: tuple[int, ...]
+    on_disk: bool  # this server's own fsync of them had ended
+    acked: tuple[int, ...]  # the followers whose ACK had arrived
+
+
+class ReplicationCodeFailed(NamedTuple):
+    """A student's Zab raised an exception, looped or flooded; the server exits."""
+
+    file: str
+    line: int  # 0: unknown
+    kind: str  # raised | endless | append-order | apply-order | message-flood | …
+    call: str  # the method that was running, if that matters
+    detail: str
+
+    @property
+    def place(self) -> str:
+        """The file, with the line if that is known."""
+        return f"{self.file}:{self.line}" if self.line else self.file
+
+
+class ReplicationCodePrinted(NamedTuple):
+    """A student's Zab called `print`."""
+
+    text: str = ""  # the default keeps it out of a simulated run's digest
+
+
+CodeFailed = ElectionCodeFailed | ReplicationCodeFailed
+CodePrinted = ElectionCodePrinted | ReplicationCodePrinted

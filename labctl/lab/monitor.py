@@ -72,7 +72,8 @@ from node.events import (
     TxnsCommitted,
 )
 from node.members import PARTICIPANT
-from node.service_events import ElectionCodeFailed, ExceptionRaised
+from node.service_events import CodeFailed, ExceptionRaised
+from node.usercode.parts import REPLICATION
 
 _REORDER_WINDOW_MS = 60.0  # a slower stream may still deliver earlier events
 _POLL_S = 0.02
@@ -302,7 +303,7 @@ class EventMonitor:
                 params = {"what": what, "left": round(deadline - now)}
                 self.hooks.on_long_wait(Text("long-wait", params))
                 what = None
-            if now > explain_at_s and self.runtime.topology.election_path:
+            if now > explain_at_s and self.runtime.topology.code_paths:
                 poll_s = max(poll_s, _LIVENESS_CHECK_S)  # a check simulates many stalls
             clock.sleep(poll_s)
 
@@ -441,7 +442,7 @@ class EventMonitor:
                 self.has_seen_truncation = True
             if isinstance(record.event, ExceptionRaised):
                 self.exceptions.setdefault(record.node, record.event)
-            if isinstance(record.event, ElectionCodeFailed):
+            if isinstance(record.event, CodeFailed):
                 self.code_failures.append(record)
             if isinstance(record.event, NodeStarted):
                 self.exceptions.pop(record.node, None)
@@ -523,6 +524,7 @@ def state_from_views(topology: Topology, views: Sequence[NodeView]) -> ClusterSt
             is_standalone=view.role == STANDALONE_ROLE,
             sync_limit_s=view.sync_limit_s,
             ballots=Ballots(code=view.node.election_file),
+            replication_file=view.node.code_file(REPLICATION),
         )
         if answer is not None:
             peer = peer._replace(
@@ -549,4 +551,5 @@ def state_from_views(topology: Topology, views: Sequence[NodeView]) -> ClusterSt
             v.node.sid: v.server_id for v in views if v.server_id != v.node.sid
         },
         odd=tuple(view.node.sid for view in views if view.is_odd),
+        replication_file=topology.replication_file,
     )

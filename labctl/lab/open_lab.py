@@ -76,7 +76,7 @@ class OpenLab:
         self.command_id = ""  # of the latest command
         self.settles = True  # False: a change returns without waiting for its outcome
         self.suffix = lab_option(folder.name)
-        self._has_read_election = False
+        self._has_read_student_code = False
 
     @classmethod
     def at(cls, topology: Topology, folder: Path, console: Console) -> "OpenLab":
@@ -129,17 +129,18 @@ class OpenLab:
         """Make the nodes that start next run the current source."""
         from labctl.console.progress import print_progress
 
-        self.update_election()
+        self.update_student_code()
         print_progress(servers.update_code(self.runtime), self.console)
 
-    def update_election(self) -> None:
-        """Read a student's election for the next starts, once for each command."""
-        if self.topology.election_path and not self._has_read_election:
-            from labctl.config.election_files import update_copies
+    def update_student_code(self) -> None:
+        """Read a student's files for the next starts, once for each command."""
+        if self.topology.code_paths and not self._has_read_student_code:
+            from labctl.config.code_files import update_copies
 
-            for message in update_copies(self.topology, self.folder):
-                self.console.print(message)
-            self._has_read_election = True
+            for part in self.topology.code_paths:
+                for message in update_copies(self.topology, part, self.folder):
+                    self.console.print(message)
+            self._has_read_student_code = True
 
     def start_node(self, sid: int) -> None:
         """Start a node that is down, with the faults that it should have."""
@@ -377,6 +378,13 @@ class OpenLab:
         else:
             self.console.print(self._next_step_hint(views, status))
 
+    def print_alarms(self, lines: Sequence[Text]) -> None:
+        """Print lines about lost or differing data; a student's Zab is the suspect."""
+        for line in lines:
+            self.console.print(line)
+        if lines and (file := self.topology.replication_file):
+            self.console.print(Text("replication.check", {"file": file}))
+
     def _spare_voters(self, views: Sequence[NodeView], status: Verdict) -> Text | None:
         """Say how many voters may fail; None unless a plain count decides that."""
         all_serving = all(view.serving for view in views if view.up)
@@ -388,7 +396,7 @@ class OpenLab:
         spare = len(status.backers) - status.need
         # Another leader uses other ports and timeouts, which nothing has tried yet.
         is_edited = any(v.up and v.config and not v.config.is_original for v in views)
-        if spare and (is_edited or self.topology.election_file):
+        if spare and (is_edited or self.topology.runs_student_code):
             return Text("short.spare.untried", {"spare": spare})
         return Text("short.spare" if spare else "short.spare.none", {"spare": spare})
 

@@ -70,7 +70,7 @@ def start_missing(lab: OpenLab, *, together: bool) -> list[NodeView]:
             console.print(Text("up.already.together", {"lab": lab.suffix}))
         lab.conclude()
         return lab.look()
-    lab.update_election()  # first, so that a refused file changes nothing
+    lab.update_student_code()  # first, so that a refused file changes nothing
     console.print(Text("up.missing", {"lab": topology.lab, "nodes": tuple(missing)}))
     if isinstance(lab.runtime, PreparedStarts):
         lab.runtime.cancel_prepared_starts()
@@ -104,7 +104,7 @@ def start_servers(
 ) -> list[NodeView]:
     """Write these nodes' files and start them; LabError unless a quorum forms."""
     prepare(lab, sids, fresh=fresh, together=together)
-    is_undone = fresh and not lab.topology.election_path  # if it fails
+    is_undone = fresh and not lab.topology.code_paths  # if it fails
     with lab.monitor() as monitor:
         start_nodes(lab, monitor, sids, together=together, fails_fast=is_undone)
         # In step mode, no election ends by itself.

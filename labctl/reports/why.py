@@ -30,7 +30,7 @@ from labctl.narration.why import (
     explain_node,
 )
 from node.events import LeaderLost, LearnerLost, NodeStarted, Record
-from node.service_events import ElectionCodeFailed, ExceptionRaised
+from node.service_events import CodeFailed, ExceptionRaised
 from node.zxid import show
 
 if TYPE_CHECKING:  # a saved run needs no lab
@@ -75,9 +75,10 @@ def reasons(timeline: Timeline, targets: Sequence[str], event: int) -> list[Reas
         repair = answer.repair
         if failed_joins and repair:
             repair = repair_text(cluster.verdict(), joins_fail=True)
+        repair = _code_repair(cluster) or repair
         exceptions = _exceptions(records[: timeline.end], answer.sid)
         for exception in exceptions:
-            if file := exception.params.get("file"):  # of a student's election
+            if file := exception.params.get("file"):  # of a student's code
                 repair = Text("why.repair.failed-code", {"file": file})
         failures = (
             *outside,
@@ -90,6 +91,19 @@ def reasons(timeline: Timeline, targets: Sequence[str], event: int) -> list[Reas
     return explained
 
 
+def _code_repair(cluster: ClusterState) -> Text | None:
+    """Point to a student's Zab if servers do not serve, and nothing else says why."""
+    if not cluster.replication_file or all(p.serving for p in cluster.alive()):
+        return None
+    verdict = cluster.verdict()
+    if verdict.faults or verdict.odd or verdict.is_stepping or any(verdict.repair):
+        return None
+    params = {"file": cluster.replication_file}
+    if election := next(filter(None, (p.ballots.code for p in cluster.alive())), ""):
+        return Text("why.repair.code.both", {**params, "election": election})
+    return Text("why.repair.code", params)
+
+
 def _exceptions(records: Sequence[Record], only_sid: int | None) -> list[Text]:
     """Cite the first exception that each server has raised since it started."""
     raised: dict[int, Text] = {}
@@ -98,7 +112,7 @@ def _exceptions(records: Sequence[Record], only_sid: int | None) -> list[Text]:
         if isinstance(event, ExceptionRaised):
             why = f"{event.place}: {event.error}"
             raised.setdefault(sid, Text("source.raised", {"sid": sid, "why": why}))
-        elif isinstance(event, ElectionCodeFailed):
+        elif isinstance(event, CodeFailed):
             raised[sid] = stop_text(sid, event)
         elif isinstance(event, NodeStarted):
             raised.pop(sid, None)

@@ -152,7 +152,7 @@ class Leader:
                 return effects
             case on.Propose():
                 if len(event.proposals) > self.agreement.zxids_left:
-                    return self._step_down("rollover")
+                    return self.step_down("rollover")
                 return self.agreement.propose(event.proposals)
             case do.OwnAck():
                 return self.agreement.on_own_ack(event.zxid)
@@ -266,11 +266,11 @@ class Leader:
             if older_link is None:
                 effects += self._send_epoch(claim)
             elif older_link.last_packet_half_tick > claim.claim_half_tick:
-                effects += self._disconnect(claim, "sid-taken")
+                effects += self.disconnect(claim, "sid-taken")
             elif claim_expired and older_link.stage is Stage.SYNCHRONIZING:
                 effects += self._send_epoch(claim)
             elif claim_expired:
-                effects += self._disconnect(older_link, "replaced")
+                effects += self.disconnect(older_link, "replaced")
         return effects
 
     def _propose_epoch(self) -> list[do.Effect]:
@@ -290,7 +290,7 @@ class Leader:
             self.history.epochs, [learner.accepted_epoch for learner in known_learners]
         )
         if epoch > EPOCH_MAX:
-            return self._step_down(NO_EPOCH_LEFT)
+            return self.step_down(NO_EPOCH_LEFT)
         self.epoch = self.history.accepted_epoch = epoch
         self.epoch_acked = {self.sid}
         return [
@@ -405,9 +405,9 @@ class Leader:
         while (
             older_link := find_same_sid_link(self.learners, learner, Stage.KNOWN)
         ) is not None:
-            effects += self._disconnect(older_link, "replaced")  # one server, one vote
+            effects += self.disconnect(older_link, "replaced")  # one server, one vote
         if self.phase is Phase.BROADCAST:
-            return effects + self._send_up_to_date(learner)
+            return effects + self.send_up_to_date(learner)
         return effects + self._start_broadcast()
 
     def _start_broadcast(self) -> list[do.Effect]:
@@ -432,7 +432,7 @@ class Leader:
         ]
         for learner in list(self.learners.values()):
             if learner.stage is Stage.ACKED_NEWLEADER:
-                effects += self._send_up_to_date(learner)
+                effects += self.send_up_to_date(learner)
         if self.sid not in self.quorum.voters:
             leader = choose_successor(self.learners, self.quorum)
             effects.append(do.Abandon("handed over", leader))
@@ -451,7 +451,8 @@ class Leader:
             and (not learner.observer or self._is_being_promoted(learner))
         }
 
-    def _send_up_to_date(self, learner: LearnerHandler) -> list[do.Effect]:
+    def send_up_to_date(self, learner: LearnerHandler) -> list[do.Effect]:
+        """Let a learner serve clients; from now on it gets pings."""
         learner.stage = Stage.BROADCASTING
         learner.up_to_date_tick = self.tick
         learner.record_activity(self.half_ticks, self.limits)
@@ -463,8 +464,8 @@ class Leader:
     def _on_init_timeout(self) -> list[do.Effect]:
         """Step down because too few learners joined within initLimit."""
         if self.phase is Phase.SYNCHRONIZATION:
-            return self._step_down("no-newleader-quorum")
-        return self._step_down("no-epoch-acks" if self.epoch else "no-epoch-quorum")
+            return self.step_down("no-newleader-quorum")
+        return self.step_down("no-epoch-acks" if self.epoch else "no-epoch-quorum")
 
     # --- liveness ---------------------------------------------------------
 
@@ -493,11 +494,11 @@ class Leader:
         for learner in timed_out_learners(
             self.learners, self.tick, overdue_zxid, since
         ):
-            effects += self._disconnect(learner, "silent")
+            effects += self.disconnect(learner, "silent")
         if self.phase is Phase.BROADCAST and not self.quorum.agrees(
             self._synced_sids()
         ):
-            return effects + self._step_down("no-quorum")
+            return effects + self.step_down("no-quorum")
         return effects + self.agreement.advance()  # one ack may be enough now
 
     def _restore_tree(self, zxid: int) -> list[do.Effect]:
@@ -509,9 +510,10 @@ class Leader:
         """
         self.agreement.outstanding.clear()
         self.history.replace(zxid)
-        return [do.AdoptTree(zxid), *self._step_down("restored")]
+        return [do.AdoptTree(zxid), *self.step_down("restored")]
 
-    def _disconnect(self, learner: LearnerHandler, why: str) -> list[do.Effect]:
+    def disconnect(self, learner: LearnerHandler, why: str) -> list[do.Effect]:
+        """Close a learner's link, and forget the learner."""
         return [do.CloseLink(learner.link), *self._remove_learner(learner.link, why)]
 
     def _remove_learner(self, link: int, why: str) -> list[do.Effect]:
@@ -531,7 +533,8 @@ class Leader:
         }
         return [note(lost(learner, why, remaining_sids, self.quorum))]
 
-    def _step_down(self, why: str) -> list[do.Effect]:
+    def step_down(self, why: str) -> list[do.Effect]:
+        """End this term, and report who was still with us."""
         alive = self.quorum.voters & self._synced_sids()
         return [
             note(LeadershipLost(why, tuple(sorted(alive)), self.quorum.need)),

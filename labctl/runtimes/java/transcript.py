@@ -19,7 +19,7 @@ from labctl.events.lab_events import JavaStarted
 from labctl.events.states import LEADING, LOOKING
 from node import events
 from node.members import ServerSpec
-from node.zxid import epoch_of
+from node.zxid import counter_of, epoch_of
 
 _LINE = re.compile(r"(\d{4}-\d\d-\d\dT[\d:.]+[+-]\d{4}) \[(.*?)\] [A-Z]+ (\S+) - (.*)")
 _BOOT_MESSAGE = "Reading configuration from: "
@@ -122,6 +122,7 @@ class _Boot:
         self.votes: dict[int, events.NotificationReceived] = {}  # the last of each
         self.vote_ids: dict[int, str] = {}
         self.handlers: dict[str, int] = {}  # a leader's threads, and whom each serves
+        self.forces_snap = False
         self.plans: dict[str, events.SyncPlanned] = {}
         self.disconnect_reasons: dict[str, str] = {}  # by thread
         self.mismatch_zxid: int | None = None  # its digests are in the lines to come
@@ -348,12 +349,18 @@ class _Boot:
 
     # --- a leader -------------------------------------------------------------
 
+    def on_snap_forced(self) -> None:
+        self.forces_snap = True
+
     def on_sync_start(self, sid: str, *zxids: str) -> None:
-        newest, oldest, last = map(_signed, zxids)
+        newest, oldest, processed, last = map(_signed, zxids)
         self.handlers[self.thread] = int(sid)
         self.plans[self.thread] = events.SyncPlanned(
             int(sid), "", "", last, oldest, newest, truncate_to=-1, sent_txns=0
         )
+        is_ahead = last > newest and last != processed and counter_of(last) > 0
+        if is_ahead and not self.forces_snap:
+            self.on_sync_sent("TRUNC", zxids[0])  # Java logs this one only at DEBUG
 
     def on_sync_sent(self, mode: str, zxid: str) -> None:
         plan = self.plans.pop(self.thread, None)
@@ -427,8 +434,10 @@ _HANDLERS: dict[str, Callable[..., object]] = {
     rf" .* leader {_HEX}": _Boot.synced,
     r"Peer state changed: \w+ - broadcast": _Boot.on_serving,
     "shutdown (?:Follower|Observer)$": _Boot.on_leader_lost,
+    "Forcing snapshot sync is enabled": _Boot.on_snap_forced,
     rf"Synchronizing with Learner sid: (\d+) maxCommittedLog={_HEX}"
-    rf" minCommittedLog={_HEX} .* peerLastZxid={_HEX}": _Boot.on_sync_start,
+    rf" minCommittedLog={_HEX} lastProcessedZxid={_HEX}"
+    rf" peerLastZxid={_HEX}": _Boot.on_sync_start,
     rf"Sending (DIFF|TRUNC|snapshot) .*?{_HEX}": _Boot.on_sync_sent,
     rf"Have quorum of supporters, sids: (.*);.* zxid: {_HEX}": _Boot.on_established,
     r"\*+ GOODBYE": _Boot.on_learner_lost,
