@@ -26,7 +26,7 @@ export function clientCard(client, frame, { harm, nowMs, control }) {
     "data-card": name, "data-status": status, "data-link": link, "data-acting": frame.actor === name, "data-harmed": isHarmed,
     "data-claim": claim && (claim.isOutdated ? "outdated" : claim.kind), "data-notified": Boolean(notice), ...inColourOf(name),
   };
-  const session = status ? recipeSessionTags(client) : recordedSessionTags(client, nowMs);
+  const session = status && !client.lease ? recipeSessionTags(client) : recordedSessionTags(client, nowMs);
   return el("li", attributes,
     el("div", { class: "who" }, el("b", { class: "badge" }, name), claimTag(client), statusTag(client, harm)),
     el("div", { class: "facts" }, ...session),

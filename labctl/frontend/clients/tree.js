@@ -35,6 +35,7 @@ export function znodeRow(znode, frame, { harm, isDense }) {
   return el("li", attributes,
     el("code", { class: "name" }, prefix && !isDense && el("span", {}, prefix), path.slice(prefix.length)),
     ...contents(znode),
+    frame.message?.path === path && frame.message.outcome === "refused" && el("span", { class: "tag harm" }, t("clients.znode.refused", frame.message)),
     place === 1 && el("span", { class: "first detail" }, t("clients.znode.first")),
     isOwned && el("span", { class: "mark" }, t(isDense ? "clients.znode.owner" : "clients.znode.ephemeral", znode)),
     !isGone(znode) && !owner && prefix && el("span", { class: "detail" }, t("clients.znode.persistent")),

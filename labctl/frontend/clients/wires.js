@@ -19,7 +19,7 @@ const CROSS = "M-5 -5l10 10M5 -5l-10 10";
 export function wiresOf({ name: client, isHarmed, notice }, { znodes, watches, message, copies, storage }) {
   const copy = copies.find(({ readers }) => readers.includes(client));
   const request = message?.client === client ? message : null;
-  const asksCopy = request && copy?.znodes.some(({ path }) => path === request.path);
+  const asksCopy = request && request.outcome !== "refused" && copy?.znodes.some(({ path }) => path === request.path);
   /** @type {Wire[]} */
   const wires = [];
   for (const { path, owner, change } of znodes) {
@@ -33,6 +33,8 @@ export function wiresOf({ name: client, isHarmed, notice }, { znodes, watches, m
     if (watch) wires.push({ client, path, kind: watch.hasFired ? "fired" : "watches", isHarmed });
   }
   if (copy) wires.push({ client, path: copyKey(copies.indexOf(copy)), kind: asksCopy ? request.outcome : "reads" });
+  const refusing = copies.findIndex(({ server }) => request?.path === `n${server}`);
+  if (refusing >= 0) wires.push({ client, path: copyKey(refusing), kind: "refused" });
   if (storage && request?.path === STORAGE) wires.push({ client, path: STORAGE, kind: request.outcome });
   return wires;
 }
@@ -44,8 +46,9 @@ export function wiresOf({ name: client, isHarmed, notice }, { znodes, watches, m
  */
 export function wireElement({ client, kind, isHarmed }, [x1, y1], [x2, y2]) {
   const middle = (x1 + x2) / 2;
-  const reachesZnode = ["ok", "error", "lost-reply", "reads"].includes(kind);
+  const reachesZnode = ["ok", "error", "refused", "lost-reply", "reads"].includes(kind);
   const reachesClient = ["event", "fired"].includes(kind);
+  const isCrossed = ["refused", "lost-request", "lost-reply"].includes(kind);
   const [start, end] = [reachesClient ? x1 + 7 : x1, reachesZnode ? x2 - 7 : x2];
   const curve = `M${start} ${y1}C${middle} ${y1} ${middle} ${y2} ${end} ${y2}`;
   return svg("g", { "data-wire": kind, "data-harmed": isHarmed, ...inColourOf(client) },
@@ -54,7 +57,7 @@ export function wireElement({ client, kind, isHarmed }, [x1, y1], [x2, y2]) {
     reachesClient && svg("path", { class: "head", d: ARROW, transform: `translate(${x1} ${y1}) rotate(180)` }),
     kind === "fired" && svg("circle", { class: "head", cx: middle, cy: (y1 + y2) / 2, r: 5 }),
     kind === "owns" && svg("circle", { class: "head", cx: x2, cy: y2, r: 3.5 }),
-    kind.startsWith("lost") && svg("g", { class: "cut", transform: `translate(${middle} ${(y1 + y2) / 2})` },
+    isCrossed && svg("g", { class: "cut", transform: `translate(${middle} ${(y1 + y2) / 2})` },
       svg("circle", { r: 11 }), svg("path", { d: CROSS })));
 }
 

@@ -7,8 +7,9 @@ from labctl.events import lab_events
 from labctl.events.fault_kinds import ClientFault
 from labctl.faults.client_targets import CLIENT_NAME_PATTERN
 from labctl.i18n.text import Text
-from labctl.pictures.client_view.frame import Frame
+from labctl.pictures.client_view.frame import Frame, Notice
 from labctl.pictures.client_view.session import Session
+from labctl.pictures.requests import request_of
 from labctl.pictures.write_captions import Caption, caption
 from node import events, fault_events
 from node.zxid import show
@@ -34,7 +35,24 @@ def commit_caption(
     notice = _notice_caption(before, after)
     if change and notice:
         return change._replace(why=notice.what)
+    if changed and change and (names := _already_notified(changed, after)):
+        why = Text("caption.clients.watch-used", {"clients": _listed(names)})
+        return change._replace(why=why)
     return change or notice
+
+
+def _already_notified(frame: Frame, sessions: SessionsById) -> list[str]:
+    """Return the clients whose watch an earlier change of the same znode used up."""
+    notices = [
+        Notice(znode.path, "NODE_DATA_CHANGED")
+        for znode in frame.znodes
+        if znode.change == "changed"
+    ]
+    return [
+        session.name
+        for session in sessions.values()
+        if session.is_named and session.notice in notices and not session.watches
+    ]
 
 
 def _notice_caption(before: SessionsById, after: SessionsById) -> Caption | None:
@@ -87,18 +105,21 @@ def session_caption(before: SessionsById, after: SessionsById) -> Caption | None
 
 
 def event_caption(
-    event: object,
+    record: events.Record,
     session: Session | None,
     sessions: SessionsById,
     usual: Caption | None,
 ) -> Caption | None:
     """Caption an event of this session; `usual` is its caption beside the servers."""
-    match event:
+    match event := record.event:
         case lab_events.VerbGiven(verb="do", words=("--client", name, line)):
-            if not re.fullmatch(CLIENT_NAME_PATTERN, name):
-                return None  # it is recorded, and then refused
-            params = {"client": name, "request": line[:_REQUEST_MAX]}
-            return Caption(Text("caption.clients.request", params), None)
+            return _request_caption(name, line)
+        case lab_events.VerbGiven(verb="expire") if session:
+            return caption("clients.crashed", client=session.name)
+        case events.TxnsProposed() if session and session.name:
+            return _late_write_caption(session)
+        case events.SessionRefused(why="saw-newer-zxid") if session and session.name:
+            return caption("clients.turned-away", client=session.name, node=record.node)
         case lab_events.ClientDid() if session and usual:
             return _reply_caption(event, session, usual)
         case fault_events.WatchRequested(path=path) if session:
@@ -122,6 +143,22 @@ def event_caption(
     return usual if is_shown else None
 
 
+def _request_caption(name: str, line: str) -> Caption | None:
+    if not re.fullmatch(CLIENT_NAME_PATTERN, name):
+        return None  # it is recorded, and then refused
+    params = {"client": name, "request": line[:_REQUEST_MAX]}
+    return Caption(Text("caption.clients.request", params), None)
+
+
+def _late_write_caption(session: Session) -> Caption:
+    result = caption("clients.late-write", client=session.name)
+    if not session.late_write:
+        return result
+    request = request_of(session.late_write)[:_REQUEST_MAX]
+    params = {"client": session.name, "request": request}
+    return result._replace(what=Text("caption.clients.late-write.known", params))
+
+
 def _reply_caption(
     reply: lab_events.ClientDid, session: Session, usual: Caption
 ) -> Caption:
@@ -132,11 +169,35 @@ def _reply_caption(
     }
     if reply.result == "unknown":
         return caption("clients.unanswered", **params)
-    why = Text("caption.clients.stale", params) if session.is_stale else usual.why
-    if session.created not in ("", reply.path):
-        why = Text("caption.clients.numbered", {"path": session.created})
     what = Text("caption.clients.reply", params) if session.is_named else usual.what
-    return Caption(what, why)
+    return Caption(what, _reply_reason(reply, session) or usual.why)
+
+
+def _reply_reason(reply: lab_events.ClientDid, session: Session) -> Text | None:
+    """Explain a reply that says more than its bare result."""
+    params = {"node": reply.node, "path": session.created or reply.path}
+    if session.is_stale:
+        return Text("caption.clients.stale", params)
+    if (reply.op, reply.result) == ("create", "NODE_EXISTS"):
+        return Text("caption.clients.exists", params)
+    if reply.result == "BAD_VERSION":
+        return Text("caption.clients.bad-version")
+    if not reply.result.startswith("ok"):
+        return None
+    if reply.op == "sync":
+        return Text("caption.clients.synced", params)
+    if session.czxid:
+        return Text("caption.clients.czxid", params)
+    previous = session.previous_reply
+    if previous and (previous.path, previous.value) == (reply.path, reply.value):
+        if session.created and (previous.op, previous.result) == ("create", "unknown"):
+            return Text("caption.clients.retried", params)
+        was_set = previous.op == "set" and previous.result.startswith("ok")
+        if was_set and reply.op == "get":
+            return Text("caption.clients.own-write")
+    if session.created not in ("", reply.path):
+        return Text("caption.clients.numbered", params)
+    return None
 
 
 def _watches(session: Session, path: str) -> bool:

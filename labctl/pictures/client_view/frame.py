@@ -6,10 +6,10 @@ run of a student's recipe. Each leaves out what its source does not know.
 
 from typing import Literal, NamedTuple
 
-# Of a recipe's code; "" for a client whose code is not known.
+# Of a recipe's code; "" for a client whose code is not known, unless it has crashed.
 Status = Literal["", "new", "running", "waiting", "sleeping", "returned", "crashed"]
 Link = Literal["", "connected", "disconnected", "cut-off", "lagging", "closed"]
-Outcome = Literal["ok", "error", "lost-request", "lost-reply", "event"]
+Outcome = Literal["ok", "error", "refused", "lost-request", "lost-reply", "event"]
 Unrecorded = Literal["", "tree", "writes", "java", "watches", "crowd"]
 STORAGE = "storage"  # in place of a path: the storage that fencing protects
 
@@ -116,7 +116,7 @@ class Message(NamedTuple):
     """The request or watch event of a step."""
 
     client: str
-    path: str
+    path: str  # or a server, such as n1, that refuses a connection
     outcome: Outcome
 
 

@@ -139,7 +139,7 @@ class Scene:
         faults = [] if session.end == "closed" else faults_of(key, self.state)
         return Client(
             session.name,
-            status="",
+            status="crashed" if session.has_crashed else "",
             session=session.number,
             link=self._link(key, session),
             line=0,
@@ -178,7 +178,7 @@ class Scene:
         if is_cut_off(key, self.state):
             return "cut-off"
         if session.server is None:
-            return "" if self.has_java else "disconnected"
+            return "" if self.has_java or session.has_crashed else "disconnected"
         return "lagging" if session.server in self._copies else "connected"
 
     def _lease(self, session: Session) -> Lease | None:
@@ -381,6 +381,8 @@ def _last_call(session: Session) -> str:
         return f"{request} → {reply.result}"
     if reply.op == "get":
         return f'{request} → "{_shorten(reply.value)}"'
+    if session.czxid:
+        return f"{request} → czxid {session.czxid:#x}"
     if reply.children:
         return f"{request} → {reply.children}"
     if session.created not in ("", reply.path):

@@ -6,7 +6,7 @@ from labctl.events.lab_events import ClientDid
 from labctl.pictures.client_view.frame import Notice
 from labctl.pictures.client_view.trees import Stat, Tree, Trees, parent_of
 from labctl.pictures.requests import request_of
-from labctl.pictures.writes import acknowledged_zxid
+from labctl.pictures.writes import WRITE_OPS, acknowledged_zxid
 from node.fault_events import WatchFired, WatchRequested
 
 _WATCHES_MAX = 200  # of one session; the newest
@@ -50,15 +50,26 @@ class Session(NamedTuple):
     silent_since_ms: float | None = None  # since when the leader cannot hear it
     is_expiring: bool = False  # the leader has decided to end it
     end: Literal["", "unnoticed", "expired", "closed"] = ""
+    has_crashed: bool = False  # in a chapter's story
     watches: tuple[SetWatch, ...] = ()
     request: str = ""  # of a named client, as typed, until it has an outcome
     reply: ClientDid | None = None  # the last one
+    previous_reply: ClientDid | None = None
+    unanswered_writes: tuple[ClientDid, ...] = ()  # the last two
     asked: str = ""  # the request behind that reply, with its flags if they are known
     created: str = ""  # the path in that reply
+    czxid: int = 0  # in that reply, if the request was `stat`
     is_stale: bool = False  # that reply came from an outdated tree
     notice: Notice | None = None  # since its last request
     owned: tuple[tuple[str, int], ...] = ()  # as it believes: path and czxid
     ahead: frozenset[str] = frozenset()  # their older siblings, for all it knows
+
+    @property
+    def late_write(self) -> ClientDid | None:
+        """The write that may still be on its way, if there is only one candidate."""
+        if len(self.unanswered_writes) == 1 and not self.request:
+            return self.unanswered_writes[0]
+        return None
 
     def with_watch(self, event: WatchRequested, tree: Tree) -> "Session":
         """Apply a read with a watch; only `exists` can watch a missing znode."""
@@ -100,15 +111,23 @@ class Session(NamedTuple):
         session = self._replace(
             request="",
             reply=reply,
+            previous_reply=self.reply,
             asked=self.request or request_of(reply),
             created="",
+            czxid=0,
             notice=None,
             is_stale=_is_stale(reply, trees),
         )
         if reply.result == "SESSION_EXPIRED":
             return session.told_of_expiry()
+        if reply.result == "unknown" and reply.op in WRITE_OPS:
+            unanswered = (*self.unanswered_writes[-1:], reply)
+            return session._replace(unanswered_writes=unanswered)
         if reply.result == "unknown":
             return session
+        if session.asked.startswith("stat ") and reply.result.startswith("ok"):
+            stat = trees.on(reply.node).znodes.get(reply.path, Stat())
+            session = session._replace(czxid=stat.czxid)
         watches = tuple(watch._replace(is_confirmed=True) for watch in self.watches)
         session = session._replace(watches=watches)
         if reply.result == "NO_NODE" and reply.op != "multi":
@@ -151,6 +170,12 @@ class Session(NamedTuple):
         if self.is_expiring:
             return session._replace(end="unnoticed")
         return session._replace(end="closed", owned=())
+
+    def crashed(self) -> "Session":
+        """Apply the client's crash: it believes nothing and hears nothing any more."""
+        return self._replace(
+            has_crashed=True, server=None, watches=(), reply=None, notice=None, owned=()
+        )
 
     def told_of_expiry(self) -> "Session":
         """Apply a server's answer that the session has expired."""

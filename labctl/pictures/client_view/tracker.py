@@ -25,6 +25,8 @@ class SessionTracker:
         self.by_id: dict[int, Session] = {}
         self.former_names: dict[int, str] = {}  # of named clients' earlier sessions
         self.java: set[int] = set()  # these servers do not record their connections
+        # A lab's client cannot crash. For this one, `expire` stands for a crash.
+        self.crashing_client = ""
         # By session and fault: how late its notifications are; 0 if they are held.
         self._delays: dict[tuple[int, str], int] = {}
         self._decided = Tree()
@@ -63,6 +65,11 @@ class SessionTracker:
         match event:
             case VerbGiven(verb="do", words=("--client", name, _)):
                 return self._session_of(name)
+            case VerbGiven(verb="expire", words=(target,)):
+                name = self.crashing_client
+                return self._session_of(name) if target == f"client:{name}" else 0
+            case events.TxnsProposed():
+                return self._refused_session(event)
             case _:
                 session_id: int = getattr(event, "session", 0)
         if session_id or not isinstance(event, ClientDid) or event.client == "call":
@@ -72,6 +79,14 @@ class SessionTracker:
             return self._session_of(name)
         for key, session in reversed(self.by_id.items()):
             if session.server == event.node and not session.is_named:
+                return key
+        return 0
+
+    def _refused_session(self, event: events.TxnsProposed) -> int:
+        """Return an expired session whose write the leader has turned into an error."""
+        for key, changes in zip(event.sessions, event.changes, strict=False):
+            session = self.by_id.get(key)
+            if session and session.end in ("unnoticed", "expired") and not changes:
                 return key
         return 0
 
@@ -140,6 +155,8 @@ class SessionTracker:
     def _after(self, record: events.Record, session_id: int, trees: Trees) -> Session:
         session = self.by_id[session_id]
         match event := record.event:
+            case VerbGiven(verb="expire"):
+                return session.crashed()
             case VerbGiven(words=words):
                 return session._replace(request=words[-1])
             case ClientDid():
@@ -156,7 +173,7 @@ class SessionTracker:
                 return session._replace(is_expiring=True)
             case events.SessionClosed():
                 return session.ended()
-            case events.SessionRefused(why="expired"):
+            case events.SessionRefused(why="expired") if not session.has_crashed:
                 return session.told_of_expiry()
             case fault_events.MessageDelayed(messages="events" | "replies"):
                 self._delays[session_id, event.fault] = event.delay_ms

@@ -13,9 +13,9 @@ from labctl.pictures.client_view.trees import Tree, Trees, parent_of
 from labctl.pictures.json_data import to_json
 from labctl.pictures.sessions import Sessions
 from labctl.pictures.write_captions import Caption, caption
-from labctl.pictures.writes import Writes, acknowledged_zxid
+from labctl.pictures.writes import WRITE_OPS, Writes, acknowledged_zxid
 from node import fault_events
-from node.events import Record
+from node.events import Record, SessionRefused, TxnsProposed
 from node.zxid import show
 
 _VALUES_MAX = 200
@@ -64,13 +64,13 @@ class ClientView:
             self.has_coordination = True
         frame = self._next_frame(state, record.at_ms)
         result = (
-            captions.event_caption(event, session, after, usual)
+            captions.event_caption(record, session, after, usual)
             or captions.commit_caption(frame if has_changed else None, before, after)
             or captions.session_caption(before, after)
             or _catch_up_caption(self.frame, frame, state)
         )
         if result:
-            message = _message(event, session, frame)
+            message = _message(record, session, frame)
             frame = frame._replace(
                 actor=session.name if session else "", message=message
             )
@@ -156,19 +156,24 @@ def _catch_up_caption(
     return None
 
 
-def _message(event: object, session: Session | None, frame: Frame) -> Message | None:
+def _message(record: Record, session: Session | None, frame: Frame) -> Message | None:
     """Return the request that this event ends, if a line can show it."""
     outcome: Outcome
     if session is None:
         return None
-    match event:
+    match event := record.event:
+        case TxnsProposed() if session.late_write:
+            path, outcome = session.late_write.path, "refused"
+        case SessionRefused(why="saw-newer-zxid"):
+            path, outcome = f"n{record.node}", "refused"
         case fault_events.RequestLost(path=path):
             outcome = "lost-request"
         case fault_events.ReplyLost(path=path):
             outcome = "lost-reply"
         case ClientDid(result=result) if result not in ("unknown", "SESSION_EXPIRED"):
             path = session.created or event.path
-            outcome = "ok" if result.startswith("ok") else "error"
+            failure: Outcome = "refused" if event.op in WRITE_OPS else "error"
+            outcome = "ok" if result.startswith("ok") else failure
         case _:
             return None
     if outcome == "lost-request" and all(znode.path != path for znode in frame.znodes):

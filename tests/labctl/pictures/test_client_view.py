@@ -29,6 +29,7 @@ class DrawnLab:
         self.view = self.entries.client_view
         self.frames = []
         self.captions = []
+        self.reasons = []
 
     def play(self, *lines):
         for line in lines:
@@ -38,6 +39,8 @@ class DrawnLab:
         for record in self.box.records()[self.entries.number :]:
             if caption := self.entries.add(record).get("clientCaption"):
                 self.captions.append(caption["what"][0])
+                if caption["why"]:
+                    self.reasons.append(caption["why"][0])
                 self.frames.append(self.view.frame)
         return self.view.frame
 

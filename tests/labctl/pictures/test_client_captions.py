@@ -1,0 +1,106 @@
+"""Reasons in the picture of clients, compared with what the commands print."""
+
+import re
+
+import pytest
+
+from labctl.execution.sandbox import Sandbox
+from labctl.pictures.client_view.frame import Message
+from tests.labctl.pictures.test_client_view import DrawnLab
+
+pytestmark = pytest.mark.slow
+
+HELD_WRITE = ("hold '1->leader' --from REQUEST", "do --client A 'set /x late'")
+
+
+@pytest.fixture
+def lab():
+    with Sandbox(1) as box:
+        drawn = DrawnLab(box)
+        drawn.play(
+            "up --patient",
+            "do --client A --node 1 'create /x old'",
+            "do --client B --node 3 'get /x'",
+        )
+        yield drawn
+
+
+def refusals(lab):
+    messages = filter(None, (frame.message for frame in lab.frames))
+    return [message for message in messages if message.outcome == "refused"]
+
+
+def reasons_during(lab, *lines):
+    lab.reasons.clear()
+    lab.play(*lines)
+    return " ".join(lab.reasons)
+
+
+def test_late_write_of_an_expired_session_is_drawn_as_refused(lab):
+    lab.play(*HELD_WRITE, "expire client:A", "heal --all")
+    assert " error " in lab.box.run("log").out
+    assert lab.captions[-1] == "The leader refuses client A's late write: set /x late"
+    assert refusals(lab) == [Message("A", "/x", "refused")]
+
+
+def test_late_write_is_not_named_if_two_went_unanswered(lab):
+    lost_write = ("cut client:A --lose request", "do --client A 'create /y'")
+    lab.play(*HELD_WRITE, *lost_write, "expire client:A", "heal --all")
+    assert "The leader refuses a late write of client A." in lab.captions
+    assert refusals(lab) == []
+
+
+def test_refusal_in_a_live_session_gives_its_own_reason(lab):
+    for request, reason in (
+        ("create /x", "been created"),
+        ("set /x 1 -v 7", "version"),
+    ):
+        reasons = reasons_during(lab, f"do --client B '{request}'")
+        assert reason in reasons
+        assert "expired" not in reasons
+    lab.play("do --client B 'get /missing'")
+    assert refusals(lab) == [Message("B", "/x", "refused")] * 2
+
+
+def test_server_that_is_behind_a_client_is_drawn_refusing_it(lab):
+    lab.play("hold 'leader->1' --from COMMIT", "do --client B 'set /x new'", "kill 3")
+    lab.play("do --client B 'get /x'")
+    assert "/x = old" in lab.box.run("do --client A 'get /x'").out
+    assert refusals(lab) == [Message("B", "n1", "refused")]
+
+
+def test_only_the_client_that_the_story_crashes_is_never_told(lab):
+    lab.view.sessions.crashing_client = "A"
+    lab.play("do --client A 'create -e /master'")
+    a, b = lab.play("expire client:A", "expire client:B", "wait 2s").clients
+    assert (a.status, a.claim, a.lease.state) == ("crashed", None, "unnoticed")
+    assert (b.status, b.lease.state) == ("", "expired")
+
+
+def test_watch_is_called_used_up_only_while_no_notification_follows(lab):
+    for _ in range(2):
+        lab.play("do --client B 'get -w /x'")
+        assert "No second" not in reasons_during(lab, "do --client A 'set /x 1'")
+        assert "No second" in reasons_during(lab, "do --client A 'set /x 2'")
+        assert lab.box.run("do --client B 'get /x'").out.count("◇") == 1
+
+
+def test_czxid_is_the_one_that_stat_prints(lab):
+    printed = lab.box.run("do --client A 'set /x 1' 'stat /x'").out
+    czxid = re.search(r"czxid=(\w+)", printed)[1]
+    assert lab.play().clients[0].last_call == f"stat /x → czxid {czxid}"
+
+
+def test_reads_behind_a_delay_are_explained_by_sync_or_by_an_own_write(lab):
+    lab.play("delay 'leader->1' 2s", "do --client B 'set /x new'")
+    assert "now has every write" in reasons_during(lab, "do --client A 'sync /x'")
+    assert reasons_during(lab, "do --client A 'get /x'") == 'The answer: "new"'
+    assert "just written" in reasons_during(lab, "do --client A 'set /x 1' 'get /x'")
+    assert "just written" not in reasons_during(lab, "do --client B 'get /x'")
+
+
+def test_repeated_create_is_a_retry_only_after_a_missing_answer(lab):
+    create = "do --client A 'create -s /job- a'"
+    assert "attempt" not in reasons_during(lab, create, create)
+    reasons = reasons_during(lab, "cut client:A --lose reply", create, create)
+    assert reasons.endswith("no answer. This one has created /job-0000000004.")
