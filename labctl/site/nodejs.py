@@ -9,7 +9,9 @@ from labctl.errors import ENVIRONMENT, LabError
 _STARTED_MARKER = "pyodide started"
 _SCRIPT = f"""
 import {{ loadPyodide }} from "./runtime/pyodide.mjs";
-const python = await loadPyodide({{ env: {{ HOME: "/lab", USER: "student" }} }});
+// The bytecode needs no column numbers, which only underline a traceback's lines.
+const env = {{ HOME: "/lab", USER: "student", PYTHONNODEBUGRANGES: "1" }};
+const python = await loadPyodide({{ env }});
 python.mountNodeFS("/app", ".");
 console.log("{_STARTED_MARKER}");
 try {{
