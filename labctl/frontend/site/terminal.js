@@ -68,8 +68,8 @@ export class Terminal {
         files.value = "";
       },
     });
-    this.element = el("details", { id: "terminal", ontoggle: () => this.#onToggle() },
-      el("summary", {}, el("b", { "data-text": "terminal" }), this.#lastCommand),
+    this.element = el("details", { id: "terminal", ontoggle: () => this.#onToggle(), onkeydown: (event) => this.#typeIntoLine(event) },
+      el("summary", { onclick: (event) => this.#onSummaryClick(event) }, el("b", { "data-text": "terminal" }), this.#lastCommand),
       this.screen,
       el("form", { id: "entry", onsubmit: (event) => this.#submit(event) },
         this.prompt, this.input,
@@ -161,6 +161,21 @@ export class Terminal {
     for (const line of this.#unrevealed) line.element.hidden = playing && line.position > position;
     this.#unrevealed = this.#unrevealed.filter(({ element }) => element.hidden);
     this.#scrollDown();
+  }
+
+  /** @param {Event} event The browser would unfold the terminal too late for the line to take the focus. */
+  #onSummaryClick(event) {
+    if (this.element.open) return;
+    event.preventDefault();
+    this.unfold();
+    this.input.focus({ preventScroll: true });
+  }
+
+  /** @param {KeyboardEvent} event A character that is typed anywhere in the open terminal is no shortcut. */
+  #typeIntoLine(event) {
+    if (!this.element.open || !/^\S$/.test(event.key) || event.ctrlKey || event.metaKey) return;
+    event.stopPropagation();
+    this.input.focus();
   }
 
   #onToggle() {
