@@ -66,6 +66,18 @@ function countFitting(blocks, card, { em, blocks: most }) {
 }
 
 /**
+ * Leave out the values of older writes, if the whole log then fits: a folded log hides that it is longer than another.
+ * @param {Block[]} blocks
+ * @param {(blocks: Block[]) => number} roomFor
+ */
+function abbreviated(blocks, roomFor) {
+  if (roomFor(blocks) >= blocks.length) return blocks;
+  const older = blocks.slice(0, -1).map((block) => ({ ...block, label: block.label.split("=")[0] }));
+  const short = [...older, ...blocks.slice(-1)];
+  return roomFor(short) >= blocks.length ? short : blocks;
+}
+
+/**
  * @param {HTMLElement} element
  * @param {Box} box
  */
@@ -148,7 +160,10 @@ export class ServerCard {
     described.push(...missing.map((block) => t("block.missing", block)));
     fill(this.heading, el("b", {}, `n${sid}`), " ", epoch && el("span", { class: "epoch", "data-colour": colourOf(server.epoch) }, epoch));
     fill(this.role, server.state === "DOWN" && icon("cross"), server.state === "PAUSED" && icon("pause"), role);
-    this.#drawBlocks(blocks, Math.max(0, countFitting([...blocks, ...gaps], box, layout) - gaps.length), animated);
+    /** @param {Block[]} log */
+    const roomFor = (log) => Math.max(0, countFitting([...log, ...gaps], box, layout) - gaps.length);
+    const drawn = abbreviated(blocks, roomFor);
+    this.#drawBlocks(drawn, roomFor(drawn), animated);
     const conflicts = scene.alarm?.kind === "diverged" ? scene.alarm.missing.map(({ zxid }) => zxid) : [];
     for (const [zxid, block] of this.blocks) block.toggleAttribute("data-conflict", conflicts.includes(zxid));
     fill(this.gaps, ...gaps.map(({ label }) => gapElement(label, Boolean(alarm?.late))));
