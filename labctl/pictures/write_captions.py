@@ -10,7 +10,7 @@ from labctl.i18n.text import Text
 from labctl.pictures.requests import client_of, format_reply, request_of
 from labctl.pictures.writes import WRITE_OPS, Write, Writes, acknowledged_zxid, label_of
 from node import events
-from node.zxid import epoch_of
+from node.zxid import counter_of, epoch_of, show
 
 _WRITES_NAMED_MAX = 3  # writes in one caption
 
@@ -174,6 +174,10 @@ def _reply_caption(event: lab_events.ClientDid, writes: Writes) -> Caption:
         generic_caption = generic_caption._replace(why=Text("caption.client.children"))
     if client := client_of(event):
         what = Text("caption.client.named", {"client": client, **params})
+        if zxid := acknowledged_zxid(event):
+            parts = {"epoch": epoch_of(zxid), "counter": counter_of(zxid)}
+            why = Text("caption.client.zxid", {"zxid": show(zxid), **parts})
+            return Caption(what, why)
         return generic_caption._replace(what=what)
     if event.op in WRITE_OPS and succeeded:
         label = label_of(request)

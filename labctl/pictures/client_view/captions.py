@@ -11,6 +11,7 @@ from labctl.pictures.client_view.frame import Frame, Notice
 from labctl.pictures.client_view.session import Session
 from labctl.pictures.requests import request_of
 from labctl.pictures.write_captions import Caption, caption
+from labctl.pictures.writes import acknowledged_zxid
 from node import events, fault_events
 from node.zxid import show
 
@@ -197,6 +198,8 @@ def _reply_reason(reply: lab_events.ClientDid, session: Session) -> Text | None:
             return Text("caption.clients.own-write")
     if session.created not in ("", reply.path):
         return Text("caption.clients.numbered", params)
+    if session.is_named and acknowledged_zxid(reply):  # this picture shows no zxids
+        return Text("caption.client.why", {"reply": "ok"})
     return None
 
 

@@ -241,6 +241,11 @@ def _is_request(sentence, event):
     if event.op == "get" and event.result.startswith("ok"):
         return request.endswith(f"get {event.path}") and event.value in answer
     sent = event.op != "set" or request.endswith(f"{event.path} {event.value}")
+    if match := re.fullmatch(
+        r"(.*)\. That zxid is change (\d+) of epoch (\d+)\.", answer
+    ):
+        zxid = (int(match[3]) << 32) + int(match[2])
+        return sent and match[1] == event.result == f"ok {zxid:#x}"
     return sent and answer == re.sub("^ok .*", "ok", event.result)
 
 
