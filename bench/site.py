@@ -28,6 +28,7 @@ from tools.harness.browser.site import BROWSERS, Reader, open_reader, serve_site
 VISITS = 3
 SHARED_LINK = "#seed=7&do=up&do=kill+leader"
 FIVE_SERVERS = "#seed=7&do=up+--nodes+5"
+LONG_CHAPTER = "#course=recovery"
 MOVES = ("write", "kill-leader", "write", "start-all")
 ROUND = (
     "kill leader",
@@ -176,10 +177,16 @@ def measure(reader: Reader, site: Path, options: argparse.Namespace) -> Iterator
         yield from moves(reader, url)
         if options.commands:
             yield from long_use(reader, url, options.commands, options.pause)
-    for name, fragment in (("first visit", ""), ("shared link", SHARED_LINK)):
+    yield from first_pictures(reader, site)
+
+
+def first_pictures(reader: Reader, site: Path) -> Iterator[str]:
+    """Yield the times until a page shows something, none of which needs Python."""
+    pages = {"a story": "", "shared link": SHARED_LINK, "a chapter": LONG_CHAPTER}
+    for name, fragment in pages.items():
         times = first_paint(reader, site, fragment, PICTURE_MS)
         yield row(f"first picture, {name}, empty cache", times, 500)
-    times = first_paint(reader, site, "#course=recovery", CHAPTER_MS)
+    times = first_paint(reader, site, LONG_CHAPTER, CHAPTER_MS)
     yield row("a chapter's text, empty cache", times, 500)
 
 

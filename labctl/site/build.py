@@ -28,8 +28,11 @@ from labctl.pictures.page import FRONTEND_DIR, page, read
 from labctl.pictures.saving import reporting_write_errors
 from labctl.shipped import SHIPPED
 from labctl.site import editor, nodejs, pyodide
+from labctl.site.chapter_blocks import LabPicture
+from labctl.site.chapter_recording import record_chapter
 from labctl.site.chapters import chapters
 from labctl.site.levels import level_map
+from labctl.site.recorder import Recorder
 from labctl.site.tour import STORIES, preview_scenes, recorded
 from labctl.system.atomic import write_output
 from labctl.system.yaml_lines import YamlError, check_without_libyaml
@@ -46,7 +49,9 @@ _LIBRARIES = {  # module: distribution
 # Each version of Typer imports some of these.
 _TYPER_LIBRARIES = ("annotated-doc", "click", "shellingham", "typing-extensions")
 _IGNORE_UNUSED = shutil.ignore_patterns(".*", "__pycache__", "*.so", "*.pyd", "bundled")
-_BUNDLE_GLOB = f"quorumlab-{'[0-9a-f]' * 12}.bin"
+_DIGEST_LENGTH = 12
+_BUNDLE_GLOB = f"quorumlab-{'[0-9a-f]' * _DIGEST_LENGTH}.bin"
+_RECORDING_GLOB = f"chapter-{'[0-9a-f]' * _DIGEST_LENGTH}.dat"
 _PREVIEW = "preview.png"  # the solved level "amnesia", at 1200 by 630
 
 
@@ -55,6 +60,7 @@ class Contents(NamedTuple):
 
     levels: object
     by_language: dict[str, object]  # the chapters and the list of exercises
+    recordings: dict[str, bytes]  # by chapter
 
 
 def bundle(runtime: Path | None, exercises: Path | None, console: Console) -> bytes:
@@ -86,7 +92,7 @@ def bundle(runtime: Path | None, exercises: Path | None, console: Console) -> by
         if is_compiled:
             nodejs.try_command(app)
     index = json.dumps([(name, len(content)) for name, content in files.items()])
-    return gzip.compress(b"".join((index.encode(), b"\n", *files.values())), 8, mtime=0)
+    return gzip.compress(b"".join((index.encode(), b"\n", *files.values())), 6, mtime=0)
 
 
 def _bundle_order(path: Path) -> str:
@@ -96,14 +102,23 @@ def _bundle_order(path: Path) -> str:
 
 def site_files(bundle_bytes: bytes, contents: Contents, lang: str) -> dict[str, bytes]:
     """Return the site's files by name, given its bundle; the HTML page is last."""
-    name = f"quorumlab-{sha256(bundle_bytes).hexdigest()[:12]}.bin"
+    name = f"quorumlab-{_digest(bundle_bytes)}.bin"
+    recordings = contents.recordings
+    names = {key: f"chapter-{_digest(data)}.dat" for key, data in recordings.items()}
+    worker = read("workers/offline.js").replace("BUNDLE", name)
+    worker = worker.replace('["RECORDINGS"]', json.dumps([*names.values()]))
     return {
         name: bundle_bytes,
-        "offline.js": read("workers/offline.js").replace("BUNDLE", name).encode(),
+        **{names[key]: data for key, data in recordings.items()},
+        "offline.js": worker.encode(),
         "licenses.txt": _licenses().encode(),
         _PREVIEW: (FRONTEND_DIR / _PREVIEW).read_bytes(),
-        "index.html": _index_html(name, contents, lang).encode(),
+        "index.html": _index_html(name, names, contents, lang).encode(),
     }
+
+
+def _digest(content: bytes) -> str:
+    return sha256(content).hexdigest()[:_DIGEST_LENGTH]
 
 
 def single_file_site(bundle_bytes: bytes, contents: Contents, lang: str) -> bytes:
@@ -113,7 +128,11 @@ def single_file_site(bundle_bytes: bytes, contents: Contents, lang: str) -> byte
         f'<script type="text/plain" id="{name}">{part}</script>\n'
         for name, part in parts.items()
     )
-    html = _index_html("", contents, lang).removesuffix("</html>\n")
+    recordings = {
+        key: base64.b64encode(data).decode()
+        for key, data in contents.recordings.items()
+    }
+    html = _index_html("", recordings, contents, lang).removesuffix("</html>\n")
     return f"{html}{blocks}</html>\n".encode()
 
 
@@ -130,18 +149,24 @@ def check_runtime(folder: Path | None) -> None:
 
 
 def write(files: dict[str, bytes], folder: Path) -> None:
-    """Write the files into a folder; a new site replaces the old one's bundle."""
+    """Write the files into a folder; a new site replaces the old one's data."""
     with reporting_write_errors(folder):
         folder.mkdir(parents=True, exist_ok=True)
         for name, content in files.items():
             write_output(folder / name, content)
-        for old in folder.glob(_BUNDLE_GLOB) if "offline.js" in files else ():
+        if "offline.js" not in files:
+            return
+        for old in (*folder.glob(_BUNDLE_GLOB), *folder.glob(_RECORDING_GLOB)):
             if old.name not in files:
                 old.unlink()
 
 
-def _index_html(bundle_name: str, contents: Contents, lang: str) -> str:
-    stories = [recorded(story) for story in STORIES]
+def _index_html(
+    bundle_name: str, recordings: dict[str, str], contents: Contents, lang: str
+) -> str:
+    """`recordings` has each chapter's file name; in a single file, its base64."""
+    with Recorder() as recorder:
+        stories = [recorded(story, recorder) for story in STORIES]
     data = {
         "lang": lang,
         "stories": stories,
@@ -150,6 +175,7 @@ def _index_html(bundle_name: str, contents: Contents, lang: str) -> str:
         "openings": preview_scenes(stories),
         "contents": contents.by_language,
         "bundle": bundle_name,
+        "recordings": recordings,
         "worker": read("workers/worker.js"),
     }
     return page("site", data, "quorumlab", _preview_tags(lang))
@@ -177,7 +203,8 @@ def course_contents(user_folder: Path | None) -> Contents:
         if user_folder:
             _check_readable_in_browser(user_folder, exercises)
         levels = level_map()
-    course = {lang: list(map(asdict, chapters(lang))) for lang in LANGUAGES}
+    parsed = {lang: chapters(lang) for lang in LANGUAGES}
+    course = {lang: list(map(asdict, parsed[lang])) for lang in LANGUAGES}
     course_order = re.findall(r"labctl ex start ([\w-]+)", json.dumps(course[ENGLISH]))
     exercises.sort(
         key=lambda item: [*course_order, item.public_name].index(item.public_name)
@@ -199,7 +226,13 @@ def course_contents(user_folder: Path | None) -> Contents:
         }
         for lang in LANGUAGES
     }
-    return Contents(levels, by_language)
+    with Recorder() as recorder:
+        recordings = {
+            chapter.id: record_chapter(chapter, recorder).packed()
+            for chapter in parsed[ENGLISH]
+            if any(isinstance(picture, LabPicture) for picture in chapter.pictures)
+        }
+    return Contents(levels, by_language, recordings)
 
 
 def _check_readable_in_browser(folder: Path, exercises: Sequence[Exercise]) -> None:

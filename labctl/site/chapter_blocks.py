@@ -10,6 +10,7 @@ class LabPicture:
     link: str
     subject: str = "servers"
     started: bool = True  # or else its servers before they start
+    step: str = ""  # rests on the key moment of this step; without one, on the end
     kind: str = "lab"
 
 
@@ -33,6 +34,14 @@ class Command:
 
     line: str
     shown: list[str]
+
+
+@dataclass(frozen=True)
+class Moment:
+    """The key moment of a step: the last of its captions that begins with a text."""
+
+    caption: str = ""
+    is_after: bool = False  # include the events up to the next caption
 
 
 @dataclass(kw_only=True)
@@ -95,8 +104,10 @@ class Step(Block):
     setup: list[Command]
     commands: list[Command]  # the decisive one, and those that follow it
     prediction: str  # the key of the one that is open here, if any
+    moment: Moment
+    crashed_client: str  # its `expire` stands for a crash
     link: str = ""  # makes the lab before the set-up
-    result: int | None = None  # the picture after the commands
+    result: int | None = None  # the picture of the key moment
     question: str = ""  # repeated, if the step answers one from further up
     kind: str = "step"
 
@@ -107,6 +118,7 @@ class Chapter:
 
     id: str
     title: str
+    number: int | None  # None for optional reading
     subject: str = "servers"  # of its steps' pictures
     blocks: list[Block] = field(default_factory=list)
     pictures: list[Picture] = field(default_factory=list)

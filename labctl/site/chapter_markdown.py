@@ -13,7 +13,11 @@ from labctl.classroom.exercises.names import public_name
 from labctl.classroom.levels.level_map import level_ids
 
 # A chapter's id is its file's name without the number. Browsers store it.
-_CHAPTER_FILE = re.compile(r"\d\d-(?P<id>[\w-]+)(?:\.zh)?\.md")
+_CHAPTER_FILE = re.compile(r"(?P<number>\d\d-)?(?P<id>[\w-]+)(?:\.zh)?\.md")
+_OPTIONAL_READING = {"why-correct": 6}  # and the chapter that it follows
+_LISTING = re.compile(
+    r'(<pre><code class="language-python">)(.*?)(?=</code>)', re.DOTALL
+)
 _INLINE_COMMAND = re.compile(r"(?<!<pre>)<code>(labctl [^<]+)</code>")
 _LINK = re.compile(r'<a href="([^"]*)"[^>]*>(.*?)</a>')
 _PLACEHOLDER_PATTERN = re.compile(r"\b(N|ID|NAME|FILE|FOLDER|VERB|TERM|WORD)\b|…")
@@ -25,7 +29,15 @@ _BROWSER_TEXT = re.compile(r"<!-- browser: (.*?) -->")
 def chapter_id(file_name: str) -> str:
     """Return the id of the chapter in a file; empty if it holds none."""
     match = _CHAPTER_FILE.fullmatch(file_name)
-    return match["id"] if match else ""
+    if match and (match["number"] or match["id"] in _OPTIONAL_READING):
+        return match["id"]
+    return ""
+
+
+def course_order(path: Path) -> tuple[int, str]:
+    """Return the sort key of a chapter's file."""
+    number = _OPTIONAL_READING.get(chapter_id(path.name)) or int(path.name[:2])
+    return number, path.name
 
 
 def section_id(path: Path, heading: str) -> str:
@@ -42,6 +54,7 @@ def html_blocks(path: Path) -> Iterator[str]:
         tokens.append(token)
         if token.level == 0 and token.nesting <= 0:
             html = markdown.renderer.render(tokens, markdown.options, {})
+            html = _LISTING.sub(_mark_indentation, html)
             yield _make_interactive(html.strip(), path.parent)
             tokens = []
 
@@ -57,11 +70,20 @@ def _browser_text(path: Path) -> str:
 
 
 def _anchors(path: Path) -> list[str]:
-    return list(map(_anchor, re.findall(r"(?m)^## (.*)", _browser_text(path))))
+    return list(map(_anchor, re.findall(r"(?m)^###? (.*)", _browser_text(path))))
 
 
 def _anchor(heading: str) -> str:
     return re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-")
+
+
+def _mark_indentation(listing: re.Match[str]) -> str:
+    """Tell the page each line's indentation, so that a long line wraps below it."""
+    html = listing[1]
+    for line in listing[2].splitlines():
+        indent = len(line) - len(line.lstrip())
+        html += f'<span style="--indent:{indent}ch">{line}\n</span>'
+    return html
 
 
 def _make_interactive(html: str, folder: Path) -> str:

@@ -24,17 +24,21 @@ def lab_after(lines: Sequence[str], earlier: link.Link | None = None) -> link.Li
 
 
 def add_step_pictures(chapter: Chapter, step: Step, lab: link.Link) -> None:
-    """Give a step the pictures before and after its action, if it runs on a lab."""
+    """Give a step the pictures of its start and its key moment, if it runs on a lab."""
     before = lab_after([command.line for command in step.setup], lab)
     after = lab_after([command.line for command in step.commands], before)
     if not after.commands:
         return
     step.link = str(lab)
-    if before.commands:
-        step.picture = chapter.add_picture(LabPicture(str(before), chapter.subject))
+    result = LabPicture(str(after), chapter.subject, step=step.key)
+    if before == after:
+        start = result
+    elif before.commands:
+        start = LabPicture(str(before), chapter.subject)
     else:
-        step.picture = chapter.add_picture(LabPicture(str(after), started=False))
-    step.result = chapter.add_picture(LabPicture(str(after), chapter.subject))
+        start = LabPicture(str(after), started=False)
+    step.picture = chapter.add_picture(start)
+    step.result = chapter.add_picture(result)
 
 
 def spread_pictures(chapter: Chapter, opening: int | None) -> None:
@@ -47,6 +51,8 @@ def spread_pictures(chapter: Chapter, opening: int | None) -> None:
     for _, group in groupby(chapter.blocks, key=lambda block: block.section):
         blocks = list(group)
         own = [block.picture for block in blocks if block.picture is not None]
+        if not own and any(isinstance(block, Step) for block in blocks):
+            last_lab = opening  # the last run would pass for that of these steps
         current = own[0] if own else last_lab
         for index, block in enumerate(blocks):
             if isinstance(block, Step) and block.result is not None:

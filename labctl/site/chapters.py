@@ -7,6 +7,10 @@ Some comments in a chapter are meant for the browser:
     <!-- choices: n1 | *n3 | nobody -->    for the question in bold above; * is right
     <!-- action: kill | Crash the leader -->    the button of the transcript below. It
         stands for the first command that begins so; earlier ones are the set-up
+    <!-- action: … | … | at: n3 is elected -->    the step's key moment, on which its
+        picture rests: its last caption that begins so. `after:` also includes the
+        events up to the next caption. Every step on a lab names one, in English only
+    <!-- action: … | … | at: … | crashed: A -->    draw `expire client:A` as A's crash
     <!-- outcome -->    marks the last prediction here, as its "Answer" does
     <!-- terminal --> … <!-- /terminal -->    terminal-only text, which is omitted
     <!-- browser: … -->    a paragraph that only the browser shows
@@ -14,7 +18,8 @@ Some comments in a chapter are meant for the browser:
 
 The name of an exercise starts it, and the name of a level links to it. The paragraph in
 italics after an image is its caption. A figure whose point the live picture already
-makes is marked as terminal-only. Other words in italics are terms for the index.
+makes is marked as terminal-only. Other words in italics, and capitals in bold, are
+terms for the index.
 """
 
 import base64
@@ -31,18 +36,26 @@ from labctl.site.chapter_blocks import (
     FigurePicture,
     Heading,
     LabPicture,
+    Moment,
     Outcome,
     Prediction,
     Prose,
     Step,
 )
-from labctl.site.chapter_markdown import chapter_id, html_blocks, plain, section_id
+from labctl.site.chapter_markdown import (
+    chapter_id,
+    course_order,
+    html_blocks,
+    plain,
+    section_id,
+)
 from labctl.site.chapter_pictures import add_step_pictures, lab_after, spread_pictures
 from labctl.site.chapter_transcripts import commands_in
 
 COURSE_DIR = SHIPPED / "docs" / "course"
 _COMMENT = re.compile(r"<!-- (?P<name>\w+):? ?(?P<value>.*) -->")
 _IMAGE = re.compile(r'<p><img src="(?P<file>[^"]+)" alt="(?P<alt>[^"]*)" /></p>')
+_TERM = re.compile(r"<em>.*?</em>|<strong>[A-Z]+</strong>")
 _EXERCISE = re.compile(r"\$ labctl ex start ([\w-]+)\s*")
 # `up` replaces the lab by itself, and the page has its own button for exports.
 _TERMINAL_COMMANDS = ("down ", "export ")
@@ -50,7 +63,8 @@ _TERMINAL_COMMANDS = ("down ", "export ")
 
 def chapters(lang: str) -> list[Chapter]:
     """Return every chapter in one language, in order."""
-    paths = sorted(COURSE_DIR.glob("[0-9][0-9]*.md"))
+    paths = [path for path in COURSE_DIR.glob("*.md") if chapter_id(path.name)]
+    paths.sort(key=course_order)
     return [chapter(path) for path in paths if _language(path) == lang]
 
 
@@ -65,7 +79,8 @@ class _ChapterReader:
     def __init__(self, path: Path) -> None:
         self.path = path
         self.unread = html_blocks(path)
-        self.chapter = Chapter(chapter_id(path.name), title=plain(next(self.unread)))
+        number = int(path.name[:2]) if path.name[:2].isdigit() else None
+        self.chapter = Chapter(chapter_id(path.name), plain(next(self.unread)), number)
         self.section = ""
         self.lab = lab_after([])
         self.opening: int | None = None
@@ -80,7 +95,7 @@ class _ChapterReader:
         return self.chapter
 
     def _block(self, html: str) -> Block | None:
-        if html.startswith("<h2>"):
+        if html.startswith(("<h2>", "<h3>")):
             self.section = section_id(self.path, plain(html))
             return Heading(plain(html))
         if comment := _COMMENT.fullmatch(html):
@@ -96,7 +111,7 @@ class _ChapterReader:
             return self._outcome()
         if html == "</details>":
             return None
-        for term in re.findall(r"<em>(.*?)</em>", html):
+        for term in _TERM.findall(html):
             self.chapter.terms.setdefault(plain(term), self.section)
         return Prose(html)
 
@@ -110,8 +125,7 @@ class _ChapterReader:
             case "choices":
                 return self._prediction(value.split(" | "))
             case "action":
-                decisive, label = value.split(" | ")
-                return self._step(decisive, label, plain(next(self.unread)))
+                return self._step(value, plain(next(self.unread)))
             case "outcome":
                 return self._outcome()
             case "code":
@@ -144,7 +158,12 @@ class _ChapterReader:
             steps[-1].question = prediction.question
         return Outcome(prediction.key)
 
-    def _step(self, decisive: str, label: str, transcript: str) -> Step:
+    def _step(self, action: str, transcript: str) -> Step:
+        decisive, label, *fields = action.split(" | ")
+        options = dict(field.split(": ", 1) for field in fields)
+        if unknown := options.keys() - {"at", "after", "crashed"}:
+            raise ValueError(f"{self.path.name}: unknown field '{min(unknown)}'")
+        caption = options.get("at") or options.get("after", "")
         commands = commands_in(transcript)
         kept = [
             item for item in commands if not item.line.startswith(_TERMINAL_COMMANDS)
@@ -156,6 +175,8 @@ class _ChapterReader:
             setup=kept[:index],
             commands=kept[index:],
             prediction=self.prediction.key if self.prediction else "",
+            moment=Moment(caption, is_after="after" in options),
+            crashed_client=options.get("crashed", ""),
         )
         add_step_pictures(self.chapter, step, self.lab)
         self.lab = lab_after([item.line for item in commands], self.lab)

@@ -30,6 +30,7 @@ from labctl.events.lab_events import ClientDid
 from labctl.execution.sandbox import Sandbox
 from labctl.i18n.text import LANGUAGES, Text, text
 from labctl.live.refusals import refusal_receipt
+from labctl.site.recorder import Recorder
 from labctl.site.recording import record as record_commands
 
 Json = dict[str, Any]
@@ -167,16 +168,19 @@ def level_map() -> list[Json]:
     extra_chapters = (
         [Chapter(bilingual_text("tab.level.own"), user_levels)] if user_levels else []
     )
-    return [
-        {
-            "title": chapter.title,
-            "levels": [_level_json(level_id) for level_id in chapter.levels],
-        }
-        for chapter in (*chapters(), *extra_chapters)
-    ]
+    with Recorder() as recorder:
+        return [
+            {
+                "title": chapter.title,
+                "levels": [
+                    _level_json(level_id, recorder) for level_id in chapter.levels
+                ],
+            }
+            for chapter in (*chapters(), *extra_chapters)
+        ]
 
 
-def _level_json(level_id: str) -> Json:
+def _level_json(level_id: str, recorder: Recorder) -> Json:
     level = library.find(level_id)
     (step,) = level.steps
     puzzle = level.puzzle
@@ -205,5 +209,5 @@ def _level_json(level_id: str) -> Json:
         "explanation": step.explain,
         "reasons": reasons,
         "bug": puzzle.bug and puzzle.bug._asdict(),
-        "recording": record_commands(puzzle.setup, seed=LEVEL_SEED)[0],
+        "recording": record_commands(puzzle.setup, (), LEVEL_SEED, recorder)[0],
     }

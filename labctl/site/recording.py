@@ -4,48 +4,48 @@ from collections.abc import Sequence
 from typing import Any
 
 from labctl.errors import NoReply, NotSettled
-from labctl.events.cluster_state import initial_state
-from labctl.events.lab_events import LabOpened
-from labctl.execution.sandbox import Sandbox
-from labctl.pictures.entries import Entries, Entry
+from labctl.pictures.entries import Entry
 from labctl.pictures.frames import Scene
 from labctl.site.link import SEED
+from labctl.site.recorder import Recorder, Run
 
 _UNUSED_FIELDS = ("votes", "logs", "clients")  # a story shows only the servers
 
 
 def record(
-    setup: Sequence[str], action: Sequence[str] = (), seed: int = SEED
+    setup: Sequence[str],
+    action: Sequence[str] = (),
+    seed: int = SEED,
+    recorder: Recorder | None = None,
 ) -> tuple[dict[str, Any], Scene]:
     """Run the `setup` commands, then record `action`; also return the final scene."""
-    with Sandbox(seed) as box:
-        _run(box, setup)
-        start = len(box.records())
-        _run(box, action)
-        records = box.records()
-    events = (record.event for record in records)
-    open_event = next(event for event in events if isinstance(event, LabOpened))
-    entries = Entries(initial_state(open_event.voters, open_event.observers))
-    setup_entries = [entries.add(record) for record in records[:start]]
-    scene = _drawn_fields(entries.frames.scene)
+    if recorder is None:
+        with Recorder() as own_recorder:
+            return record(setup, action, seed, own_recorder)
+    run = recorder.start(setup[0], seed)
+    _run(run, setup[1:])
+    start = len(run.entries)
+    scene = _drawn_fields(run.builder.frames.scene)
+    _run(run, action)
     recording = {
-        "voters": open_event.voters,
-        "observers": open_event.observers,
+        "voters": run.opened.voters,
+        "observers": run.opened.observers,
         "before": start,
         "scene": scene,
-        "messages": _writes_in_flight(setup_entries),
-        "entries": [_trim_for_story(entries.add(record)) for record in records[start:]],
+        "messages": _writes_in_flight(run.entries[:start]),
+        "entries": [_trim_for_story(entry) for entry in run.entries[start:]],
     }
-    return recording, entries.frames.scene
+    return recording, run.builder.frames.scene
 
 
-def _run(box: Sandbox, lines: Sequence[str]) -> None:
+def _run(run: Run, lines: Sequence[str]) -> None:
     for line in lines:
-        result = box.run(line, mute=True)
+        result = run.box.run(line, mute=True)
         # A level may leave a write unanswered, a leader in office without a majority,
         # or a server that keeps refusing its leader.
         is_expected = isinstance(result.error, NoReply | NotSettled)
         assert not result.err or is_expected, (line, result.err)
+    run.update_entries()
 
 
 def _drawn_fields(scene: Scene) -> Scene:

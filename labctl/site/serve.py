@@ -17,6 +17,7 @@ _CONTENT_TYPES = {
     "js": "text/javascript",
     "txt": "text/plain; charset=utf-8",
     "png": "image/png",
+    "dat": "application/octet-stream",
     "bin": "application/octet-stream",
 }
 

@@ -11,6 +11,7 @@ from typing import Any, NamedTuple
 from labctl.i18n.text import Text, translations
 from labctl.pictures.frames import Scene
 from labctl.site.link import SEED, Command, Link
+from labctl.site.recorder import Recorder
 from labctl.site.recording import record
 
 NO_NODE = 0
@@ -130,10 +131,10 @@ STORIES = (
 )
 
 
-def recorded(story: Story) -> dict[str, Any]:
+def recorded(story: Story, recorder: Recorder | None = None) -> dict[str, Any]:
     """Run a lesson, and return its recording in the page's playback format."""
     commands = (*story.intro, *story.action)
-    recording, last_scene = record(story.setup, commands)
+    recording, last_scene = record(story.setup, commands, recorder=recorder)
     intro = record(story.setup, story.intro)[0]["entries"] if story.intro else []
     question = story.question
     answer = int(question.answer(last_scene))

@@ -9,6 +9,7 @@ _NEXT_FRAMES_JS = (
 def settle(reader):
     """Wait until the page has noticed a scroll, and has drawn its picture."""
     reader.page.evaluate(_NEXT_FRAMES_JS)
+    reader.page.evaluate("quorumlab.recordings.idle.then(() => null)")
     reader.page.evaluate("quorumlab.session.idle.then(() => null)")
 
 

@@ -270,6 +270,8 @@ def test_reopened_tab_restores_its_lab_offline(browser, site, tmp_path):
         reader.visit(url)
         assert reader.events == events
         assert "mine" in reader.type('do "get /kept"')
+        reader.visit(f"{url}#course=election&section=how-they-vote")
+        assert reader.texts("#caption h2") == ["n1 changes its vote to n3."]
 
 
 def test_browser_storage_from_an_earlier_release_is_restored(still_reader, url):
@@ -349,7 +351,8 @@ def test_single_file_build_runs_without_a_web_server(browser, site, tmp_path):
     )
     assert file.stat().st_size < 20e6
     with open_reader(browser, tmp_path) as reader:
-        reader.visit(file.as_uri())
+        reader.visit(f"{file.as_uri()}#course=election&section=how-they-vote")
+        assert reader.texts("#caption h2") == ["n1 changes its vote to n3."]
         reader.click("#to-lab")
         assert "leader n3" in reader.type("kill leader")
 

@@ -31,6 +31,16 @@ STEP_FITS_JS = """(() => {
   const page = chapter.getBoundingClientRect();
   return page.top <= step.top && step.bottom <= page.bottom;
 })()"""
+# Where the text begins in the first two rows of an indented line of Python that wraps.
+WRAPPED_LINE_JS = """(() => {
+  const text = [...document.querySelectorAll('.language-python span')]
+    .find((line) => line.textContent.includes('zk.create(')).firstChild;
+  const range = new Range();
+  range.selectNodeContents(text);
+  range.setStart(text, text.data.indexOf('return'));
+  const [first, ...others] = range.getClientRects();
+  return [first.left, others.find(({ top }) => top > first.top).left];
+})()"""
 
 
 @pytest.fixture
@@ -52,6 +62,7 @@ def test_page_stops_until_the_prediction_is_made_and_its_step_has_played(reader)
     reader.click(".prediction button")
     assert has_focus(reader, "h3")
     assert "Your prediction: None" in shown_text(reader, ".step")
+    assert reader.texts(".step :is(.right, .wrong)") == []
     reader.page.evaluate("quorumlab.player.play = () => {}, null")  # it stays paused
     reader.click(STEP_BUTTON)
     for spoiler in (VERDICT, EXPLANATION, "t+10."):
@@ -60,7 +71,8 @@ def test_page_stops_until_the_prediction_is_made_and_its_step_has_played(reader)
     reader.page.press("Enter")  # the focus is on "Skip to the result"
     assert reader.page.evaluate("quorumlab.player.scene.leader") == 3
     assert has_focus(reader, ".evidence")
-    assert VERDICT in shown_text(reader, ".step")
+    assert shown_text(reader).count(VERDICT) == 1
+    assert reader.texts("#caption h2") == ["n2 steps down."]
     assert reader.page.evaluate(STEP_FITS_JS % 0)
 
     reader.reload()
@@ -117,6 +129,25 @@ def test_picture_follows_the_reading_and_an_experiment_leaves_it_alone(reader):
     assert "n3 leads because" in reader.output
 
 
+def test_deeper_views_and_the_terminal_open_from_a_chapter(reader):
+    open_chapter(reader, "election", "how-they-vote")
+    assert reader.texts("#caption h2") == ["n1 changes its vote to n3."]
+    open_chapter(reader, "election", "when-the-data-differs")
+    assert reader.texts("[data-key=n1] .block b") == ["master", "plan=by-A"]
+    reader.click("#depth-1")
+    reader.page.press("3")
+    assert "plan=by-A" in shown_text(reader, "#view-logs")
+    reader.page.press("2")
+    reader.page.until("document.querySelectorAll('.spacetime [data-n]').length > 0")
+    for part, key in (("#terminal summary", "l"), ("#screen", "s")):
+        reader.click(part)
+        reader.page.press(key)
+    assert reader.page.evaluate("line.value") == "ls"
+    assert reader.page.evaluate("document.documentElement.lang") == "en"
+    reader.click("#aside")
+    assert (is_shown(reader, "#picture"), is_shown(reader, "#moves")) == (True, False)
+
+
 def test_chapter_is_read_and_printed_without_python(site, tmp_path):
     shutil.copytree(site, tmp_path / "lab", ignore=shutil.ignore_patterns("*.bin"))
     with (
@@ -128,9 +159,24 @@ def test_chapter_is_read_and_printed_without_python(site, tmp_path):
         reader.page.until("document.body?.dataset.status === 'failed'")
         assert reader.page.evaluate("window.find('Compare the two tables', 0, 0, 1)")
         assert shown_text(reader, ".step").count("0x1000000047f0000") == 2
-        settle(reader)
+        assert len([url for url in reader.page.requests if url.endswith(".dat")]) == 1
+
+        open_chapter(reader, "client-faults", "the-fencing-token")
+        reader.run(STEP_BUTTON, 2)
+        assert "write of client A refused" in shown_text(reader, "#clients")
+        assert len(reader.texts("#clients [data-wire=refused] .cut")) == 1
+        load_axe(reader.page)
+        assert axe_violations(reader.page) == []
+        reader.click("#last")
+        assert reader.texts("#caption h2") == ["n3 answers client B: get /plan"]
+        first, wrapped = reader.page.evaluate(WRAPPED_LINE_JS)
+        assert wrapped > first
+
+        open_chapter(reader, "a-write")
+        assert "What you have learned" not in shown_text(reader)
         reader.page.ask("Emulation.setEmulatedMedia", media="print")
-        end = box_of(reader.page, "#chapter-finished")["bottom"]
+        assert "What you have learned" in shown_text(reader)
+        end = box_of(reader.page, "#chapter > h3:last-of-type")["bottom"]
         assert 2000 < end <= box_of(reader.page, "#panel")["bottom"]
         assert box_of(reader.page, "figure img")["width"] > 250
         settle(reader)
@@ -175,6 +221,27 @@ def test_what_releases_stored_opens_at_its_section(reader):
 
 
 @pytest.mark.full
+def test_missing_recording_is_reported_and_the_chapter_goes_on(site, tmp_path):
+    lab = tmp_path / "lab"
+    shutil.copytree(site, lab, ignore=shutil.ignore_patterns("*.dat", "*.bin"))
+    with serve_site(lab) as url, open_reader("chromium", tmp_path) as reader:
+        reader.page.set_size(*LAPTOP_SIZES[0])
+        reader.page.open(f"{url}#course=partitions")
+        reader.page.until("document.body?.dataset.status === 'failed'")
+        reader.click(".prediction button")
+        reader.click(STEP_BUTTON)
+        assert "could not be loaded" in shown_text(reader, "#notice")
+        assert EXPLANATION in shown_text(reader)
+        for path in site.glob("*.dat"):
+            shutil.copy(path, lab)
+        scroll_to(reader, ".step", 1)
+        assert (reader.leader, reader.texts("#notice")) == (3, [""])
+        errors = reader.page.console_errors
+        assert all("404" in error for error in errors), errors
+        errors.clear()
+
+
+@pytest.mark.full
 def test_phone_has_the_picture_in_the_step_that_plays(url, tmp_path):
     width, height = VIEWPORT_SIZES["phone"]
     with open_reader("chromium", tmp_path) as reader:
@@ -209,6 +276,8 @@ def test_every_step_of_the_course_fits_a_small_laptop(browser, lang, url, tmp_pa
         if lang == "zh":
             reader.click("#language")
         for chapter in chapters(lang):
+            if chapter.number is None:  # "Next chapter" has passed over it
+                open_chapter(reader, chapter.id)
             steps = choices = 0
             for block in chapter.blocks:
                 if isinstance(block, Prediction | Step):
@@ -230,6 +299,7 @@ def test_chapter_and_experiment_do_not_replay_as_an_old_link_would(reader):
     """In a link without markers, a client whose session has expired opens another."""
     open_chapter(reader, "sessions", "what-a-master-must-do")
     reader.run(STEP_BUTTON, 2)
+    reader.click("#last")
     assert "SESSION_EXPIRED" in shown_text(reader, "#stage")
     reader.click("#aside")
     assert "SESSION_EXPIRED" in shown_text(reader, "#stage")

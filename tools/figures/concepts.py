@@ -92,13 +92,13 @@ def majorities(c: Canvas) -> int:
         ("a majority elects the next leader", "一个多数派选出下一任 leader"),
         f"{CLIENT} b end",
     )
-    for sid, x in enumerate((76, 180, 298), start=1):
-        c.server((x, 98), f"n{sid}", KEY if sid == 2 else SERVER)
+    for sid, x in ((3, 76), (1, 180), (2, 298)):  # as in chapter 3's run
+        c.server((x, 98), f"n{sid}", KEY if sid == 1 else SERVER)
     c.note(
         (180, 206),
         (
-            "n2 is in both: it has the change, and\nvotes for nobody with older data",
-            "n2 同属两者：它有这次修改，\n不会投给数据更旧的服务器",
+            "n1 is in both: it has the change, and\nvotes for nobody with older data",
+            "n1 同属两者：它有这次修改，\n不会投给数据更旧的服务器",
         ),
         KEY,
     )

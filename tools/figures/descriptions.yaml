@@ -73,9 +73,9 @@ ports:
   zh: 三台服务器各有三个端口。客户端连接 2181、2182 或 2183。两个 follower 连接 leader n2 的 2889。服务器两两之间通过 3888 到 3890 交换选票。
 majorities:
   en: >-
-    n1 and n2 are a majority that has a change on disk. n2 and n3 are a majority that
-    elects the next leader. n2 is in both.
-  zh: n1 和 n2 是已把修改写入磁盘的多数派，n2 和 n3 是选出下一任 leader 的多数派。n2 同属两者。
+    n1 and n3 are a majority that has a change on disk. n1 and n2 are a majority that
+    elects the next leader. n1 is in both.
+  zh: n1 和 n3 是已把修改写入磁盘的多数派，n1 和 n2 是选出下一任 leader 的多数派。n1 同属两者。
 logs:
   en: >-
     Three pairs of logs. DIFF: the follower lacks the last two entries, and gets them.

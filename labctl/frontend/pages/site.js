@@ -26,8 +26,9 @@ setLanguage(readSetting("language") ?? (navigator.language.startsWith("zh") ? "z
 onLanguageChange(() => writeSetting("language", language()));
 if (PACE_NAMES.includes(readSetting("pace"))) stage.player.setPace(readSetting("pace"));
 stage.player.addEventListener("pace", () => writeSetting("pace", stage.player.pace));
-const started = session.queue(() => {});
 app.start([new StoriesScreen(app), courseScreen, new LevelsScreen(app), new CodeScreen(app), labScreen]);
+// Python starts in the background, but its download must not hold up a chapter's.
+const started = courseScreen.recordings.idle.then(() => session.queue(() => {}));
 
 /** A released site kept no `place`; its visitors return to their last lab. */
 async function resumeReleasedLab() {
@@ -38,7 +39,7 @@ async function resumeReleasedLab() {
   app.navigate("lab");
 }
 
-const opened = firstVisit ? resumeReleasedLab() : Promise.resolve();
+const opened = firstVisit ? resumeReleasedLab() : courseScreen.recordings.idle;
 
 async function prepare() {
   await started;
@@ -47,7 +48,7 @@ async function prepare() {
 }
 
 expose({
-  app, stage, player: stage.player, session, opened, prepared: prepare().catch(console.info),
+  app, stage, player: stage.player, session, recordings: courseScreen.recordings, opened, prepared: prepare().catch(console.info),
   get lab() {
     return courseScreen.lab.isOnStage ? courseScreen.lab : labScreen.lab;
   },

@@ -82,7 +82,7 @@ export class ChapterPage {
     this.stop = this.progress.stopIn(this.chapter);
     const shown = this.#shownViews;
     for (const view of this.views) {
-      view.element.hidden = !shown.includes(view);
+      view.element.classList.toggle("withheld", !shown.includes(view));
       view.draw?.();
     }
     this.#stopNotice.hidden = !this.stop;
@@ -101,7 +101,7 @@ export class ChapterPage {
    */
   openAt(section, term) {
     const { blocks } = this.chapter;
-    const word = [...this.element.querySelectorAll("em")].find(({ textContent }) => textContent === term);
+    const word = [...this.element.querySelectorAll("em, strong")].find(({ textContent }) => textContent === term);
     const index = Math.max(0, this.views.findIndex(({ block, element }) => (word ? element.contains(word) : block.section === section)));
     word?.classList.add("looked-up");
     this.progress.skip(blocks.slice(0, index));

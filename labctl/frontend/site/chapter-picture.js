@@ -1,40 +1,48 @@
 // The large pane beside a chapter: the stage with one of the chapter's labs, or a figure.
-/** @import {FigurePicture, LabPicture, Picture} from "./chapter-types.js" */
-/** @import {Workbench} from "./workbench.js" */
+/** @import {ChapterRecording, FigurePicture, LabPicture, Picture} from "./chapter-types.js" */
+/** @import {CourseScreen} from "./course-screen.js" */
+/** @import {LogRow} from "../stage/tables.js" */
 import { el } from "../core/dom.js";
 import { t } from "../core/i18n.js";
 import { Timeline } from "../core/timeline.js";
-import { ChapterRuns } from "./chapter-runs.js";
 import { commandsOf } from "./workbench.js";
 
 /** @param {FigurePicture} picture */
 export const figureImage = ({ url, alt, width, height }) => el("img", { src: url, alt, width, height });
 
+/**
+ * The position at which a picture rests.
+ * @param {LabPicture} picture
+ * @param {ChapterRecording} recording
+ */
+function restingPosition({ link, started, step }, { labs, moments }) {
+  if (!started) return 0;
+  return step ? moments[step] : labs[link].end;
+}
+
 export class ChapterPicture {
   #figure = el("div", { id: "figure" });
   /** @type {Picture | null} */
   #wanted = null;
-  /** The link of the lab on the stage. */
-  #link = "";
+  /** @type {LogRow[]} Of the lab on the stage. */
+  #logRows = [];
 
-  /** @param {Workbench} bench */
-  constructor(bench) {
-    this.bench = bench;
-    this.stage = bench.stage;
-    this.runs = new ChapterRuns(bench.lab.app.session);
+  /** @param {CourseScreen} screen */
+  constructor(screen) {
+    this.screen = screen;
+    this.stage = screen.app.stage;
   }
 
-  /** Take over the stage, without moves. */
+  /** Take over the stage, without moves. It is empty until the chapter's recording has arrived. */
   enter() {
+    this.stage.setSubject("servers");
     this.stage.configure({
       transport: true,
       details: true,
-      live: true,
-      fetchView: (name) => this.#fetchView(name),
+      fetchView: async (name) => (name === "rows" ? this.#logRows : this.screen.showDiagram()),
       idleCaption: () => t("course.follows"),
     });
-    this.stage.setSubject("servers");
-    this.stage.load(this.bench.openings[0].recording);
+    this.stage.load({ voters: [], observers: [] });
   }
 
   leave() {
@@ -42,44 +50,35 @@ export class ChapterPicture {
   }
 
   /**
+   * @param {string} chapter
    * @param {Picture} picture
-   * @param {Picture} [next] It is prepared meanwhile.
    */
-  async show(picture, next) {
+  async show(chapter, picture) {
     if (picture === this.#wanted) return;
     this.#want(picture);
-    const isWanted = () => this.#wanted === picture;
-    if (picture.kind === "lab") {
-      const timeline = await this.#timeline(picture, isWanted);
-      if (timeline && isWanted()) this.#load(picture, timeline);
-    }
-    if (next?.kind === "lab") this.runs.recording(next.link, isWanted);
+    if (picture.kind !== "lab") return;
+    const recording = await this.#recordingFor(chapter, picture);
+    if (recording) this.#rest(picture, recording);
   }
 
   /**
-   * Play what happens between two pictures. Resolves at the end, or when the reader has moved on.
-   * @param {LabPicture} before
-   * @param {LabPicture} after
-   * @param {() => boolean} isSkipped Asked when both are ready.
+   * Play a step up to its key moment. Resolves there, or when the reader has moved on.
+   * @param {string} chapter
+   * @param {LabPicture[]} pictures The step's start and its key moment.
+   * @param {() => boolean} isSkipped Asked when the recording has arrived.
    */
-  async play(before, after, isSkipped) {
+  async play(chapter, [start, moment], isSkipped) {
     const { player } = this.stage;
-    this.#want(after);
-    const isWanted = () => this.#wanted === after;
-    const [start, timeline] = await Promise.all([before, after].map((picture) => this.#timeline(picture, isWanted)));
-    if (!start || !timeline || !isWanted()) return;
-    this.#load(after, timeline, isSkipped() ? timeline.last : start.last);
-    if (!player.atEnd) player.play();
-    await player.reachedEnd();
-  }
-
-  /** @param {string} name */
-  async #fetchView(name) {
-    const { element } = this.stage;
-    element.setAttribute("aria-busy", "true");
-    const view = await this.runs.view(this.#link, name);
-    element.removeAttribute("aria-busy");
-    return view;
+    this.#want(moment);
+    const recording = await this.#recordingFor(chapter, moment);
+    if (!recording) return;
+    this.#load(moment, recording, restingPosition(start, recording), restingPosition(moment, recording));
+    const { timeline } = player;
+    if (!isSkipped()) {
+      player.play();
+      await player.reachedEnd();
+    }
+    if (this.#wanted === moment && player.timeline === timeline) this.#rest(moment, recording);
   }
 
   /** @param {Picture | null} picture */
@@ -98,25 +97,39 @@ export class ChapterPicture {
   }
 
   /**
+   * Null if the download has failed, or if the reader has moved on meanwhile.
+   * @param {string} chapter
    * @param {LabPicture} picture
-   * @param {() => boolean} isWanted
    */
-  async #timeline({ link, started }, isWanted) {
-    if (!this.runs.has(link)) this.bench.drawLoading(t("course.loading"));
-    const recording = await this.runs.recording(link, isWanted);
-    return recording && new Timeline(started ? recording : { ...recording, entries: [] });
+  async #recordingFor(chapter, picture) {
+    const recording = await this.screen.recordings.load(chapter);
+    if (this.#wanted !== picture) return null;
+    this.stage.notify(recording ? "" : t("course.unavailable"));
+    return recording;
+  }
+
+  /**
+   * Show a picture at rest. The controls reach the remainder of its step.
+   * @param {LabPicture} picture
+   * @param {ChapterRecording} recording
+   */
+  #rest(picture, recording) {
+    const end = picture.started ? recording.labs[picture.link].end : 0;
+    this.#load(picture, recording, restingPosition(picture, recording), end);
   }
 
   /**
    * @param {LabPicture} picture
-   * @param {Timeline} timeline
+   * @param {ChapterRecording} recording
+   * @param {number} position
+   * @param {number} end Of the timeline.
    */
-  #load({ link, subject }, timeline, position = timeline.last) {
-    const hasOnlyStarted = commandsOf(link).length === 1 && position === timeline.last;
+  #load({ link, subject, step }, { labs, runs }, position, end) {
+    const { run, voters, observers, rows } = labs[link];
+    const hasOnlyStarted = !step && commandsOf(link).length === 1;
     this.stage.player.start = hasOnlyStarted ? position : -1; // the text is not about the last server's arrival
     this.stage.suggestSubject(subject, "course");
-    this.#link = link;
-    this.stage.overlay.replaceChildren();
-    this.stage.player.load(timeline, position);
+    this.#logRows = rows;
+    this.stage.player.load(new Timeline({ voters, observers, entries: runs[run].slice(0, end) }), position);
   }
 }

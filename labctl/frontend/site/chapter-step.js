@@ -2,7 +2,7 @@
 /** @import {ChapterPage} from "./chapter-page.js" */
 /** @import {Command, Step} from "./chapter-types.js" */
 import { button, el, singleClick } from "../core/dom.js";
-import { t } from "../core/i18n.js";
+import { language, t } from "../core/i18n.js";
 import { printout, spanElement } from "./terminal.js";
 
 /**
@@ -60,33 +60,27 @@ export class StepView {
     const isIdle = !this.hasEvents && page.stop !== block; // it has nothing to play or to uncover
     const wasPlayed = isIdle || page.progress.played.has(block.key);
     const answer = page.answerTo(block.prediction);
-    if (answer && page.stop === block) {
-      this.#prediction.textContent = t("course.predicted", { answer });
-    } else if (answer) {
-      const { result, text } = page.verdictOn(block.prediction);
-      this.#prediction.className = result;
-      this.#prediction.textContent = text;
-    }
+    this.#prediction.textContent = answer ? t("course.predicted", { answer }) : "";
     this.#tick.textContent = wasPlayed ? "✓" : "▶";
     this.button.classList.toggle("played", wasPlayed);
     this.button.disabled = isIdle;
-    this.evidence.hidden = page.stop === block;
-    this.skip.hidden = !(this.isPlaying && this.evidence.hidden);
+    this.evidence.classList.toggle("withheld", page.stop === block);
+    this.skip.hidden = !(this.isPlaying && page.stop === block);
   }
 
   /** A command without a lab may run for minutes, and the terminal can stop it. */
   #wholeOutput() {
-    const { block, page: { screen } } = this;
+    const { block, page: { chapter, screen } } = this;
     if (!block.link) {
       const lines = block.commands.map(({ line }) => `labctl ${line}`);
       return button({ class: "plain skip" }, () => screen.stepAside(lines), t("course.run-aside"));
     }
-    const waiting = el("p", { class: "note" }, t("course.loading"));
-    const fold = el("details", {}, el("summary", {}, t("course.whole-output")), waiting);
+    const output = el("div");
+    const fold = el("details", {}, el("summary", {}, t("course.whole-output")), output);
     fold.addEventListener("toggle", async () => {
-      const spans = await screen.picture.runs.output(block, screen.lab.terminal.columnsIn(fold));
-      waiting.replaceWith(printout(spans));
-    }, { once: true });
+      const recording = await screen.recordings.load(chapter.id);
+      output.replaceChildren(recording ? printout(recording.outputs[block.key][language()]) : t("course.unavailable"));
+    });
     return fold;
   }
 }

@@ -1,8 +1,10 @@
-// A chapter, as labctl/site/chapter_blocks.py defines and explains it.
-/** @import {Subject} from "../core/types.js" */
+// A chapter, as labctl/site/chapter_blocks.py and chapter_recording.py define and explain it.
+/** @import {Entry, Subject} from "../core/types.js" */
+/** @import {LogRow} from "../stage/tables.js" */
+/** @import {Span} from "./session.js" */
 
 /**
- * @typedef {{kind: "lab", link: string, subject: Subject, started: boolean}} LabPicture
+ * @typedef {{kind: "lab", link: string, subject: Subject, started: boolean, step: string}} LabPicture
  * @typedef {{kind: "figure", url: string, alt: string, width: number, height: number}} FigurePicture
  * @typedef {LabPicture | FigurePicture} Picture
  * @typedef {{line: string, shown: string[]}} Command
@@ -15,7 +17,10 @@
  * @typedef {Placed & {kind: "step", key: string, label: string, setup: Command[], commands: Command[],
  *   prediction: string, link: string, result: number | null, question: string}} Step
  * @typedef {Heading | Prose | Figure | Prediction | Outcome | Step} Block
- * @typedef {{id: string, title: string, blocks: Block[], pictures: Picture[], terms: Record<string, string>}} Chapter
+ * @typedef {{id: string, title: string, number: number | null, blocks: Block[], pictures: Picture[], terms: Record<string, string>}} Chapter
+ * @typedef {{run: number, end: number, voters: number[], observers: number[], rows: LogRow[]}} RecordedLab
+ * @typedef {{runs: Entry[][], labs: Record<string, RecordedLab>, moments: Record<string, number>,
+ *   outputs: Record<string, Record<string, Span[]>>}} ChapterRecording
  * @typedef {{chapter: string, section: string}} Place
  */
 

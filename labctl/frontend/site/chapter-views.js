@@ -68,10 +68,10 @@ function predictionView(block, page) {
 function outcomeView(block, page) {
   const { question } = page.predictions[block.prediction];
   const verdict = el("b");
-  const element = el("p", {}, el("small", {}, question), " ", verdict);
+  const element = el("p", { class: "outcome" }, el("small", {}, question), " ", verdict);
   const draw = () => {
     const { result, text } = page.verdictOn(block.prediction);
-    element.className = `outcome ${result}`;
+    for (const name of ["right", "wrong"]) element.classList.toggle(name, name === result);
     verdict.textContent = text;
   };
   return { block, draw, element };

@@ -11,9 +11,9 @@ import { addressOf } from "./chapter-views.js";
  * @param {Chapter[]} chapters
  */
 function openIndex(chapters) {
-  const links = chapters.flatMap(({ id, terms }, index) => Object.entries(terms).map(([term, section]) => {
+  const links = chapters.flatMap(({ id, number, terms }) => Object.entries(terms).map(([term, section]) => {
     const href = `#${addressOf({ chapter: id, section })}&term=${encodeURIComponent(term)}`;
-    return el("a", { href, onclick: closeDialog }, `${term} (${index + 1})`);
+    return el("a", { href, onclick: closeDialog }, number ? `${term} (${number})` : term);
   }));
   links.sort((a, b) => a.text.localeCompare(b.text, language()));
   openDialog(t("course.index"), el("div", { id: "terms" }, ...links));

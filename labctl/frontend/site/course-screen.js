@@ -8,6 +8,7 @@ import { byId, el } from "../core/dom.js";
 import { language, onLanguageChange } from "../core/i18n.js";
 import { ChapterPage, phone } from "./chapter-page.js";
 import { ChapterPicture } from "./chapter-picture.js";
+import { ChapterRecordings } from "./chapter-recordings.js";
 import { addressOf } from "./chapter-views.js";
 import { CourseBar } from "./course-bar.js";
 import { CourseProgress } from "./course-progress.js";
@@ -53,7 +54,8 @@ export class CourseScreen {
       return isExercise;
     };
     this.bench = new Workbench(this.lab, { course: this.#pane }, (name) => this.#onTab(name));
-    this.picture = new ChapterPicture(this.bench);
+    this.recordings = new ChapterRecordings(app.data);
+    this.picture = new ChapterPicture(this);
     this.panel = this.bench.panel;
     this.panel.toggleAttribute("data-first", true);
     this.drawer = this.lab.terminal.element;
@@ -115,8 +117,7 @@ export class CourseScreen {
     }
     this.#bar.draw(page);
     if (this.isAside || phone.matches || page.picture === null) return;
-    const { pictures } = page.chapter;
-    this.picture.show(pictures[page.picture], pictures.slice(page.picture + 1).find(({ kind }) => kind === "lab"));
+    this.picture.show(page.chapter.id, page.chapter.pictures[page.picture]);
   }
 
   /** @param {StepView} step One that has events. */
@@ -128,7 +129,7 @@ export class CourseScreen {
       this.#placeStage(slot);
       this.app.setLayout("split");
     }
-    return this.picture.play(labs[Number(block.picture)], labs[Number(block.result)], () => !step.isPlaying);
+    return this.picture.play(page.chapter.id, [labs[Number(block.picture)], labs[Number(block.result)]], () => !step.isPlaying);
   }
 
   /**
@@ -156,6 +157,12 @@ export class CourseScreen {
     if (lines.length) lab.terminal.unfold();
   }
 
+  /** Python lays out the Messages view, so it opens in an experiment. */
+  showDiagram() {
+    this.stepAside();
+    this.app.stage.openView("diagram");
+  }
+
   returnToChapter() {
     this.#takeStage();
     this.page?.resume();
@@ -169,8 +176,10 @@ export class CourseScreen {
   #show(place, term = null) {
     const { chapters } = this;
     const index = Math.max(0, chapters.findIndex(({ id }) => id === place.chapter));
+    const next = chapters.slice(index + 1).find(({ number }) => number !== null);
+    this.recordings.load(chapters[index].id); // while the text is laid out
     this.page?.element.remove();
-    this.page = new ChapterPage(chapters[index], chapters[index + 1], this);
+    this.page = new ChapterPage(chapters[index], next, this);
     this.#pane.append(this.page.element);
     this.#address = "";
     if (!this.isAside) this.#takeStage();

@@ -3,12 +3,13 @@
 
 const prefix = `quorumlab ${registration.scope} `; // one host may carry several sites
 const bundle = "BUNDLE";
+const dataFiles = [bundle].concat(["RECORDINGS"]);
 const opened = () => caches.open(prefix + bundle);
 
 addEventListener("install", (event) => event.waitUntil((async () => {
   const cache = await opened();
   await cache.add(new Request("index.html", { cache: "no-cache" }));
-  if (!(await cache.match(bundle))) await cache.add(bundle);
+  for (const name of dataFiles) if (!(await cache.match(name))) await cache.add(name);
   await skipWaiting();
 })()));
 
@@ -20,6 +21,6 @@ addEventListener("activate", (event) => event.waitUntil((async () => {
 addEventListener("fetch", (event) => {
   const name = event.request.url.slice(registration.scope.length).replace(/[?#].*/, "") || "index.html";
   const cached = async () => (await opened()).match(name);
-  if (name === bundle) event.respondWith(cached().then((answer) => answer ?? fetch(event.request)));
+  if (dataFiles.includes(name)) event.respondWith(cached().then((answer) => answer ?? fetch(event.request)));
   if (name === "index.html") event.respondWith(fetch(event.request).catch(cached));
 });

@@ -1,5 +1,6 @@
 """The course's chapters, as a student with only a browser reads them."""
 
+import gzip
 import json
 import re
 from ast import literal_eval
@@ -13,18 +14,21 @@ import pytest
 from labctl.assignments.check import TRACKS
 from labctl.classroom.exercises import folders
 from labctl.classroom.exercises.names import public_name
+from labctl.errors import LabError
 from labctl.pictures.page import read
 from labctl.site import chapter_markdown
 from labctl.site.chapter_blocks import Command
+from labctl.site.chapter_recording import record_chapter
 from labctl.site.chapter_transcripts import commands_in
 from labctl.site.chapters import chapter, chapters
+from labctl.site.recorder import Recorder
 from labctl.site.tab import Tab
 
 every_language = pytest.mark.parametrize("lang", ["en", "zh"])
 # Browsers store these. A chapter may get another number, but not another name.
 CHAPTER_IDS = """
-why-zookeeper three-config-files election a-write recovery partitions sessions
-watches-and-locks guarantees client-faults observers membership simulation
+why-zookeeper three-config-files election a-write recovery partitions why-correct
+sessions watches-and-locks guarantees client-faults observers membership simulation
 write-the-rules write-recipes write-the-election
 """.split()
 TERMINAL_TALK = re.compile(
@@ -67,7 +71,9 @@ def test_pages_refer_only_to_what_the_site_can_open(lang, monkeypatch):
         chapter_markdown, "_rewrite_link", lambda link, _: links.append(link[1])
     )
     chapters(lang)
-    assert [link for link in links if not re.match(r"\d\d-|https://", link)] == []
+    assert [
+        link for link in links if not re.match(r"\d\d-|why-correct|https://", link)
+    ] == []
     assert "#course=recovery&amp;section=the-three-phases" in html
     exercises = set(map(public_name, folders.ids()))
     assert (
@@ -85,7 +91,9 @@ def test_pages_refer_only_to_what_the_site_can_open(lang, monkeypatch):
 @every_language
 def test_chapters_keep_the_ids_under_which_browsers_have_stored_them(lang):
     assert [item.id for item in course(lang)] == CHAPTER_IDS
-    numbers = [int(item.title.partition(".")[0]) for item in course(lang)]
+    numbered = [item for item in course(lang) if item.id != "why-correct"]
+    numbers = [int(item.title.partition(".")[0]) for item in numbered]
+    assert numbers == [item.number for item in numbered]
     assert numbers == list(range(1, len(numbers) + 1))
 
 
@@ -136,35 +144,65 @@ def test_both_languages_have_the_same_sections_answers_and_steps():
     assert outline("en") == outline("zh")
 
 
+@every_language
+def test_index_has_the_protocols_words(lang):
+    terms = {term for item in course(lang) for term in item.terms}
+    assert {"sync", "DIFF", "TRUNC", "SNAP", "LOOKING", "COMMIT"} <= terms
+
+
+@pytest.fixture(scope="module")
+def recorder():
+    with Recorder() as shared:
+        yield shared
+
+
+def unwrapped(text):
+    """Remove white space, and the sign that begins each line of a comment."""
+    return re.sub(r"[\s#]", "", text)
+
+
+def check_output(step, spans):
+    """Assert that the output has the book's lines, wherever it wraps them."""
+    printed = unwrapped("".join(text for text, _ in spans))
+    for command in step.setup + step.commands:
+        for line in command.shown:
+            assert unwrapped(line) in printed, command.line
+
+
+def narration(entries):
+    return [entry.get("line") for entry in entries]
+
+
 # Long simulations need no lab, and the test of their transcript runs them.
 @pytest.mark.slow
 @pytest.mark.parametrize("name", CHAPTER_IDS[: CHAPTER_IDS.index("simulation")])
-def test_pictures_show_the_run_that_prints_the_books_lines(name, tmp_path):
+def test_pictures_show_the_run_that_prints_the_books_lines(name, recorder, tmp_path):
     item = course("en")[CHAPTER_IDS.index(name)]
+    recording = json.loads(gzip.decompress(record_chapter(item, recorder).packed()))
     with closing(Tab(tmp_path)) as tab:
 
         def ask(target, **body):
             return json.loads(tab.ask(target, json.dumps(body)))
 
-        def history():
-            """Leave out the files: with `--dynamic`, they hold a random password."""
-            return [entry._replace(files={}) for entry in tab.box.commands]
-
-        def run(commands):
-            for command in commands:
-                result = ask("do", line=command.line, columns=200, forCard=True)
-                printed = "".join(text for text, _ in result["spans"]).split()
-                for line in command.shown:
-                    words = " ".join(line.split()).removeprefix("# ")
-                    assert words in " ".join(printed), command.line
-
         for block in item.blocks:
             if block.kind == "step" and block.link:
-                assert ask("follow", link=block.link, asTyped=True)["code"] == 0
-                run(block.setup + block.commands)
-                typed = history()
-                ask("follow", link=item.pictures[block.result].link, asTyped=True)
-                assert history() == typed
+                check_output(block, recording["outputs"][block.key]["en"])
+                # An experiment starts from the link, and must find the recorded lab.
+                link = item.pictures[block.result].link
+                assert ask("follow", link=link, asTyped=True)["code"] == 0
+                lab, servers = recording["labs"][link], ask("events")
+                assert lab["voters"] == servers["voters"]
+                assert lab["observers"] == servers["observers"]
+                assert lab["rows"] == ask("rows")
+                window = ask("window")
+                entries = recording["runs"][lab["run"]][window["before"] : lab["end"]]
+                has_crash = '"status": "crashed"' in json.dumps(entries)
+                assert has_crash == bool(block.crashed_client)
+                # A link knows of no crash, and draws added servers from the start.
+                if has_crash or "do=add" in link:
+                    assert narration(entries) == narration(window["entries"])
+                else:
+                    assert entries == window["entries"]
             elif block.kind == "prose":
                 for line in re.findall(r'"command" value="(.*?)"', block.html):
                     assert ask("do", line=unescape(line))["code"] == 0
@@ -212,6 +250,35 @@ def test_transcript_becomes_a_step_between_two_pictures(tmp_path):
         'value="labctl why">labctl why</button>, <code>labctl ex predict N</code>, '
         '<a href="#course=election">a</a>, b</p>'
     )
+
+
+def record_sample(moment, recorder, folder):
+    path = folder / "09-new.md"
+    path.write_text(SAMPLE.replace("Crash it", f"Crash it{moment}"), encoding="utf-8")
+    return record_chapter(chapter(path), recorder)
+
+
+def test_step_rests_at_its_caption_or_just_before_the_next(recorder, tmp_path):
+    for field, offset, caption in (
+        ("at", -1, "n3 is elected"),
+        ("after", 0, "n3 begins"),
+    ):
+        recording = record_sample(f" | {field}: n3 is elected", recorder, tmp_path)
+        entry = recording.runs[0][recording.moments["new try-it 1"] + offset]
+        assert entry["caption"]["what"][0].startswith(caption)
+    assert len(recording.labs["seed=1&do=up+--nodes+5"]["voters"]) == 5
+    assert "过半" in str(recording.outputs["new try-it 1"]["zh"])
+
+
+@pytest.mark.parametrize(
+    "moment",
+    ["", " | at: n1 is elected", " | at: n2 is elected"],
+    ids=["unnamed", "never", "only in the set-up"],
+)
+def test_build_fails_if_a_step_lacks_its_key_moment(moment, recorder, tmp_path):
+    with pytest.raises(LabError) as raised:
+        record_sample(moment, recorder, tmp_path)
+    assert raised.value.message.params["step"] == "new try-it 1"
 
 
 def test_table_loses_the_padding_of_its_omitted_rows():

@@ -95,6 +95,7 @@ class Reader:
         self._await_start()
 
     def _await_idle(self) -> None:
+        self.page.evaluate("quorumlab.recordings.idle.then(() => null)")
         self.page.evaluate("quorumlab.session.idle.then(() => null)")  # no polling
         self.page.until(IS_IDLE_JS)
 

@@ -1,0 +1,74 @@
+"""Runs the labs that the site ships as recordings: stories, levels and chapters."""
+
+from copy import copy
+from typing import Self
+
+from labctl.console.spans import Span, SpanStream
+from labctl.events.cluster_state import initial_state
+from labctl.events.lab_events import LabOpened
+from labctl.execution.sandbox import Sandbox, environment
+from labctl.i18n.text import ENGLISH
+from labctl.pictures.entries import Entries, Entry
+from labctl.site import terminal
+
+_COLUMNS = 62  # of a step's output beside the picture, on a small laptop
+_TAB_HOME = "/lab/home"
+
+
+class Run:
+    """A simulated lab, and the timeline of its events so far."""
+
+    def __init__(self, up_line: str, seed: int, lang: str) -> None:
+        self.lang = lang
+        self.box = Sandbox(seed)
+        self.box.hidden_keys = terminal.hidden_keys(on_card=True)
+        self.up_output = self.execute(up_line)
+        self.box.checkpoint(self.box.folder)
+        records = self.box.records()
+        assert records, self.up_output
+        self.opened = next(r.event for r in records if isinstance(r.event, LabOpened))
+        self.builder = Entries(initial_state(self.opened.voters, self.opened.observers))
+        self.entries: list[Entry] = []
+        if lang == ENGLISH:  # its entries are bilingual; other runs only print
+            self.update_entries()
+
+    def execute(self, line: str) -> list[Span]:
+        """Run a command, and return what a tab would print."""
+        display = SpanStream()
+        display.write(f"$ labctl {line}\n", "bold blue")
+        with environment(LABCTL_LANG=self.lang, COLUMNS=str(_COLUMNS), TERM="xterm"):
+            self.box.run(line, out=display)
+        return [
+            Span(text.replace(str(self.box.home), _TAB_HOME), style)
+            for text, style in display.spans()
+        ]
+
+    def update_entries(self) -> None:
+        """Add the events of the latest commands to the timeline."""
+        self.entries += map(self.builder.add, self.box.records()[len(self.entries) :])
+
+
+class Recorder:
+    """Starts runs. `up` is about half of a run's work, so equal ones are run once."""
+
+    def __init__(self) -> None:
+        self._started: dict[tuple[str, int, str], Run] = {}
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        for run in self._started.values():
+            run.box.close()
+
+    def start(self, up_line: str, seed: int, lang: str = ENGLISH) -> Run:
+        """Return a run just after its `up`. It takes over the last such run's lab."""
+        key = (up_line, seed, lang)
+        if key in self._started:
+            self._started[key].box.keep_commands(1)
+        else:
+            self._started[key] = Run(up_line, seed, lang)
+        run = copy(self._started[key])
+        run.builder = run.builder.fork()
+        run.entries = list(run.entries)
+        return run
