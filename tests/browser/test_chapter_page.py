@@ -34,10 +34,10 @@ STEP_FITS_JS = """(() => {
 # Where the text begins in the first two rows of an indented line of Python that wraps.
 WRAPPED_LINE_JS = """(() => {
   const text = [...document.querySelectorAll('.language-python span')]
-    .find((line) => line.textContent.includes('zk.create(')).firstChild;
+    .find((line) => line.textContent.includes('re.match(')).firstChild;
   const range = new Range();
   range.selectNodeContents(text);
-  range.setStart(text, text.data.indexOf('return'));
+  range.setStart(text, text.data.indexOf('stored'));
   const [first, ...others] = range.getClientRects();
   return [first.left, others.find(({ top }) => top > first.top).left];
 })()"""
@@ -96,7 +96,7 @@ def test_page_stops_until_the_prediction_is_made_and_its_step_has_played(reader)
     ticked = [title for title in reader.texts("#chapters option") if "✓" in title]
     assert ticked == ["6. Partitions ✓"]
     reader.click("#index")
-    reader.click("#terms a", reader.texts("#terms a").index("herd effect (8)"))
+    reader.click("#terms a", reader.texts("#terms a").index("herd effect (ch. 8)"))
     reader.page.until("Boolean(document.querySelector('.looked-up'))")
     assert 0 < box_of(reader.page, ".looked-up")["top"] < 300
     assert address(reader).endswith("locks&section=a-queue-instead-of-a-crowd")
@@ -123,6 +123,8 @@ def test_picture_follows_the_reading_and_an_experiment_leaves_it_alone(reader):
         assert (address(reader), reader.events) == (place, events)
     scroll_to(reader, "#chapter h2")
     assert reader.leader == 2
+    scroll_to(reader, ".evidence")
+    assert reader.leader == 3
 
     open_chapter(reader, "election", "bring-n2-back")
     reader.click("[name=command]")
@@ -133,7 +135,10 @@ def test_deeper_views_and_the_terminal_open_from_a_chapter(reader):
     open_chapter(reader, "election", "how-they-vote")
     assert reader.texts("#caption h2") == ["n1 changes its vote to n3."]
     open_chapter(reader, "election", "when-the-data-differs")
-    assert reader.texts("[data-key=n1] .block b") == ["master", "plan=by-A"]
+    assert reader.texts("[data-key=n1] .block b") == ["master=A", "plan=by-A"]
+    reader.page.set_size(1200, 650)
+    settle(reader)
+    assert len(reader.texts("[data-key=n1] .block")) == 2
     reader.click("#depth-1")
     reader.page.press("3")
     assert "plan=by-A" in shown_text(reader, "#view-logs")
@@ -167,7 +172,9 @@ def test_chapter_is_read_and_printed_without_python(site, tmp_path):
         assert len(reader.texts("#clients [data-wire=refused] .cut")) == 1
         load_axe(reader.page)
         assert axe_violations(reader.page) == []
+        assert is_shown(reader, "#key-moment")
         reader.click("#last")
+        assert not is_shown(reader, "#key-moment")
         assert reader.texts("#caption h2") == ["n3 answers client B: get /plan"]
         first, wrapped = reader.page.evaluate(WRAPPED_LINE_JS)
         assert wrapped > first

@@ -8,6 +8,7 @@ import { STORY, isTrying, serverIn } from "../core/timeline.js";
 const EPOCH_COLOURS = 5;
 const MARKS_MAX = 5;
 const GAPS_MAX = 2; // outlines of missing blocks
+const FOLD_MARK_EM = 0.7;
 const BLOCK_LABEL_MAX = 3; // the layout has room for labels of this length
 export const TEXT_PX_MIN = 12; // --smallest in picture.css
 const STATE_AND_ZXID_EM = 13.4; // the width of "FOLLOWING 0x100000001"
@@ -62,7 +63,8 @@ function countFitting(blocks, card, { em, blocks: most }) {
     room -= Math.max(2.6 * em, label.length * characterWidth + 0.7 * em);
     if (room >= 0) count++;
   }
-  return Math.max(1, count);
+  const fitsUnfolded = labels.length === blocks.length && room + FOLD_MARK_EM * em >= 0;
+  return Math.max(1, fitsUnfolded ? labels.length : count);
 }
 
 /**

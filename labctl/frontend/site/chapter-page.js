@@ -137,8 +137,7 @@ export class ChapterPage {
     if (!this.element.offsetParent) return;
     this.#noteFinish();
     if (this.#chosenTop === null || Math.abs(this.#topOf(this.current) - this.#chosenTop) > SCROLL_SLACK_PX) {
-      const { top, height } = this.#window;
-      const line = top + Math.min(height * READING_LINE, this.#scroller.scrollTop); // it begins at the title
+      const line = this.#readingLine;
       this.#chosenTop = null;
       this.current = this.#shownViews.findLast(({ block }) => this.#topOf(block) <= line)?.block ?? this.chapter.blocks[0];
     }
@@ -221,14 +220,16 @@ export class ChapterPage {
   }
 
   /**
-   * Once a step has been played, it shows its result. So does the text that leads up to a section's first step.
+   * Once a step has been played or its output is being read, it shows its result.
+   * So does the text that leads up to a section's first step.
    * @param {Block} block
    */
   #pictureOf(block) {
     const steps = this.views.filter((view) => view instanceof StepView).filter((view) => view.block.section === block.section);
     const step = steps.find((view) => view.block === block) ?? steps[0];
     if (!step?.hasEvents || step.block.picture !== block.picture) return block.picture;
-    return step.isPlaying || this.progress.played.has(step.block.key) ? step.block.result : block.picture;
+    const isOutputRead = step.block === block && block !== this.stop && step.evidence.getBoundingClientRect().top <= this.#readingLine;
+    return isOutputRead || step.isPlaying || this.progress.played.has(step.block.key) ? step.block.result : block.picture;
   }
 
   /** @param {Block} block */
@@ -239,6 +240,11 @@ export class ChapterPage {
   /** @param {Block} block */
   #topOf(block) {
     return this.#viewOf(block).element.getBoundingClientRect().top;
+  }
+
+  get #readingLine() {
+    const { top, height } = this.#window;
+    return top + Math.min(height * READING_LINE, this.#scroller.scrollTop); // it begins at the title
   }
 
   get #shownViews() {

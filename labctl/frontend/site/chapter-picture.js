@@ -4,7 +4,7 @@
 /** @import {LogRow} from "../stage/tables.js" */
 import { el } from "../core/dom.js";
 import { t } from "../core/i18n.js";
-import { Timeline } from "../core/timeline.js";
+import { STORY, Timeline } from "../core/timeline.js";
 import { commandsOf } from "./workbench.js";
 
 /** @param {FigurePicture} picture */
@@ -26,11 +26,16 @@ export class ChapterPicture {
   #wanted = null;
   /** @type {LogRow[]} Of the lab on the stage. */
   #logRows = [];
+  #pauseNote = el("span", { id: "key-moment", hidden: true });
+  /** @type {number | null} The position of the key moment, if its step goes on after it. */
+  #pausedAt = null;
 
   /** @param {CourseScreen} screen */
   constructor(screen) {
     this.screen = screen;
     this.stage = screen.app.stage;
+    this.stage.transport.element.append(this.#pauseNote);
+    this.stage.player.addEventListener("change", () => this.#drawPauseNote());
   }
 
   /** Take over the stage, without moves. It is empty until the chapter's recording has arrived. */
@@ -86,6 +91,8 @@ export class ChapterPicture {
     const { stage } = this;
     if (stage.player.playing) stage.player.end();
     this.#wanted = picture;
+    this.#pausedAt = null;
+    this.#drawPauseNote();
     stage.overlay.replaceChildren();
     stage.element.hidden = picture?.kind === "figure";
     if (picture?.kind === "figure") {
@@ -116,6 +123,16 @@ export class ChapterPicture {
   #rest(picture, recording) {
     const end = picture.started ? recording.labs[picture.link].end : 0;
     this.#load(picture, recording, restingPosition(picture, recording), end);
+    const { timeline, position } = this.stage.player;
+    this.#pausedAt = timeline.stops(STORY, position).length ? position : null;
+    this.#drawPauseNote();
+  }
+
+  #drawPauseNote() {
+    const { position, playing } = this.stage.player;
+    if (playing || position !== this.#pausedAt) this.#pausedAt = null; // the reader has taken over
+    this.#pauseNote.hidden = this.#pausedAt === null;
+    this.#pauseNote.textContent = t("course.paused");
   }
 
   /**

@@ -61,6 +61,7 @@ export class StepView {
     const wasPlayed = isIdle || page.progress.played.has(block.key);
     const answer = page.answerTo(block.prediction);
     this.#prediction.textContent = answer ? t("course.predicted", { answer }) : "";
+    this.#tick.hidden = isIdle;
     this.#tick.textContent = wasPlayed ? "✓" : "▶";
     this.button.classList.toggle("played", wasPlayed);
     this.button.disabled = isIdle;

@@ -11,10 +11,16 @@ import { addressOf } from "./chapter-views.js";
  * @param {Chapter[]} chapters
  */
 function openIndex(chapters) {
-  const links = chapters.flatMap(({ id, number, terms }) => Object.entries(terms).map(([term, section]) => {
-    const href = `#${addressOf({ chapter: id, section })}&term=${encodeURIComponent(term)}`;
-    return el("a", { href, onclick: closeDialog }, number ? `${term} (${number})` : term);
-  }));
+  /** @type {Map<string, HTMLAnchorElement>} */
+  const byTerm = new Map();
+  for (const { id, number, terms } of chapters) {
+    for (const [term, section] of Object.entries(terms)) {
+      const href = `#${addressOf({ chapter: id, section })}&term=${encodeURIComponent(term)}`;
+      const label = number ? t("course.term", { term, number }) : term;
+      if (!byTerm.has(term)) byTerm.set(term, el("a", { href, onclick: closeDialog }, label));
+    }
+  }
+  const links = [...byTerm.values()];
   links.sort((a, b) => a.text.localeCompare(b.text, language()));
   openDialog(t("course.index"), el("div", { id: "terms" }, ...links));
 }

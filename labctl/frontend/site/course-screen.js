@@ -141,12 +141,14 @@ export class CourseScreen {
     if (!page) return;
     if (!this.isAside) {
       const link = page.lab?.started ? page.lab.link : "";
-      const { subject } = this.app.stage.player.timeline;
+      const { timeline } = this.app.stage.player;
+      const { subject } = timeline;
       this.isAside = true;
       this.picture.leave();
       this.#arrange();
       this.#bar.draw(page);
       bench.enter(link);
+      if (timeline.sids.length) this.app.stage.player.load(timeline); // until Python has the lab
       this.app.stage.setSubject(subject);
       lab.restartFrom(link);
       bench.show(() => {});

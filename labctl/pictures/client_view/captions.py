@@ -198,6 +198,8 @@ def _reply_reason(reply: lab_events.ClientDid, session: Session) -> Text | None:
             return Text("caption.clients.own-write")
     if session.created not in ("", reply.path):
         return Text("caption.clients.numbered", params)
+    if session.created in dict(session.owned):
+        return Text("caption.clients.owned", params)
     if session.is_named and acknowledged_zxid(reply):  # this picture shows no zxids
         return Text("caption.client.why", {"reply": "ok"})
     return None

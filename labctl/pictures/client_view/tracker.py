@@ -30,6 +30,7 @@ class SessionTracker:
         # By session and fault: how late its notifications are; 0 if they are held.
         self._delays: dict[tuple[int, str], int] = {}
         self._decided = Tree()
+        self._requests: dict[str, str] = {}  # by client: the last one, as typed
         self.skipped: set[int] = set()  # open sessions beyond the limit
 
     def update(
@@ -39,6 +40,9 @@ class SessionTracker:
         event = record.event
         peer = state.peers.get(record.node)
         session_id = self.subject_of(event)
+        match event:
+            case VerbGiven(verb="do", words=("--client", name, request)):
+                self._requests[name] = request
         if isinstance(event, events.SessionOpened):
             self._open(event, record.node, names.names.get(session_id, ""))
         elif isinstance(event, events.SessionClosed) and not (peer and peer.serving):
@@ -116,6 +120,9 @@ class SessionTracker:
             # Anybody may connect during a named client's command; its reply will tell.
             if name and all(s.end or s.name != name for s in self.by_id.values()):
                 self._name(event.session, name)
+                request = self._requests.pop(name, "")  # it came before its session
+                session = self.by_id[event.session]
+                self.by_id[event.session] = session._replace(request=request)
         else:
             self.skipped.add(event.session)
 
@@ -137,7 +144,9 @@ class SessionTracker:
             if other.name == name:
                 if other.end:
                     self.former_names[key] = name
-                self.by_id[key] = other._replace(name="", is_named=False, reply=None)
+                self.by_id[key] = other._replace(
+                    name="", is_named=False, request="", reply=None
+                )
                 session = session._replace(number=other.number + bool(other.end))
         self.by_id[session_id] = session._replace(name=name, is_named=True)
 

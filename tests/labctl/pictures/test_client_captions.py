@@ -85,6 +85,14 @@ def test_watch_is_called_used_up_only_while_no_notification_follows(lab):
         assert lab.box.run("do --client B 'get /x'").out.count("◇") == 1
 
 
+def test_first_request_of_a_client_keeps_its_flags(lab):
+    assert "belongs to this client" in reasons_during(
+        lab, "do --client C 'create -e /e'"
+    )
+    assert lab.play().clients[-1].last_call == "create -e /e ✓"
+    assert "belongs" not in reasons_during(lab, "do --client C 'create /p'")
+
+
 def test_czxid_is_the_one_that_stat_prints(lab):
     printed = lab.box.run("do --client A 'set /x 1' 'stat /x'").out
     czxid = re.search(r"czxid=(\w+)", printed)[1]
