@@ -190,8 +190,19 @@ class ClusterState(NamedTuple):
 
     def verdict(self) -> Verdict:
         """Return whether the ensemble can commit, and why not."""
-        servers = (_as_server(peer, self) for peer in self.peers.values())
-        return decide(servers, self.quorum, self.faults.values(), self.rule)
+        return decide(*self.verdict_inputs())
+
+    def verdict_inputs(
+        self,
+    ) -> tuple[
+        list[Server],
+        Quorum,
+        list[lab_events.FaultSet],
+        lab_events.QuorumRuleChanged | None,
+    ]:
+        """Return all that the verdict depends on; most events leave it unchanged."""
+        servers = [_as_server(peer, self) for peer in self.peers.values()]
+        return servers, self.quorum, list(self.faults.values()), self.rule
 
     def quorum_leader(self) -> NodeState | None:
         """Return the leader that a majority serves under, if any."""

@@ -12,7 +12,7 @@ from labctl.events.cluster_state import ClusterState, NodeState
 from labctl.events.lab_events import FaultSet
 from labctl.events.log_comparison import Spans, count, doomed, stored, subtract_spans
 from labctl.events.states import LEADING, LOOKING
-from labctl.events.verdict import SilentFollowers, SilentLeader, Verdict
+from labctl.events.verdict import SilentFollowers, SilentLeader, Verdict, decide
 from labctl.i18n.text import translations
 from labctl.narration.verdict import wait_text
 from labctl.pictures.sides import sides
@@ -37,6 +37,8 @@ class Frames:
     def __init__(self) -> None:
         self.previous = ClusterState({})
         self.writes_version = 0
+        self.verdict_inputs: object = None
+        self.verdict: Verdict | None = None
         self.last_established: NodeState | None = None  # at its LeaderEstablished
         self.scene: Scene = {name: {} for name in _MERGED_FIELDS}
 
@@ -53,7 +55,7 @@ class Frames:
         peer = state.peers.get(record.node)
         is_routine = is_write and not (peer and peer.held_commits)
         if "quorum" not in self.scene or not (is_routine or state is self.previous):
-            verdict = state.verdict()
+            verdict = self._verdict_of(state)
             fields |= _ensemble_fields(state, verdict)
             fields["timers"] = self._timers(verdict, record.at_ms)
         changes = {
@@ -70,6 +72,13 @@ class Frames:
         self.writes_version = writes.version
         self.scene = apply_changes(self.scene, changes)
         return changes
+
+    def _verdict_of(self, state: ClusterState) -> Verdict:
+        inputs = state.verdict_inputs()
+        if self.verdict is None or inputs != self.verdict_inputs:
+            self.verdict_inputs = inputs
+            self.verdict = decide(*inputs)
+        return self.verdict
 
     def _timers(self, verdict: Verdict, now_ms: float) -> list[Scene]:
         """Return the timeouts that a stalled ensemble waits for."""

@@ -92,7 +92,7 @@ def bundle(runtime: Path | None, exercises: Path | None, console: Console) -> by
         if is_compiled:
             nodejs.try_command(app)
     index = json.dumps([(name, len(content)) for name, content in files.items()])
-    return gzip.compress(b"".join((index.encode(), b"\n", *files.values())), 6, mtime=0)
+    return gzip.compress(b"".join((index.encode(), b"\n", *files.values())), 5, mtime=0)
 
 
 def _bundle_order(path: Path) -> str:

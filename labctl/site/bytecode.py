@@ -5,6 +5,7 @@ page creates the snapshot on the first visit instead.
 """
 
 import compileall
+import gc
 import marshal
 import pkgutil
 import sys
@@ -25,6 +26,7 @@ def precompile(app: Path, libraries: list[str]) -> None:
     The page reads the source of the server and the simulator; the bytecode of the rest
     replaces its source.
     """
+    gc.disable()  # the imports make many objects and hardly any garbage
     mode = PycInvalidationMode.UNCHECKED_HASH
     for name in ("labctl", *libraries):
         optimize = 0 if name == "labctl" else _NO_DOCSTRINGS_OR_ASSERTS

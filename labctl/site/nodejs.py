@@ -21,6 +21,11 @@ try {{
   process.exitCode = 1;
 }}
 """
+# Optimizing the WebAssembly costs a short run more than it saves.
+_SHORT_RUN = """
+import { setFlagsFromString } from "node:v8";
+setFlagsFromString("--no-wasm-tier-up --no-wasm-dynamic-tiering");
+"""
 _REASON_LENGTH_MAX = 300  # characters
 
 
@@ -42,13 +47,13 @@ def precompile(app: Path, libraries: list[str]) -> bool:
 def try_command(app: Path) -> None:
     """Run `labctl up` as the page would; LabError if it fails."""
     code = "from labctl.site.start import try_command; try_command()"
-    _require_success(_run(app, code))
+    _require_success(_run(app, code, _SHORT_RUN))
 
 
-def _run(app: Path, code: str) -> subprocess.CompletedProcess[str]:
+def _run(app: Path, code: str, prelude: str = "") -> subprocess.CompletedProcess[str]:
     node = shutil.which("node") or "node"
     return subprocess.run(  # noqa: S603
-        [node, "--input-type=module", "--eval", _SCRIPT, code],
+        [node, "--input-type=module", "--eval", prelude + _SCRIPT, code],
         cwd=app,
         capture_output=True,
         encoding="utf-8",
