@@ -38,7 +38,7 @@ export class ChapterPicture {
     this.stage.player.addEventListener("change", () => this.#drawPauseNote());
   }
 
-  /** Take over the stage, without moves. It is empty until the chapter's recording has arrived. */
+  /** Take over the stage, without moves. It is empty until a picture is shown. */
   enter() {
     this.stage.setSubject("servers");
     this.stage.configure({
@@ -62,6 +62,7 @@ export class ChapterPicture {
     if (picture === this.#wanted) return;
     this.#want(picture);
     if (picture.kind !== "lab") return;
+    this.#previewNewLab(picture);
     const recording = await this.#recordingFor(chapter, picture);
     if (recording) this.#rest(picture, recording);
   }
@@ -126,6 +127,13 @@ export class ChapterPicture {
     const { timeline, position } = this.stage.player;
     this.#pausedAt = timeline.stops(STORY, position).length ? position : null;
     this.#drawPauseNote();
+  }
+
+  /** @param {LabPicture} picture Most chapters open on a new lab, whose scene the page has without a download. */
+  #previewNewLab({ link, started, step }) {
+    const [newLab] = this.screen.bench.openings;
+    const isNewLab = started && !step && String(commandsOf(link)) === String(commandsOf(newLab.link));
+    if (isNewLab && !this.stage.player.timeline.sids.length) this.stage.load(newLab.recording);
   }
 
   #drawPauseNote() {

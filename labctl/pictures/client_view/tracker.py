@@ -43,6 +43,8 @@ class SessionTracker:
         match event:
             case VerbGiven(verb="do", words=("--client", name, request)):
                 self._requests[name] = request
+            case _:
+                pass
         if isinstance(event, events.SessionOpened):
             self._open(event, record.node, names.names.get(session_id, ""))
         elif isinstance(event, events.SessionClosed) and not (peer and peer.serving):
