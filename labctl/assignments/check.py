@@ -6,15 +6,22 @@ from difflib import get_close_matches
 
 from labctl.assignments.election.track import TRACK as ELECTION_TRACK
 from labctl.assignments.recipes.track import TRACKS as RECIPE_TRACKS
+from labctl.assignments.replication.track import TRACK as REPLICATION_TRACK
 from labctl.assignments.report import Report, error_report
 from labctl.assignments.rules.track import TRACK as RULES_TRACK
 from labctl.assignments.track import Progress, Track, no_progress
 from labctl.i18n.text import Text
 from labctl.usercode.election import is_election
+from labctl.usercode.replication import METHODS, is_replication
 from labctl.usercode.source import CodeError, Source, is_stub
 from node.usercode.election import CLASS_NAME
 
-_TRACKS: tuple[Track, ...] = (RULES_TRACK, *RECIPE_TRACKS, ELECTION_TRACK)
+_TRACKS: tuple[Track, ...] = (
+    RULES_TRACK,
+    *RECIPE_TRACKS,
+    ELECTION_TRACK,
+    REPLICATION_TRACK,
+)
 TRACKS = {track.name: track for track in _TRACKS}
 
 
@@ -22,9 +29,11 @@ def track_of(source: Source) -> Track:
     """Return the assignment whose functions the file defines, or raise CodeError."""
     functions = source.functions()
     matches = [track for track in _TRACKS if functions.keys() & set(track.functions)]
-    # An election may have a helper named like a rule, and a recipe such a class.
+    # A server's class may have a helper named like a rule, and a recipe such a class.
     if is_election(source) or (CLASS_NAME in source.classes() and not matches):
         return ELECTION_TRACK
+    if is_replication(source) or (METHODS.keys() & source.classes() and not matches):
+        return REPLICATION_TRACK
     if matches:
         return max(
             matches, key=lambda track: len(functions.keys() & set(track.functions))

@@ -50,10 +50,22 @@ class Decision(NamedTuple):
 
 
 class Messages(NamedTuple):
-    """The votes that one server sent and received in an election."""
+    """What one server sent and received in an election, or in a term."""
 
     heading: Text
     lines: tuple[Text, ...]
+    are_calls: bool = False  # otherwise votes
+
+
+class ServerCode(NamedTuple):
+    """A part of the server that a student's file replaces, and where."""
+
+    part: str  # as in `up --PART FILE`
+    nodes: str  # "": all
+
+    def up_options(self, path: str) -> list[str]:
+        """Return the arguments of `up` that run the file at `path`."""
+        return [f"--{self.part}", f"{self.nodes}={path}" if self.nodes else path]
 
 
 class Failure(NamedTuple):
@@ -74,13 +86,13 @@ class Failure(NamedTuple):
     plan: Any = None  # of a recipe: the steps, to repeat them on real servers
     frames: tuple[Frame, ...] = ()  # of a recipe: the start, each step, and the end
     decision: Decision | None = None  # of rules
-    messages: tuple[Messages, ...] = ()  # of an election
-    election_nodes: str | None = None  # of an election: those that run it; "": all
+    messages: tuple[Messages, ...] = ()  # of an election or replication
+    server_code: ServerCode | None = None  # likewise
 
     @property
     def runs_on_servers(self) -> bool:
         """Whether the student's code is part of the servers, not of their clients."""
-        return self.uses_rules or self.election_nodes is not None
+        return self.uses_rules or self.server_code is not None
 
     @property
     def note(self) -> Text | None:
@@ -95,14 +107,9 @@ class Failure(NamedTuple):
         up_command += ["--runtime", "sim", "--seed", str(self.seed)]
         if self.uses_rules:
             up_command += ["--rules", path]
-        if self.election_nodes is not None:
-            up_command += election_option(self.election_nodes, path)
+        if self.server_code is not None:
+            up_command += self.server_code.up_options(path)
         return [up_command, *commands]
-
-
-def election_option(nodes: str, path: str) -> list[str]:
-    """Return the arguments of `up` that run a file on these nodes, or on all."""
-    return ["--election", f"{nodes}={path}" if nodes else path]
 
 
 class Cost(NamedTuple):

@@ -41,7 +41,8 @@ def _failure_lines(failure: Failure, source: Source) -> Iterator[Text]:
             {"number": f"{number:>2}", "action": step.action, "remark": step.remark},
         )
     for messages in failure.messages:
-        yield Text("code.messages", {"heading": messages.heading})
+        key = "code.calls" if messages.are_calls else "code.messages"
+        yield Text(key, {"heading": messages.heading})
         yield from (Text("code.message", {"text": line}) for line in messages.lines)
     if failure.note:
         yield Text("code.note", {"text": failure.note})

@@ -15,7 +15,7 @@ def no_progress(_done: int, _total: int) -> None:
 
 
 class Track(NamedTuple):
-    """One assignment: `rules`, `server-election`, or one recipe."""
+    """One assignment: `rules`, a part of the server, or one recipe."""
 
     name: str  # as in `labctl code new NAME`
     functions: tuple[str, ...]  # a file that defines one of these is for this track

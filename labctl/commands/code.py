@@ -20,6 +20,7 @@ _ASSIGNMENTS = (
     "fencing",
     "reader",
     "server-election",
+    "server-replication",
 )
 
 CODE_GROUP = Command(name="code", example="labctl code new rules", topic="learn")

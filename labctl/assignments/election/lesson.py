@@ -5,17 +5,15 @@ from typing import TypeVar
 
 from labctl.assignments.election.messages import messages_of
 from labctl.assignments.election.properties import (
-    ERROR,
     OLDER_HISTORY,
     Election,
     decision_in,
     violation_in,
 )
-from labctl.assignments.election.scenarios import Scenario
-from labctl.assignments.election.trial import LEFT_OUT, NO_LEADER, ElectionRun
+from labctl.assignments.election.trial import RUNS, ElectionRun
 from labctl.assignments.report import Failure
-from labctl.assignments.rules.lesson import steps_of
-from labctl.assignments.rules.trial import SEED
+from labctl.assignments.staged.lab import ERROR, LEFT_OUT, NO_LEADER
+from labctl.assignments.staged.scenario import Scenario
 from labctl.events.states import LEADING
 from labctl.i18n.text import CATALOG, Text
 from labctl.narration.student_election import failure_text
@@ -33,7 +31,8 @@ _LOST_VOTES_HINT = Text("election.hint.lost")
 
 
 def lesson(source: Source, scenario: Scenario, run: ElectionRun) -> Failure:
-    """Return the explanation of a failing run."""
+    """Return the explanation of a failing run, by a shorter one."""
+    run = RUNS.shrink(source, scenario, run)
     harm = run.trial.harm
     assert harm is not None
     election = run.elections[harm.nodes[0]]
@@ -43,17 +42,8 @@ def lesson(source: Source, scenario: Scenario, run: ElectionRun) -> Failure:
         failure = _outage(source, run)
     hint = f"election.hint.{failure.kind}"
     hints = (Text(key) for key in (f"{hint}.{scenario.stage}", hint) if key in CATALOG)
-    up, *steps = steps_of(run.trial)
-    if scenario.nodes:
-        own = tuple(map(int, scenario.nodes.split(",")))
-        up = up._replace(remark=Text("election.mixed", {"own": own, "then": up.remark}))
-    return failure._replace(
-        steps=(up, *steps),
-        hint=failure.hint or next(hints, None),
-        commands=run.trial.commands,
-        seed=SEED,
-        election_nodes=scenario.nodes,
-    )
+    failure = failure._replace(hint=failure.hint or next(hints, None))
+    return RUNS.with_run(failure, scenario, run.trial)
 
 
 def _mistake(kind: str, record: events.Record, election: Election) -> Failure:

@@ -5,6 +5,7 @@ They hold for ZooKeeper's election too, and ask nothing about how the code works
 
 from collections.abc import Sequence
 
+from labctl.assignments.staged.lab import ERROR
 from labctl.events.states import LEADING, LOOKING
 from labctl.system.revision import Departure
 from node.events import (
@@ -22,7 +23,6 @@ MIXED_ROUNDS = "mixed-rounds"
 OLDER_HISTORY = "older-history"
 OLDER_VOTE = "older-vote"
 FLOODS = ("vote-flood", "timer-flood")
-ERROR = "error"
 
 Election = Sequence[Record]  # one server's events from an ElectionStarted to the next
 

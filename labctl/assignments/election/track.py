@@ -2,9 +2,14 @@
 
 from pathlib import Path
 
-from labctl.assignments.election.scenarios import STAGES
-from labctl.assignments.election.search import check, replay
+from labctl.assignments.election.lesson import lesson
+from labctl.assignments.election.scenarios import STAGES, enabled_scenarios
+from labctl.assignments.election.tape import ElectionPlayer
+from labctl.assignments.election.trial import RUNS
+from labctl.assignments.staged.search import StagedCheck
 from labctl.assignments.track import Track
+from labctl.usercode.election import method_lines
+from node.usercode.election import CLASS_NAME
 
 
 def starter_source(lang: str) -> str:
@@ -12,4 +17,15 @@ def starter_source(lang: str) -> str:
     return Path(__file__).with_name(f"starter.{lang}.txt").read_text("utf-8")
 
 
-TRACK = Track("server-election", (), starter_source, check, replay, STAGES)
+_CHECK = StagedCheck(
+    runs=RUNS,
+    classes=(CLASS_NAME,),
+    stages=STAGES,
+    scenarios=enabled_scenarios,
+    check_form=method_lines,
+    explain=lesson,
+    player=ElectionPlayer,
+)
+TRACK = Track(
+    "server-election", (), starter_source, _CHECK.check, _CHECK.replay, STAGES
+)

@@ -23,6 +23,7 @@ CHAPTER_OF = {
     "write-rules": 14,
     "write-recipes": 15,
     "write-election": 16,
+    "write-zab": 17,
 }
 # The teacher's lesson covers chapters 2 and 3 with exercises of its own.
 _SAME_TOPIC = (("start-order", "first-quorum"), ("next-in-line", "kill-leader"))

@@ -40,6 +40,7 @@ SECTIONS = (
     (14, "The nine decisions", "write-rules"),
     (15, "What your code must survive", "write-recipes"),
     (16, "Five stages", "write-election"),
+    (17, "Five stages", "write-zab"),
 )
 _COURSE_DIR = SHIPPED / "docs" / "course"
 _LEVEL_TERMS = ("zxid", "durability")  # levels are about losing a saved write

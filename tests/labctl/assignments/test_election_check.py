@@ -10,16 +10,16 @@ from labctl.assignments.check import check, track_of
 from labctl.assignments.election.lesson import lesson
 from labctl.assignments.election.properties import decision_in, violation_in
 from labctl.assignments.election.scenarios import SCENARIOS, STAGES, random_scenario
-from labctl.assignments.election.tape import Recorder
 from labctl.assignments.election.track import TRACK
-from labctl.assignments.election.trial import RecordingLabs, play
+from labctl.assignments.election.trial import RUNS
 from labctl.assignments.report import Status
+from labctl.assignments.staged.runs import RecordingLabs
+from labctl.assignments.staged.tape import Recorder
 from labctl.assignments.track import no_progress
 from labctl.classroom.grader.grading import grade
 from labctl.console.console import Console
 from labctl.execution.sandbox import Sandbox
 from labctl.i18n.text import LANGUAGES, text
-from labctl.simlab.student_code import StoredElection
 from labctl.system.revision import limited_to
 from labctl.usercode.source import Source
 from node.events import ElectionStarted
@@ -87,16 +87,16 @@ def test_rare_run_still_catches_the_mistake_that_it_was_added_for(name):
     design, old, new, kind = RARELY_WRONG[name]
     (scenario,) = (scenario for scenario in SCENARIOS if scenario.name == name)
     source = Source(RIGHT[design].replace(old, new), FILE)
-    assert play(source, StoredElection, scenario).trial.harm.kind == kind
+    assert RUNS.play(source, scenario).trial.harm.kind == kind
 
 
 @pytest.mark.system
 def test_older_vote_is_a_mistake_only_since_its_revision():
     source = Source(WRONG["only-ids"][0], FILE)
     (scenario,) = (item for item in SCENARIOS if item.name == "a newer epoch")
-    assert play(source, StoredElection, scenario).trial.harm.kind == "older-vote"
+    assert RUNS.play(source, scenario).trial.harm.kind == "older-vote"
     with limited_to(3):
-        failure = lesson(source, scenario, play(source, StoredElection, scenario))
+        failure = lesson(source, scenario, RUNS.play(source, scenario))
     assert "n1 decided for n2, whose history is older" in text(failure.summary, "en")
     assert "Zab prevented the harm: n1 served no client" in text(failure.note, "en")
 
@@ -121,7 +121,7 @@ def test_hint_for_an_outage_follows_the_votes(name, hint):
 @pytest.mark.parametrize("seed", [10, 11, *fresh_seeds(20)])
 def test_right_election_survives_other_random_runs(seed):
     scenario = random_scenario(seed, is_mixed=seed % 2 == 0)
-    assert play(Source(EAGER, FILE), StoredElection, scenario).trial.harm is None
+    assert RUNS.play(Source(EAGER, FILE), scenario).trial.harm is None
 
 
 @pytest.mark.system
@@ -129,10 +129,10 @@ def test_run_on_a_shared_lab_has_the_steps_and_the_tape_of_one_on_its_own():
     source = Source(EAGER, FILE)
     scenarios = [item for item in SCENARIOS[2:7] if item.commands[0] == "up"]
     assert len(scenarios) > 2
-    with closing(RecordingLabs(source, scenarios)) as labs:
+    with closing(RecordingLabs(RUNS, source, scenarios)) as labs:
         for scenario in scenarios:
-            recorder = Recorder()
-            alone = play(source, recorder, scenario)
+            recorder = Recorder(RUNS.load)
+            alone = RUNS.play(source, scenario, recorder)
             assert labs.play(scenario) == (alone, recorder.tape)
 
 

@@ -2,22 +2,16 @@
 
 from random import Random
 
-from labctl.assignments.election import trial
 from labctl.assignments.election.scenarios import (
     LOSE_VOTES,
     MEET_ZOOKEEPER,
     SCENARIOS,
-    Scenario,
 )
-from labctl.assignments.election.search import shrink
-from labctl.simlab.student_code import StoredElection
-from labctl.usercode.source import Source
-from node.usercode.election import ElectionProgram
-from node.usercode.runner import CodeFailure
+from labctl.assignments.election.trial import RUNS
+from labctl.assignments.staged.scenario import Scenario
 from tests.labctl.assignments.elections import RIGHT
-from tests.mutation.assignments.search import Played, Subject
+from tests.mutation.assignments.staged import staged_subject
 
-_FILE = "mutant.py"
 _DESIGNS = ("backs-off", "like-raft", "ticking")
 _OUTAGES = 3
 _SWAPS = 4
@@ -92,50 +86,9 @@ def _changing_minority(rng, sids):
     yield from ("heal --all", "start down")
 
 
-def _play(text, scenario):
-    servers = []
-
-    class LoggedElection(StoredElection):
-        def __init__(self, reference, me, voters):
-            super().__init__(reference, me, voters)
-            self.log = []
-            servers.append((me, voters, self.log))
-
-        def call(self, *call):
-            actions = super().call(*call)
-            self.log.append((call, _without_lines(actions)))
-            return actions
-
-    harm = trial.play(Source(text, _FILE), LoggedElection, scenario).trial.harm
-    return Played(harm.kind if harm else "", servers)
-
-
-def _repeats(text, servers):
-    for me, voters, log in servers:
-        code = ElectionProgram(text, _FILE, me, voters)
-        try:
-            if any(_without_lines(code.call(*call)) != done for call, done in log):
-                return False
-        except CodeFailure:
-            return False
-    return True
-
-
-def _without_lines(actions):
-    return [(action.name, action.args) for action in actions]
-
-
-def _shorten(text, scenario):
-    source = Source(text, _FILE)
-    run = shrink(source, scenario, trial.play(source, StoredElection, scenario))
-    return f"{'; '.join(run.trial.commands)} (the file on {scenario.nodes or 'all'})"
-
-
-SUBJECT = Subject(
+SUBJECT = staged_subject(
+    RUNS,
     designs={name: RIGHT[name] for name in _DESIGNS},
     check_runs=SCENARIOS,
     random_run=random_run,
-    play=_play,
-    repeats=_repeats,
-    shorten=_shorten,
 )

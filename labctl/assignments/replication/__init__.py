@@ -1,0 +1,1 @@
+"""The `server-replication` assignment: a student writes Zab's three phases."""

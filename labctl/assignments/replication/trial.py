@@ -1,0 +1,179 @@
+"""Plays a scenario on a simulated lab that runs a student's replication."""
+
+from typing import NamedTuple
+
+from labctl.assignments.replication.follower_checker import FollowerChecker
+from labctl.assignments.replication.histories import Histories
+from labctl.assignments.replication.java_leader import join_java_leader
+from labctl.assignments.replication.leader_checker import LeaderChecker
+from labctl.assignments.replication.progress import stalled_handshake, stalled_writes
+from labctl.assignments.replication.scenarios import JAVA_LEADER, MEET_ZOOKEEPER
+from labctl.assignments.replication.term_checker import TermChecker, Violation
+from labctl.assignments.rules.trial import Trial, leaders_of, nodes_of
+from labctl.assignments.staged.lab import GRACE, LEFT_OUT, NO_LEADER, CodeLab
+from labctl.assignments.staged.runs import Runs
+from labctl.assignments.staged.scenario import Scenario
+from labctl.assignments.staged.tape import Call
+from labctl.simlab.student_code import StoredReplication
+from labctl.usercode.rules import RULES
+from node.events import ElectionStarted, LeaderEstablished
+from node.service_events import ReplicationCodeFailed
+from node.shell.server import Node
+from node.usercode.parts import REPLICATION
+from node.usercode.replication_lab import FOLLOWER, LEADER
+from simulator.monitor.verdict import Verdict
+
+_WRITE_GRACE = "wait 5s"  # longer than any slow fsync of a scenario
+_WRITING_COMMANDS = ("do", "send")
+# Progress has a rule of its own, and two leaders count once their data differs.
+_HARMLESS_VERDICTS = ("stalled", "two-leaders")
+_SOLUTIONS = (
+    "node.broadcast.agreement.Agreement",
+    "node.broadcast.leader.Leader",
+    "node.broadcast.learner.Learner",
+    "node.broadcast.sync.plan_sync",
+    "node.broadcast.sync.sync_learner",
+    *(f"node.rules.{name}" for name in RULES),
+)
+
+
+class ReplicationRun(NamedTuple):
+    """A trial, with the student's mistake in it."""
+
+    trial: Trial
+    violation: Violation | None = None
+    step: int = 0  # in which the mistake was made, from 1
+
+
+class Runner:
+    """One run on a lab, with a checker for each term of the student's servers."""
+
+    def __init__(self, lab: CodeLab, scenario: Scenario) -> None:
+        self.lab = lab
+        self.scenario = scenario
+        self.violations: list[Violation] = []
+        self._first_step = 0
+        self._histories = Histories()
+        self._terms: dict[int, TermChecker] = {}  # each server's latest
+        self._calls: list[tuple[TermChecker, Call]] = []
+        self._last_zxids: dict[int, int] = {}  # at each server's latest election
+
+    def play(self) -> ReplicationRun:
+        """Run the commands until a property is broken, or a client is harmed."""
+        for command in self.scenario.commands:
+            # A write that hangs may end the terms that should have committed it.
+            is_write = command.split()[0] in _WRITING_COMMANDS
+            writers = self._healthy_majority() if is_write else []
+            self.step(command)
+            if not self.violations:
+                self._await_service()
+            if not self.violations:
+                self._await_writes(writers or self._healthy_majority())
+            if self.violations:
+                first = self.violations[0]
+                return self.result(Verdict(first.kind, (first.term.sid,)))
+            if self.harm():
+                break
+        return self.result(self.harm())
+
+    def step(self, command: str) -> None:
+        """Run a command, and check the calls that it has caused."""
+        self.lab.play(command)
+        failures = []
+        for record in self.lab.new_records():
+            match event := record.event:
+                case ElectionStarted():
+                    self._last_zxids[record.node] = event.zxid
+                case LeaderEstablished():
+                    last_zxid = self._last_zxids[record.node]
+                    self._histories.begin_epoch(event.epoch, last_zxid)
+                case ReplicationCodeFailed():
+                    failures.append(record)
+                case _:
+                    pass
+        for call in self.lab.recorder.calls[len(self._calls) :]:
+            term = self._term_of(call)
+            self._calls.append((term, call))
+            self._note(term.check(call))
+        for record in sorted(failures, key=lambda record: record.at_ms):
+            self._note(self._terms[record.node].failed(record.event))
+
+    def harm(self) -> Verdict | None:
+        """Return the first guarantee to clients that the lab has seen broken."""
+        monitor = self.lab.ensemble.monitor
+        assert monitor is not None
+        verdicts = (verdict for _, verdict in monitor.verdicts.values())
+        return next((v for v in verdicts if v.kind not in _HARMLESS_VERDICTS), None)
+
+    def result(self, verdict: Verdict | None) -> ReplicationRun:
+        """Return the run so far."""
+        trial = Trial(tuple(self.lab.played), verdict)
+        violation = self.violations[0] if self.violations else None
+        return ReplicationRun(trial, violation, self._first_step)
+
+    def _note(self, violation: Violation | None) -> None:
+        if violation:
+            self.violations.append(violation)
+            self._first_step = self._first_step or len(self.lab.played)
+
+    def _term_of(self, call: Call) -> TermChecker:
+        meets_java = self.scenario.stage == MEET_ZOOKEEPER
+        if call.method == LEADER:
+            self._terms[call.sid] = LeaderChecker(
+                call, self.lab.majority, self._histories, meets_java=meets_java
+            )
+        elif call.method == FOLLOWER:
+            self._terms[call.sid] = FollowerChecker(call, meets_java=meets_java)
+        return self._terms[call.sid]
+
+    def _await_service(self) -> None:
+        if not self._waiting():
+            return
+        self.step(GRACE)
+        if waiting := self._waiting():
+            kind = LEFT_OUT if leaders_of(self.lab) else NO_LEADER
+            self._note(stalled_handshake(kind, waiting, self._calls))
+
+    def _waiting(self) -> tuple[int, ...]:
+        """Return the servers that should serve; none while a handshake is held up."""
+        for node in nodes_of(self.lab).values():
+            link_faults = node.link_faults.active.by_id.values()
+            if _has_disk_fault(node) or any(f.action == "hold" for f in link_faults):
+                return ()
+        return self.lab.waiting()
+
+    def _await_writes(self, terms: list[TermChecker]) -> None:
+        if any(stalled_writes(terms)):
+            self.step(_WRITE_GRACE)
+            self._note(next(stalled_writes(terms), None))
+
+    def _healthy_majority(self) -> list[TermChecker]:
+        """Return the student's terms in a majority that serves, and has no faults."""
+        nodes = nodes_of(self.lab)
+        reachable = self.lab.reachable()
+        for leader, epoch in leaders_of(self.lab):
+            sids = [
+                sid
+                for sid in reachable.get(leader, ())
+                if nodes[sid].peer.serving
+                and nodes[sid].peer.history.current_epoch == epoch
+                and not _has_disk_fault(nodes[sid])
+            ]
+            if leader in sids and len(sids) >= self.lab.majority:
+                return [self._terms[sid] for sid in sids if sid in self._terms]
+        return []
+
+
+def _has_disk_fault(node: Node) -> bool:
+    return bool(node.node_faults.active.by_id)
+
+
+def _run(lab: CodeLab, scenario: Scenario) -> ReplicationRun:
+    if scenario != JAVA_LEADER:
+        return Runner(lab, scenario).play()
+    violation = join_java_leader(lab)
+    verdict = Verdict(violation.kind, ()) if violation else None
+    return ReplicationRun(Trial((), verdict), violation)
+
+
+RUNS = Runs(REPLICATION, StoredReplication, _SOLUTIONS, _run)

@@ -1,0 +1,1 @@
+"""What the checks of an election and of replication share: stages of recorded runs."""
