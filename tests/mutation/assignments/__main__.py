@@ -17,12 +17,16 @@ from collections import Counter
 
 from labctl import commands
 from labctl.system.parallel import scratch_parent
-from tests.mutation.assignments import election, rules
+from tests.mutation.assignments import election, replication, rules
 from tests.mutation.assignments.mutants import mutants_of
 from tests.mutation.assignments.search import Fate, Search
 from tests.mutation.mutants import ROOT
 
-SUBJECTS = {"server-election": election.SUBJECT, "rules": rules.SUBJECT}
+SUBJECTS = {
+    "server-election": election.SUBJECT,
+    "server-replication": replication.SUBJECT,
+    "rules": rules.SUBJECT,
+}
 RESULTS = ROOT / "build" / "code-mutants"
 
 
