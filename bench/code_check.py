@@ -22,12 +22,14 @@ from tools.harness.browser.site import open_reader, serve_site
 
 _DATA = Path(__file__).parents[1] / "tests" / "data"
 _RIGHT = _DATA / "recipes" / "right"
+_HARMLESS = "trunc-across-epochs"
 SOLUTIONS = {
     "rules": Path(rules.__file__),
     "counter": _RIGHT / "counter-list.txt",
     "lock": _RIGHT / "lock-queue.txt",
     "fencing": _RIGHT / "fencing-sequence.txt",
     "server-election": _DATA / "elections" / "right" / "eager.txt",
+    "server-replication": _DATA / "replication" / "right" / "zab.txt",
 }
 
 
@@ -49,19 +51,22 @@ def measure_terminal(folder: Path) -> None:
             mistake_s = terminal_seconds(starter, 1)
             pass_s = terminal_seconds(solution, 0)
             print(f"terminal, {track}: mistake {mistake_s:.1f} s, pass {pass_s:.1f} s")
-        times = [terminal_seconds(path, 1) for path in _DATA.glob("elections/wrong/*")]
-        print(
-            f"terminal, {len(times)} wrong elections: median"
-            f" {statistics.median(times):.1f} s, {min(times):.1f} to {max(times):.1f} s"
-        )
+        for part in ("elections", "replication"):
+            paths = _DATA.glob(f"{part}/wrong/*")
+            times = [terminal_seconds(p, 1) for p in paths if p.stem != _HARMLESS]
+            print(
+                f"terminal, {part}, {len(times)} wrong files: median"
+                f" {statistics.median(times):.1f} s,"
+                f" {min(times):.1f} to {max(times):.1f} s"
+            )
 
 
 def measure_browser(site: Path, folder: Path) -> None:
-    """Print the time for each track's mistake, and a right election, in Chromium."""
+    """Print the time for each track's mistake, and right server code, in Chromium."""
     with serve_site(site) as url, open_reader("chromium", folder) as reader:
         reader.visit(f"{url}#code")
         reader.page.evaluate("quorumlab.prepared")
-        for track in SOLUTIONS:
+        for track, solution in SOLUTIONS.items():
             reader.click(f'[href="#code={track}"]')
             reader.page.until("Boolean(quorumlab.app.screen.starter)")
             began = time.perf_counter()
@@ -69,11 +74,12 @@ def measure_browser(site: Path, folder: Path) -> None:
             mistake_s = time.perf_counter() - began
             assert reader.texts("#lesson[data-status=failed]")
             print(f"browser, {track}: mistake {mistake_s:.1f} s")
-        reader.paste("#source", SOLUTIONS["server-election"].read_text("utf-8"))
-        began = time.perf_counter()
-        reader.click("#code-check")
-        assert reader.texts("#lesson[data-status=passed]")
-        print(f"browser, server-election: pass {time.perf_counter() - began:.1f} s")
+            if track.startswith("server-"):
+                reader.paste("#source", solution.read_text("utf-8"))
+                began = time.perf_counter()
+                reader.click("#code-check")
+                assert reader.texts("#lesson[data-status=passed]")
+                print(f"browser, {track}: pass {time.perf_counter() - began:.1f} s")
 
 
 def main() -> None:

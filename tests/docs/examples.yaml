@@ -19,7 +19,10 @@ placeholders: {NAME: ann, ID: kill-leader, N: 2, VALUE: 1, A-B: 1-2, KEY: tickTi
 simulated:
   labctl up *--rules *: {after: [code new rules]}
   labctl up --election *:
-    {after: [], files: {server_election.py: tests/data/elections/right/eager.txt}}
+    after: []
+    files:
+      server_election.py: tests/data/elections/right/eager.txt
+      server_replication.py: tests/data/replication/right/zab.txt
   labctl up*: {after: []}
   # The transcripts of chapter 13 run these schedules with their faults.
   labctl sim: {after: [], add: [--faults, none]}
@@ -64,6 +67,8 @@ simulated:
   labctl code check: {after: [code new lock], add: [lock.py], exit: 1}
   labctl code check lock.py: {after: [code new lock], exit: 1}
   labctl code check server_election.py: {after: [code new server-election], exit: 1}
+  labctl code check server_replication.py:
+    {after: [code new server-replication], exit: 1}
   labctl code check rules.py: {after: [code new rules], exit: 1}
 
   labctl ex new: {after: [], add: [my-first]}

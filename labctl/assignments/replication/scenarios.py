@@ -123,8 +123,8 @@ _LEADER_CHANGES = {
         " heal --all"
     ),
     "a promise is repeated": (
-        f"{_UP}; {_hold('*->3', 'ACKEPOCH')}; kill 2; start 2; kill 1; heal 1-3; start 1;"
-        " heal --all"
+        f"{_UP}; {_hold('*->3', 'ACKEPOCH')}; kill 2; start 2; kill 1; heal 1-3;"
+        " start 1; heal --all"
     ),
     "a leader offers an older epoch": (
         f"{_UP} --nodes 5; {_hold('5->2,4', 'LEADERINFO')}; kill 3; kill 4,5;"
@@ -180,8 +180,8 @@ SCENARIOS = (
 def _power_cut(slow: int, other: int) -> str:
     """Return a run in which one of two servers loses a write before its fsync."""
     return (
-        f"{_UP}; {_writes(other, 'a')}; kill 3; {_slow(slow, '3s')}; send; crash {slow};"
-        f" kill {other}; heal --all; start {slow},3"
+        f"{_UP}; {_writes(other, 'a')}; kill 3; {_slow(slow, '3s')}; send;"
+        f" crash {slow}; kill {other}; heal --all; start {slow},3"
     )
 
 

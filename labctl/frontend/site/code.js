@@ -20,7 +20,7 @@ import { readSetting, requestPersistence, writeSetting } from "./storage.js";
 const plainText = (spans) => spans.map(([text]) => text).join("").trimEnd();
 const storedAttempts = () => JSON.stringify(readSetting("code attempts") ?? {});
 const OUTPUT_COLUMNS = 80;
-const SERVER_TRACKS = ["rules", "server-election"];
+const SERVER_TRACKS = ["rules", "server-election", "server-replication"];
 const STUB = /^\s+\.\.\.\s*$/m;
 const STACK_OVERFLOW = /call stack|too much recursion/i; // as the browsers word it
 

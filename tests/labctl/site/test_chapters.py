@@ -25,7 +25,7 @@ every_language = pytest.mark.parametrize("lang", ["en", "zh"])
 CHAPTER_IDS = """
 why-zookeeper three-config-files election a-write recovery partitions sessions
 watches-and-locks guarantees client-faults observers membership simulation
-write-the-rules write-recipes write-the-election
+write-the-rules write-recipes write-the-election write-zab
 """.split()
 TERMINAL_TALK = re.compile(
     r"\$|\bmake (play|up)|\bpip\b|install|安装|\.venv|Docker|\.py\b|\.svg|--lab|--watch"
