@@ -22,6 +22,7 @@ from labctl.system import clock
 from labctl.system.atomic import write_new
 from labctl.system.home import lab_folder
 from labctl.usercode.source import Source, read_source
+from node.usercode.parts import REPLICATION
 
 LAB = "code"  # holds the latest counterexample
 _POLL_S = 0.3
@@ -169,4 +170,6 @@ def _open_lab(ctx: Context, path: Path, source: Source, failure: Failure) -> Non
             ctx.run_nested(args, caller)
     if (folder / "lab.json").exists():
         key = "code.lab-open" if failure.runs_on_servers else "recipes.lab-open"
+        if failure.server_code and failure.server_code.part == REPLICATION:
+            key = "replication.lab-open"
         ctx.console.print(Text(key, {"name": name}))

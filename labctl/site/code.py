@@ -81,8 +81,12 @@ def _check(track: str, code: str, box: Sandbox) -> Json:
         box.run(args, mute=True)
         positions.append(len(box.records()))
     has_run = bool(commands) and box.folder.exists()
-    functions = TRACKS[track].functions
-    return _report_json(report, positions) | {"hasRun": has_run, "functions": functions}
+    stage_count = {"passed": len(report.stages), "all": len(TRACKS[track].stages)}
+    return _report_json(report, positions) | {
+        "hasRun": has_run,
+        "functions": TRACKS[track].functions,
+        "stageCount": stage_count if report.stage_lines else None,
+    }
 
 
 def _post_progress(done: int, total: int) -> None:

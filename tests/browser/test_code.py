@@ -6,6 +6,7 @@ from labctl.classroom.grader.grading import grade
 from labctl.console.console import Console
 from tests.browser.axe import axe_violations, load_axe
 from tests.browser.test_small_screens import box_of
+from tests.labctl.assignments.replications import WRONG
 from tests.labctl.assignments.solutions import CORRECT_RULES
 from tests.labctl.classroom.test_code_exercises import COUNTER_SOURCE
 from tools.harness.browser.driver import CONTROL
@@ -199,3 +200,16 @@ def test_election_starter_fails_its_first_stage_and_plays_the_run(reader, url):
     assert not axe_violations(reader.page)
     reader.click("#code-why")
     assert "n1 runs server_election.py" in reader.texts("#code-output")[0]
+
+
+def test_zab_shows_its_passed_stage_and_its_trace_in_a_short_window(reader, url):
+    reader.visit(f"{url}#code=server-replication", (1366, 650))
+    reader.paste("#source", WRONG["commit-on-too-few"].source)
+    reader.click("#code-check")
+    reader.page.evaluate("quorumlab.player.end()")
+    assert "✓ stage 1 of 5, Shake hands" in lesson(reader)
+    assert reader.texts(".code nav [aria-current=page]") == ["Zab ✓ 1/5"]
+    assert "/a was saved and is now gone" in lesson(reader)
+    assert '"COMMIT"' in reader.texts("#editor .blamed")[0]
+    trace = box_of(reader.page, "#lesson .trace")
+    assert trace["top"] + 150 < box_of(reader.page, ".code-result")["bottom"]

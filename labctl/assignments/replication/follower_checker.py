@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from labctl.assignments.replication.handshake import Handshake
+from labctl.assignments.replication.handshake import FROM_FOLLOWER, Handshake
 from labctl.assignments.replication.term_checker import PropertyBroken, TermChecker
 from labctl.assignments.staged.tape import Call
 from node.zxid import show
@@ -17,14 +17,14 @@ class FollowerChecker(TermChecker):
         super().__init__(first_call, meets_java=meets_java)
         self.committed_zxid = 0  # of the latest COMMIT
         self.received_zxid = self.start.last_zxid
-        self.handshake = Handshake(self.start.leader)
+        self._handshake = Handshake(self.start.leader)
         self._repair = ""  # TRUNC or SNAP, until it is carried out
         self._repair_zxid = self.start.last_zxid
         self._history: list[int] = []  # the proposals before NEWLEADER
         self._unacked: set[int] = set()
 
     def _observe(self, method: str, args: tuple[Any, ...]) -> None:
-        self.handshake.observe(method)
+        self._handshake.observe(method)
         match method, *args:
             case "on_leaderinfo", epoch:
                 self.epoch = epoch
@@ -35,7 +35,7 @@ class FollowerChecker(TermChecker):
                 self.received_zxid = txn.zxid
                 self.unappended.append(txn.zxid)
                 self._unacked.add(txn.zxid)
-                if not self.handshake.has_passed("NEWLEADER"):
+                if not self._handshake.has_passed("NEWLEADER"):
                     self._history.append(txn.zxid)
             case "on_commit", zxid:
                 self.committed_zxid = max(self.committed_zxid, zxid)
@@ -47,7 +47,7 @@ class FollowerChecker(TermChecker):
     def _check_action(self, name: str, args: tuple[Any, ...]) -> None:
         match name, *args:
             case "send", kind, *values:
-                self.handshake.check_send(kind)
+                self._handshake.check_send(kind)
                 self._check_message(kind, values)
             case "truncate", zxid:
                 self._check_repair("TRUNC", zxid)
@@ -104,7 +104,7 @@ class FollowerChecker(TermChecker):
         self._repair = ""
 
     def _check_may_adopt_epoch(self) -> None:
-        if not self.handshake.has_passed("NEWLEADER"):
+        if not self._handshake.has_passed("NEWLEADER"):
             raise PropertyBroken("epoch-early")
         self._check_repaired()
         if self._history and self.durable_zxid < self._history[-1]:
@@ -113,7 +113,7 @@ class FollowerChecker(TermChecker):
             )
 
     def _check_serve(self, epoch: int) -> None:
-        if not self.handshake.has_passed("UPTODATE"):
+        if not self._handshake.has_passed("UPTODATE"):
             raise PropertyBroken("follower-serves-early")
         self._check_epoch(epoch)
         for zxid in self._history:
@@ -124,8 +124,13 @@ class FollowerChecker(TermChecker):
         if zxid > self.committed_zxid:
             raise PropertyBroken("apply-uncommitted", zxid=zxid)
 
-    def _check_java_omissions(self) -> None:
-        if self.handshake.has_passed("UPTODATE"):
+    def _check_omissions(self) -> None:
+        message = self._handshake.next_message
+        must_leave = self.epoch is not None and self.epoch < self.start.accepted_epoch
+        if message in FROM_FOLLOWER and not must_leave:
+            kind = "ackleader-unsent" if message == "ACKLEADER" else "leader-unanswered"
+            raise PropertyBroken(kind, message=message)
+        if self.meets_java and self._handshake.has_passed("UPTODATE"):
             for zxid in sorted(self._unacked):
                 if self.committed_zxid < zxid <= self.durable_zxid:
                     raise PropertyBroken("java-ack", zxid=zxid)

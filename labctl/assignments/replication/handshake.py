@@ -14,6 +14,7 @@ _ORDER = (
 )
 # The other messages may be sent any number of times after these.
 _ALLOWED_AFTER = {"PROPOSAL": SYNC, "COMMIT": SYNC, "ACK": "ACKLEADER"}
+FROM_FOLLOWER = ("FOLLOWERINFO", "ACKEPOCH", "ACKLEADER")
 _MESSAGES_BY_METHOD = {f"on_{name.lower()}": name for name in _ORDER if name != SYNC}
 HANDSHAKE_METHODS = frozenset({"on_connect", *_MESSAGES_BY_METHOD})
 
@@ -24,6 +25,11 @@ class Handshake:
     def __init__(self, peer: int) -> None:
         self._peer = peer
         self._count = 0  # of the messages in _ORDER that have passed
+
+    @property
+    def next_message(self) -> str:
+        """The message whose turn it is; "" after the last."""
+        return _ORDER[self._count] if self._count < len(_ORDER) else ""
 
     def has_passed(self, message: str) -> bool:
         """Return whether this message has been sent or received."""

@@ -43,8 +43,6 @@ def join_java_leader(lab: CodeLab) -> Violation | None:
     calls: list[tuple[Any, ...]] = list(_CALLS)
     while calls:
         method, *args = calls.pop(0)
-        if method == "on_uptodate" and not checker.handshake.has_passed("ACKLEADER"):
-            return Violation("java-unjoined", {}, checker, "on_newleader")
         with suppress(CodeFailure):  # the recorder has noted it
             code.call(method, *args)
         call = lab.recorder.calls[-1]

@@ -5,7 +5,11 @@ from dataclasses import dataclass
 from typing import Any
 
 from labctl.assignments.replication.follower_checker import REPEATED_PROMISE
-from labctl.assignments.replication.handshake import HANDSHAKE_METHODS, Handshake
+from labctl.assignments.replication.handshake import (
+    FROM_FOLLOWER,
+    HANDSHAKE_METHODS,
+    Handshake,
+)
 from labctl.assignments.replication.histories import Histories
 from labctl.assignments.replication.term_checker import PropertyBroken, TermChecker
 from labctl.assignments.staged.tape import Call
@@ -35,6 +39,7 @@ class LeaderChecker(TermChecker):
         self.acked: dict[int, int] = {}  # by each follower that has sent ACKLEADER
         self._highest_acks: dict[int, int] = {}  # also those that a repair has undone
         self._need = need
+        self._is_serving = False
         self._histories = histories
         self._committed_zxid = self.start.last_zxid
         self._reported = {self.sid: self.accepted_epoch}
@@ -87,6 +92,7 @@ class LeaderChecker(TermChecker):
                 self.links.pop(sid, None)
             case "serve", epoch:
                 self._histories.begin_epoch(epoch, self.start.last_zxid)
+                self._is_serving = True
                 self._check_established()
                 self._check_epoch(epoch)
             case _:
@@ -180,6 +186,15 @@ class LeaderChecker(TermChecker):
             raise PropertyBroken(
                 "history-uncommitted", peer=link.peer, zxid=link.owed_commit_zxid
             )
+
+    def _check_omissions(self) -> None:
+        if self._is_serving and not self.zxid_after(self.applied_zxid):
+            for peer, link in self.links.items():
+                message = link.handshake.next_message
+                if message and message not in FROM_FOLLOWER:
+                    raise PropertyBroken(
+                        "follower-unanswered", peer=peer, message=message
+                    )
 
     def _check_established(self) -> None:
         self._check_majority("leader-serves-early", {self.sid, *self.acked})

@@ -15,7 +15,7 @@ from labctl.usercode.source import Source
 from node.wire.txn import Proposal
 from node.zxid import epoch_of, show
 
-_LINES_MAX = 16
+_LINES_MAX = 14
 _PRINTED_MAX = 10
 _ZXID_PARAMS = ("zxid", "end", "next", "shared")
 
@@ -23,7 +23,7 @@ _ZXID_PARAMS = ("zxid", "end", "next", "shared")
 def lesson(source: Source, scenario: Scenario, run: ReplicationRun) -> Failure:
     """Return the explanation of a failing run, by a harmful or a shorter one."""
     if run.violation and scenario == JAVA_LEADER:
-        failure = _mistake(source, run.violation)
+        failure = explain_mistake(source, run.violation)
         return failure._replace(setting=Text("replication.java-leader"))
     harmful = run.violation and harmful_run(source, scenario, run.violation.kind)
     run = harmful or RUNS.shrink(source, scenario, run)
@@ -31,21 +31,23 @@ def lesson(source: Source, scenario: Scenario, run: ReplicationRun) -> Failure:
     if run.violation is None:
         failure = Failure(run.trial.harm.kind, summary(run.trial))
     else:
-        failure = _mistake(source, run.violation)
+        failure = explain_mistake(source, run.violation)
     if harmful:
         params = {"step": run.step, "harm": summary(run.trial)}
         failure = failure._replace(setting=Text("replication.harm", params))
     return RUNS.with_run(failure, scenario, run.trial)
 
 
-def _mistake(source: Source, violation: Violation) -> Failure:
+def explain_mistake(source: Source, violation: Violation) -> Failure:
+    """Return the property, the line, a hint and the last calls."""
     term = violation.term
     params = {"sid": term.sid, "method": violation.method, **violation.params}
     for name, value in violation.params.items():
         if name in _ZXID_PARAMS and isinstance(value, int):
             params[name] = show(value)
     text = Text(f"replication.broken.{violation.kind}", params)
-    method_line = method_lines(source).get(f"{term.role}.{violation.method}", 0)
+    method = "on_logged" if violation.kind == "java-ack" else violation.method
+    method_line = method_lines(source).get(f"{term.role}.{method}", 0)
     actions = [action for call in term.calls for action in call.actions]
     printed = [action.args[0] for action in actions if action.name == "print"]
     if failure := term.calls[-1].failure:

@@ -29,7 +29,7 @@ def _lone_write(leader: int, name: str) -> str:
     return f"{_writes(leader, name)}; {_hold(f'{leader}->*', 'PROPOSAL')}; send"
 
 
-_UP = "up --patient"  # no timeout ends a held handshake, or hides a forgotten message
+_UP = "up --patient"  # no timeout ends a held write, or hides a forgotten one
 _WRITE_A, _WRITE_B, _WRITE_C = (f'do "create /{name} 1"' for name in "abc")
 # n3 saves a snapshot when it begins to lead, and then restarts from that.
 _FORGET_RECENT = "restart 2; restart 3"
@@ -49,8 +49,8 @@ _ABSENCES = (
 )
 
 _HANDSHAKES = {
-    "three servers": f"{_UP}; restart 1; kill 2; start 2",
     "two of two": f"{_UP} --nodes 2",
+    "three servers": f"{_UP}; restart 1; kill 2; start 2",
     "three of four": f"{_UP} --nodes 4",
     "five at once": f"{_UP} --nodes 5; kill 3",
     "a follower knows a higher epoch": (
@@ -67,6 +67,10 @@ _HANDSHAKES = {
     ),
     "a follower acknowledges twice": (
         f"{_UP} --nodes 5; {_hold('5->2,4', 'NEWLEADER')}; kill 3; restart 1;"
+        " heal --all"
+    ),
+    "a follower acknowledges and reconnects": (
+        f"{_UP} --nodes 5; {_hold('5->2,4', 'NEWLEADER')}; kill 3;"
         f" {_hold('1->5', 'ACKEPOCH')}; restart 1; heal 5-2; heal 5-4; heal --all"
     ),
 }
@@ -88,6 +92,10 @@ _CATCH_UPS = {
     "the history meets a slow disk": (
         f"{_UP}; {_WRITE_A}; kill 1; {_WRITE_B}; {_slow(1)}; start 1; heal --all"
     ),
+    "a joining follower makes no majority": (
+        f"{_UP} --nodes 5; {_writes(3, 'a')}; kill 4,5; {_hold('3->1,2', 'PROPOSAL')};"
+        " send; start 4; heal --all"
+    ),
     "a follower joins during writes": _JOIN_DURING_WRITES,
     "writes commit before a follower's promise": (
         f"{_UP}; {_writes(2, 'a')}; kill 1; {_hold('1->2', 'ACKEPOCH')}; start 1; send;"
@@ -97,9 +105,13 @@ _CATCH_UPS = {
         f"{_UP}; {_writes(2, 'a')}; kill 1; {_WRITE_B}; {_hold('2->1', 'NEWLEADER')};"
         " start 1; send; heal --all"
     ),
-    "a joining follower makes no majority": (
-        f"{_UP} --nodes 5; {_writes(3, 'a')}; kill 4,5; {_hold('3->1,2', 'PROPOSAL')};"
-        " send; start 4; start 5; heal --all"
+    "a write is on disk before NEWLEADER arrives": (
+        f"{_UP}; {_writes(2, 'a')}; kill 1; {_hold('2->3', 'PROPOSAL')}; send;"
+        f" {_hold('2->1', 'NEWLEADER')}; start 1; heal 2-1"
+    ),
+    "a write waits for a follower that is joining": (
+        f"{_UP}; {_writes(2, 'a')}; kill 1; {_hold('2->3', 'PROPOSAL')};"
+        f" {_hold('1->2', 'ACK')}; start 1; send; heal 2-1"
     ),
     "the leader remembers no txn": (
         f"{_UP}; kill 1; {_WRITE_A}; {_FORGET_RECENT}; start 1"
@@ -148,6 +160,9 @@ _LEADER_CHANGES = {
         f"{_UP} --nodes 5; {_writes(3, 'a')}; {_hold('3->2,4,5', 'PROPOSAL')}; send;"
         f" kill 1; {_hold('3->1', 'PROPOSAL')}; start 1; heal 3-2; heal --all"
     ),
+    "a follower returns before the leader's fsync": (
+        f"{_UP}; {_writes(2, 'a')}; {_slow(2, '3s')}; send; restart 1; heal --all"
+    ),
     "the power fails during recovery": (
         f"{_UP}; {_WRITE_A}; kill 1; {_WRITE_B}; {_hold('3->1', 'NEWLEADER')}; crash 2;"
         f" start 1; crash 1,3; heal --all; start 1,2; {_WRITE_C}; start 3"
@@ -190,10 +205,16 @@ _HISTORY_NEVER_ARRIVES = (
     f"{_UP}; {_lone_write(2, 'a')}; kill 1,3; heal --all;"
     f" {_hold('2->1', 'DIFF')}; start 1; kill 2; heal --all; start 3"
 )
-_EPOCH_WITHOUT_HISTORY = (
-    f"{_UP}; {_WRITE_A}; kill 1; {_WRITE_B}; kill 3; disk 1 --full-after 2; start 1;"
-    " kill 2; heal --all; start 1,3"
-)
+
+
+def _history_is_cut_short(fault: str) -> str:
+    """Return a run in which a follower that lacks a write meets the only other copy."""
+    return (
+        f"{_UP}; {_WRITE_A}; kill 1; {_WRITE_B}; kill 3; {fault}; start 1; kill 2;"
+        " heal --all; start 1,3"
+    )
+
+
 # By kind of mistake: the runs that may turn it into a lost write.
 HARMFUL_RUNS = {
     "ack-early": (_power_cut(1, 2),),
@@ -201,6 +222,6 @@ HARMFUL_RUNS = {
     "commit-unlogged": _MINORITY_DIES,
     "apply-uncommitted": (_power_cut(2, 1),),
     "leader-serves-early": (_HISTORY_NEVER_ARRIVES,),
-    "epoch-early": (_EPOCH_WITHOUT_HISTORY,),
-    "history-not-durable": (_EPOCH_WITHOUT_HISTORY,),
+    "epoch-early": (_history_is_cut_short(_hold("2->1", "PROPOSAL")),),
+    "history-not-durable": (_history_is_cut_short("disk 1 --full-after 2"),),
 }

@@ -56,6 +56,7 @@ class TermChecker(ABC):
         self.durable_zxid = self.applied_zxid = self.start.last_zxid
         self.unappended: deque[int] = deque()
         self.unapplied: deque[int] = deque()  # but appended
+        self._appended_zxid = 0
 
     def check(self, call: Call) -> Violation | None:
         """Follow a call and its actions; return the term's first mistake."""
@@ -70,8 +71,9 @@ class TermChecker(ABC):
             for action in call.actions:
                 self._check_action(action.name, action.args)
             action = None
-            if self.meets_java:
-                self._check_java_omissions()
+            # Without timers, only `on_logged` is sure to give the code another chance.
+            if call.method != self.role and self._appended_zxid <= self.durable_zxid:
+                self._check_omissions()
         except PropertyBroken as broken:
             self.is_broken = True
             line = action.line if action else 0
@@ -100,8 +102,9 @@ class TermChecker(ABC):
     def _check_may_adopt_epoch(self) -> None:
         """Raise unless the server's disk holds the history of the new epoch."""
 
-    def _check_java_omissions(self) -> None:  # noqa: B027  (a leader has none)
-        """Raise if the call has left out a message that Java waits for."""
+    @abstractmethod
+    def _check_omissions(self) -> None:
+        """Raise if a peer waits for a message that the code has no reason to delay."""
 
     def _check_action(self, name: str, args: tuple[Any, ...]) -> None:
         match name, *args:
@@ -118,6 +121,7 @@ class TermChecker(ABC):
             case "append", txn:
                 _take_next(self.unappended, txn.zxid, "append")
                 self.unapplied.append(txn.zxid)
+                self._appended_zxid = txn.zxid
             case "apply", txn:
                 self._check_committed(txn.zxid)
                 if txn.zxid in self.unappended:

@@ -24,6 +24,8 @@ from node.usercode.replication_lab import FOLLOWER, LEADER
 from simulator.monitor.verdict import Verdict
 
 _WRITE_GRACE = "wait 5s"  # longer than any slow fsync of a scenario
+# Our follower returns at once to a leader that breaks the protocol, again and again.
+_CALLS_MAX = 2000
 _WRITING_COMMANDS = ("do", "send")
 # Progress has a rule of its own, and two leaders count once their data differs.
 _HARMLESS_VERDICTS = ("stalled", "two-leaders")
@@ -49,6 +51,7 @@ class Runner:
     """One run on a lab, with a checker for each term of the student's servers."""
 
     def __init__(self, lab: CodeLab, scenario: Scenario) -> None:
+        lab.recorder.calls_max = _CALLS_MAX
         self.lab = lab
         self.scenario = scenario
         self.violations: list[Violation] = []

@@ -62,7 +62,10 @@ class Runs(Generic[Run]):
 
     def with_run(self, failure: Failure, scenario: Scenario, trial: Trial) -> Failure:
         """Add a trial's steps to a failure, and what repeats them in a lab."""
+        code = ServerCode(self.part, scenario.nodes)
         up, *steps = steps_of(trial)
+        command = " ".join(["labctl", trial.commands[0], *code.up_options("FILE")])
+        up = up._replace(action=Text("as-is", {"text": command}))
         if scenario.nodes:
             own = tuple(map(int, scenario.nodes.split(",")))
             remark = Text("code.runs-on", {"own": own, "then": up.remark})
@@ -71,7 +74,7 @@ class Runs(Generic[Run]):
             steps=(up, *steps),
             commands=trial.commands,
             seed=SEED,
-            server_code=ServerCode(self.part, scenario.nodes),
+            server_code=code,
         )
 
 

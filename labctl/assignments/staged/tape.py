@@ -5,6 +5,7 @@ calls, without the calls' arguments. Few of them differ, and each is stored once
 """
 
 import json
+import math
 from abc import ABC, abstractmethod
 from collections.abc import Iterable
 from typing import Any, NamedTuple
@@ -31,6 +32,7 @@ class Recorder:
     def __init__(self, load: CodeLoader, solutions: Iterable[str] = ()) -> None:
         """`solutions` names what the code must not call."""
         self.calls: list[Call] = []
+        self.calls_max = math.inf  # further calls fail
         self.detector = BorrowingDetector(solutions)
         self._load = load
 
@@ -61,6 +63,8 @@ class _RecordedCode(NamedTuple):
     def call(self, method: str, *args: Any) -> list[Action]:
         calls = self.recorder.calls
         try:
+            if len(calls) >= self.recorder.calls_max:
+                raise CodeFailure("restless", 0, method, f"{len(calls):,}")  # noqa: TRY301
             with self.recorder.detector.watching():
                 actions = self.code.call(method, *args)
         except CodeFailure as failure:

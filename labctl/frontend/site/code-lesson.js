@@ -13,8 +13,9 @@ import { local, t } from "../core/i18n.js";
  * @property {Translated | null} [cost]
  * @property {Translated | null} [headline] Of a pass.
  * @property {Translated[]} [stages] Those that have passed, and the next one.
+ * @property {{passed: number, all: number} | null} [stageCount] Where stages are taken in order.
  * @property {Translated | null} [nextStep] A command for the terminal.
- * @property {{heading: Translated, lines: Translated[]}[]} [messages] Of an election, by server.
+ * @property {{heading: Translated, lines: Translated[]}[]} [messages] Of an election or a term, by server.
  * @property {boolean} hasRun A failing run of the servers is in the tab's lab.
  * @property {string} [kind] Of the violation.
  * @property {Translated} [summary]
@@ -47,6 +48,7 @@ export function lessonView(lesson, goToLine) {
     ];
   }
   return [
+    stages.length > 1 && el("p", { class: "code-stage passed" }, local(stages.at(-2))),
     stages.length > 0 && el("p", { class: "code-stage" }, local(stages.at(-1))),
     el("h2", {}, `✕ ${local(lesson.summary)}`),
     (line > 0 || Boolean(call)) && el("p", { class: "call" },
@@ -55,12 +57,12 @@ export function lessonView(lesson, goToLine) {
     printed.length > 0 && el("pre", {}, printed.join("\n")),
     hint && el("p", { class: "hint" }, local(hint)),
     note && el("p", { class: "note" }, local(note)),
-    steps.length > 0 && el("ol", {}, ...steps.map(({ action, remark }) =>
-      el("li", {}, el("code", {}, local(action)), remark && el("span", {}, local(remark))))),
     ...messages.flatMap(({ heading, lines }) => [
       el("p", {}, el("b", {}, local(heading))),
-      el("pre", {}, lines.map((text) => local(text)).join("\n")),
+      el("pre", { class: "trace" }, lines.map((text) => local(text)).join("\n")),
     ]),
+    steps.length > 0 && el("ol", {}, ...steps.map(({ action, remark }) =>
+      el("li", {}, el("code", {}, local(action)), remark && el("span", {}, local(remark))))),
   ];
 }
 

@@ -145,6 +145,7 @@ export class CodeScreen {
       if (lesson?.hasRun) await job.show();
       if (!lesson || !job.isCurrent()) return;
       this.lesson = lesson;
+      if (lesson.stageCount) writeSetting(`code stages ${this.track}`, lesson.stageCount);
       if (lesson.status === "passed") {
         writeSetting(`code passed ${this.track}`, source);
         writeSetting(`code written ${this.track}`, { written: lesson.written.length, all: lesson.functions.length });
@@ -165,7 +166,7 @@ export class CodeScreen {
       stage.element.querySelector(".stage-bar")?.append(this.#runButtons);
       translate(this.#runButtons);
     }
-    if (lesson?.messages?.length) this.#exercise.open = false; // an election needs the room, and its lesson names the stage
+    if (lesson?.messages?.length) this.#exercise.open = false; // a trace needs the room, and its lesson names the stage
     this.#replay?.start();
     this.#draw();
     if (lesson?.hasRun && this.editor.value === source) this.editor.markLine(lesson.line ?? 0); // the editor may have shrunk
@@ -192,10 +193,12 @@ export class CodeScreen {
   }
 
   /**
-   * A tick once every function has passed; until then, how many have.
+   * A tick once every function has passed; until then, how many have, or how many stages the last check passed.
    * @param {string} track
    */
   #badge(track) {
+    const stages = readSetting(`code stages ${track}`);
+    if (stages?.passed && stages.passed < stages.all) return ` ✓ ${stages.passed}/${stages.all}`;
     if (!this.#hasPassed(track)) return "";
     const count = readSetting(`code written ${track}`);
     if (!count) return STUB.test(readSetting(`code ${track}`)) ? "" : " ✓"; // released sites did not count
@@ -326,6 +329,7 @@ export class CodeScreen {
   #reset() {
     if (!this.starter || !confirm(t("code.reset.sure", { file: fileOf(this.track) }))) return;
     writeSetting(`code ${this.track}`, null);
+    writeSetting(`code stages ${this.track}`, null);
     this.#clearLesson();
     this.#openEditor();
     this.#draw();
