@@ -130,7 +130,13 @@ class FollowerChecker(TermChecker):
         if message in FROM_FOLLOWER and not must_leave:
             kind = "ackleader-unsent" if message == "ACKLEADER" else "leader-unanswered"
             raise PropertyBroken(kind, message=message)
-        if self.meets_java and self._handshake.has_passed("UPTODATE"):
+        if not self._handshake.has_passed("UPTODATE"):
+            return
+        if self.unappended:
+            raise PropertyBroken("never-appended", zxid=self.unappended[0])
+        if self.applied_zxid < self.committed_zxid:
+            raise PropertyBroken("never-applied", zxid=self.committed_zxid)
+        if self.meets_java:
             for zxid in sorted(self._unacked):
                 if self.committed_zxid < zxid <= self.durable_zxid:
                     raise PropertyBroken("java-ack", zxid=zxid)

@@ -8,7 +8,6 @@ from contextlib import suppress
 from typing import Any
 
 from labctl.assignments.replication.follower_checker import FollowerChecker
-from labctl.assignments.replication.progress import stalled_writes
 from labctl.assignments.replication.term_checker import Violation
 from labctl.assignments.staged.lab import CodeLab
 from labctl.assignments.staged.tape import Call
@@ -50,4 +49,4 @@ def join_java_leader(lab: CodeLab) -> Violation | None:
             return violation
         if txns := [item.args[0] for item in call.actions if item.name == "append"]:
             calls.insert(0, ("on_logged", txns[-1].zxid))
-    return next(stalled_writes([checker]), None)
+    return None

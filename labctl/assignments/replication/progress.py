@@ -29,19 +29,8 @@ def stalled_writes(terms: Sequence[TermChecker]) -> Iterator[Violation]:
     """Yield what a healthy majority still owes, in the order of a write's steps."""
     leader = next((term for term in terms if isinstance(term, LeaderChecker)), None)
     followers = [term for term in terms if isinstance(term, FollowerChecker)]
-    if leader:
-        yield from _owed_by_leader(leader, followers)
-    for follower in followers:
-        if follower.applied_zxid < follower.committed_zxid:
-            params = {"zxid": follower.committed_zxid}
-            if follower.unappended:
-                yield Violation("never-appended", params, follower, "on_proposal")
-            yield Violation("never-applied", params, follower, "on_commit")
-
-
-def _owed_by_leader(
-    leader: LeaderChecker, followers: Sequence[FollowerChecker]
-) -> Iterator[Violation]:
+    if leader is None:
+        return
     for follower in followers:
         if zxid := leader.zxid_after(follower.received_zxid):
             params = {"zxid": zxid, "peer": follower.sid}
@@ -63,8 +52,6 @@ def _blame_uncommitted(
     if zxid in leader.unappended:
         return Violation("never-appended", params, leader, "on_request")
     for follower in followers:
-        if zxid in follower.unappended:
-            return Violation("never-appended", params, follower, "on_proposal")
         if leader.acked.get(follower.sid, 0) < zxid:
             return Violation("never-acked", params, follower, "on_logged")
     method = _latest(leader, "on_ack", "on_logged", "on_ackleader")

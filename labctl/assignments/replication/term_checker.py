@@ -104,7 +104,7 @@ class TermChecker(ABC):
 
     @abstractmethod
     def _check_omissions(self) -> None:
-        """Raise if a peer waits for a message that the code has no reason to delay."""
+        """Raise if the code has put off an action without anything to wait for."""
 
     def _check_action(self, name: str, args: tuple[Any, ...]) -> None:
         match name, *args:

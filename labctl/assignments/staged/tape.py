@@ -64,7 +64,7 @@ class _RecordedCode(NamedTuple):
         calls = self.recorder.calls
         try:
             if len(calls) >= self.recorder.calls_max:
-                raise CodeFailure("restless", 0, method, f"{len(calls):,}")  # noqa: TRY301
+                raise CodeFailure("restless", 0, method, f"{len(calls):,}")
             with self.recorder.detector.watching():
                 actions = self.code.call(method, *args)
         except CodeFailure as failure:

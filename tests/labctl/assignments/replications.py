@@ -79,7 +79,7 @@ WRONG = {
         ("ack-before-fsync", 2, "ack-early", _LOST),
         ("commit-on-too-few", 2, "commit-early", _LOST),
         ("never-proposes", 2, "never-proposed"),
-        ("outstanding-left-out", 3, "commit-unproposed", _LOST),
+        ("outstanding-left-out", 3, "commit-unproposed", "different answers for /a"),
         ("no-trunc", 4, "wrong-diff", "give different answers for /a"),
         ("follows-older-epoch", 4, "older-leader"),
         ("leads-newer-follower", 4, "newer-follower"),

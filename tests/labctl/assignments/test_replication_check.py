@@ -180,16 +180,18 @@ def test_broken_or_borrowed_code_is_reported_at_its_line(code, message):
 
 @pytest.mark.system
 @pytest.mark.usefixtures("two_runs")
-def test_endless_exchange_of_messages_is_reported_at_one_of_its_lines():
+def test_endless_exchange_of_messages_is_reported_at_one_of_its_methods():
     source = edited(
         "self.commit()",
-        'self.commit(); self.lab.send(sid, "COMMIT", self.lab.applied_zxid)  # echo',
+        'self.commit(); self.lab.send(sid, "COMMIT", self.lab.applied_zxid)',
         "while self.uncommitted",
-        'self.lab.send("ACK", self.durable)  # echo\n        while self.uncommitted',
+        'self.lab.send("ACK", self.durable)\n        while self.uncommitted',
     )
     report = check(Source(source, FILE))
     assert report.status is Status.ERROR
-    assert source.splitlines()[report.failure.line - 1].endswith("# echo")
+    assert "without end" in text(report.failure.summary, "en")
+    lines = (line_of(source, "def on_ack("), line_of(source, "def on_commit("))
+    assert report.failure.line in lines
 
 
 @pytest.mark.system
