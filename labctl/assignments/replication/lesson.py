@@ -71,6 +71,8 @@ def _trace(violation: Violation) -> Messages:
     params = {**term.start._asdict(), "sid": term.sid, "role": term.role}
     params["last_zxid"] = show(term.start.last_zxid)
     texts = tuple(Text("as-is", {"text": line}) for line in lines)
+    if term.calls[-1].failure:
+        texts += (Text("replication.call-failed"),)
     return Messages(Text("replication.term", params), texts, are_calls=True)
 
 

@@ -31,13 +31,16 @@ def stalled_writes(terms: Sequence[TermChecker]) -> Iterator[Violation]:
     followers = [term for term in terms if isinstance(term, FollowerChecker)]
     if leader is None:
         return
+    uncommitted_zxid = leader.zxid_after(leader.applied_zxid)
     for follower in followers:
-        if zxid := leader.zxid_after(follower.received_zxid):
+        # A leader may keep later proposals back until this one is committed.
+        if follower.received_zxid < (uncommitted_zxid or leader.applied_zxid):
+            zxid = leader.zxid_after(follower.received_zxid)
             params = {"zxid": zxid, "peer": follower.sid}
             method = _latest(leader, "on_request", "on_ackepoch")
             yield Violation("never-proposed", params, leader, method)
-    if zxid := leader.zxid_after(leader.applied_zxid):
-        yield _blame_uncommitted(zxid, leader, followers)
+    if uncommitted_zxid:
+        yield _blame_uncommitted(uncommitted_zxid, leader, followers)
     for follower in followers:
         known_zxid = max(follower.committed_zxid, follower.applied_zxid)
         if zxid := leader.zxid_after(known_zxid):
