@@ -39,7 +39,7 @@ steps:
         zh: "把尚未提交的事务放进队列，并记下每台服务器已落盘的最后一个 zxid。自己的 on_logged 也当作一条 ACK。只要队首的事务已在过半服务器上落盘，就提交它。"
       - cost: 0.5
         en: "Synchronize a follower in one call: step 4, the txns that it lacks, NEWLEADER, and your queue. From then on it gets every PROPOSAL and COMMIT. The follower notes lab.last_zxid at NEWLEADER, and acknowledges nothing until its disk has reached that zxid."
-        zh: "在一次调用里完成同步：依次发送第 4 步的消息、对方缺少的事务、NEWLEADER 和队列里的提议。此后每条 PROPOSAL 和 COMMIT 都要发给它。follower 收到 NEWLEADER 时记下 lab.last_zxid，落盘到那里之前不作任何确认。"
+        zh: "在一次调用里完成同步：依次发送第 4 步的消息、对方缺少的事务、NEWLEADER 和队列里的提案。此后每条 PROPOSAL 和 COMMIT 都要发给它。follower 收到 NEWLEADER 时记下 lab.last_zxid，落盘到那里之前不作任何确认。"
     explain:
       en: "A committed write is on a majority of disks, and a new leader is at least as new as a majority. The two majorities share a server, so the write survives."
       zh: "已提交的写入在过半服务器的磁盘上，而新 leader 的历史不比过半服务器的旧。两个多数派必有交集，所以写入不会丢。"

@@ -18,7 +18,6 @@ from labctl.simlab.student_code import StoredReplication
 from labctl.usercode.rules import RULES
 from node.events import ElectionStarted, LeaderEstablished
 from node.service_events import ReplicationCodeFailed
-from node.shell.server import Node
 from node.usercode.parts import REPLICATION
 from node.usercode.replication_lab import FOLLOWER, LEADER
 from simulator.monitor.verdict import Verdict
@@ -141,7 +140,8 @@ class Runner:
         """Return the servers that should serve; none while a handshake is held up."""
         for node in nodes_of(self.lab).values():
             link_faults = node.link_faults.active.by_id.values()
-            if _has_disk_fault(node) or any(f.action == "hold" for f in link_faults):
+            is_held = any(fault.action == "hold" for fault in link_faults)
+            if is_held or node.node_faults.fsync_delay_ms:
                 return ()
         return self.lab.waiting()
 
@@ -160,15 +160,11 @@ class Runner:
                 for sid in reachable.get(leader, ())
                 if nodes[sid].peer.serving
                 and nodes[sid].peer.history.current_epoch == epoch
-                and not _has_disk_fault(nodes[sid])
+                and not nodes[sid].node_faults.fsync_delay_ms
             ]
             if leader in sids and len(sids) >= self.lab.majority:
                 return [self._terms[sid] for sid in sids if sid in self._terms]
         return []
-
-
-def _has_disk_fault(node: Node) -> bool:
-    return bool(node.node_faults.active.by_id)
 
 
 def _run(lab: CodeLab, scenario: Scenario) -> ReplicationRun:

@@ -28,7 +28,8 @@ watches-and-locks guarantees client-faults observers membership simulation
 write-the-rules write-recipes write-the-election write-zab
 """.split()
 TERMINAL_TALK = re.compile(
-    r"\$|\bmake (play|up)|\bpip\b|install|安装|\.venv|Docker|\.py\b|\.svg|--lab|--watch"
+    r"\$|\bmake (play|up)|\bpip\b|install(?!_snapshot)|安装|\.venv|Docker"
+    r"|\.py\b|\.svg|--lab|--watch"
     r"|--json|--student|Ctrl-C|exit code|\(exit|退出码|labctl (down|export|code)"
     r"|[Ii]n the browser|在浏览器里|own screen|自己屏幕|down before|先写下|<!--",
     re.IGNORECASE,
