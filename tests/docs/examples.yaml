@@ -40,6 +40,7 @@ simulated:
   labctl undo --lab code: {after: [up --lab code, kill 1 --lab code]}
   labctl why --lab code: {after: [up --lab code, kill 1 --lab code]}
   labctl replay -v --lab code: {after: [up --lab code]}
+  labctl log --lab code: {after: [up --lab code]}
   labctl votes --lab code: {after: [up --lab code]}
   labctl undo*: {after: [up, kill 1, start 1, kill 3]}
   labctl send: {after: [up, do --async --later "create /a 1"]}

@@ -39,11 +39,10 @@ def harmful_run(source: Source, failed: Scenario, kind: str) -> ReplicationRun |
 
 
 def _play_until_harm(kind: str, lab: CodeLab, attempt: Scenario) -> ReplicationRun:
-    runner = Runner(lab, attempt)
+    runner = Runner(lab, attempt, tolerated=kind)
     for command in attempt.commands:
         runner.step(command)
-        # Otherwise the harm might come from a stage that is not written yet.
-        if any(violation.kind != kind for violation in runner.violations):
+        if runner.has_ended:  # harm might now come from a stage that is not written
             break
         if runner.violations and runner.harm():
             return runner.result(runner.harm())

@@ -49,11 +49,14 @@ class ReplicationRun(NamedTuple):
 class Runner:
     """One run on a lab, with a checker for each term of the student's servers."""
 
-    def __init__(self, lab: CodeLab, scenario: Scenario) -> None:
+    def __init__(self, lab: CodeLab, scenario: Scenario, tolerated: str = "") -> None:
+        """The run can go on after a mistake of the `tolerated` kind."""
         lab.recorder.calls_max = _CALLS_MAX
         self.lab = lab
         self.scenario = scenario
         self.violations: list[Violation] = []
+        self.has_ended = False
+        self._tolerated = tolerated
         self._first_step = 0
         self._histories = Histories()
         self._terms: dict[int, TermChecker] = {}  # each server's latest
@@ -97,6 +100,8 @@ class Runner:
             term = self._term_of(call)
             self._calls.append((term, call))
             self._note(term.check(call))
+            if self.has_ended:  # the checkers cannot trust the state in later calls
+                return
         for record in sorted(failures, key=lambda record: record.at_ms):
             self._note(self._terms[record.node].failed(record.event))
 
@@ -116,6 +121,7 @@ class Runner:
     def _note(self, violation: Violation | None) -> None:
         if violation:
             self.violations.append(violation)
+            self.has_ended |= violation.kind != self._tolerated
             self._first_step = self._first_step or len(self.lab.played)
 
     def _term_of(self, call: Call) -> TermChecker:
