@@ -134,8 +134,8 @@ class FollowerChecker(TermChecker):
             return
         if self.unappended:
             raise PropertyBroken("never-appended", zxid=self.unappended[0])
-        if self.applied_zxid < self.committed_zxid:
-            raise PropertyBroken("never-applied", zxid=self.committed_zxid)
+        if self.unapplied and self.unapplied[0] <= self.committed_zxid:
+            raise PropertyBroken("never-applied", zxid=self.unapplied[0])
         if self.meets_java:
             for zxid in sorted(self._unacked):
                 if self.committed_zxid < zxid <= self.durable_zxid:

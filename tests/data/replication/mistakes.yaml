@@ -41,7 +41,7 @@ a follower misses writes:
   repair-skipped: [self.lab.install_snapshot(), pass]
   proposal-repeated: [txn.zxid > shared, txn.zxid >= shared]
   proposal-skipped: [txn.zxid > shared, txn.zxid > shared + 1]
-  txn-skipped: [self.uncommitted.append(txn), 'self.uncommitted += [txn] * (txn.zxid & 7 != 4)']
+  txn-skipped: [self.uncommitted.append(txn), 'self.uncommitted += [txn] * (self.has_history or len(self.unacked) > 1)']
 writes commit while the history is on its way:
   commit-unproposed: ['for sid in self.followers:', 'for sid in self.on_disk:']
 the old leader has a write of its own:

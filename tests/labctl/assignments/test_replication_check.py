@@ -104,6 +104,12 @@ def test_planted_mistake_is_named_with_a_line_and_a_hint(kind):
         assert text(failure.hint, lang)
 
 
+def test_follower_that_forgets_a_trunc_acknowledges_too_early_under_java():
+    source = edited("truncate(zxid)\n        self.durable = zxid", "truncate(zxid)")
+    run = RUNS.play(Source(source, FILE), BY_NAME["it joins a Java leader"])
+    assert run.violation.kind == "history-not-durable"
+
+
 @pytest.mark.full(in_system=["history-not-durable"])
 @pytest.mark.parametrize("kind", HARMFUL_RUNS)
 def test_harmful_run_loses_a_write_only_with_its_mistake(kind):
