@@ -68,7 +68,7 @@ def _explain_why(
     from labctl.events.divergence import recorded_mismatches
     from labctl.lab.divergence import mismatches, with_mismatches
     from labctl.narration.client_timeline import healed_fault_id
-    from labctl.narration.code_findings import findings
+    from labctl.narration.code_findings import code_problems
     from labctl.narration.verdict import repair_text
     from labctl.reports.why import (
         WhyReport,
@@ -114,7 +114,7 @@ def _explain_why(
             ]
     cluster = timeline.at(timeline.end)
     explanations = [with_mismatches(r, cluster, diverged) for r in explanations]
-    remarks += findings(timeline)
+    remarks += code_problems(timeline)
     name = timeline.recording.name
     leader = cluster.quorum_leader()
     return WhyReport(name, explanations, remarks, leader, None if event else timeline)
@@ -213,7 +213,7 @@ def log(
     """Show each transaction, which nodes logged it, and whether it committed."""
     from labctl.clients.txn_logs import entries_in
     from labctl.config.selectors import select
-    from labctl.narration.code_findings import confirmations, findings
+    from labctl.narration.code_findings import code_problems, confirmations
     from labctl.narration.lost_writes import lost_writes_text
     from labctl.narration.transactions import LogComparison, log_rows
     from labctl.reports.why import selectable_nodes
@@ -236,7 +236,7 @@ def log(
         loss=lost_writes_text(state),
         by_code=bool(state.replication_file),
         confirmed=confirmations(timeline, [row.zxid for row in rows]),
-        findings=findings(timeline),
+        findings=code_problems(timeline),
     )
 
 

@@ -30,7 +30,7 @@ def code_failures(records: Sequence[Record]) -> dict[int, CodeFailed]:
     return failures
 
 
-def findings(timeline: Timeline) -> list[Text]:
+def code_problems(timeline: Timeline) -> list[Text]:
     """Return the early steps and the harm of a student's Zab, and then the advice."""
     file = timeline.at(timeline.end).replication_file
     if not file:
