@@ -67,6 +67,11 @@ class Node(NamedTuple):
         """The student's election that the node runs, if any."""
         return self.code_file(ELECTION)
 
+    @property
+    def replication_file(self) -> str:
+        """The name of a student's file that replaces its Zab; "" for none."""
+        return self.code_file(REPLICATION)
+
     def code_file(self, part: str) -> str:
         """Return the file that the node runs for a part, as a user would type it."""
         path = self.code_paths.get(part)

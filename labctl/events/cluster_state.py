@@ -236,6 +236,7 @@ def _as_server(peer: NodeState, cluster: ClusterState) -> Server:
         progress=peer.progress,
         proposal=peer.proposal,
         election_file=peer.ballots.code,
+        replication_file=peer.replication_file,
         sync_limit_s=peer.sync_limit_s,
     )
 

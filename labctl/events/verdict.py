@@ -70,6 +70,7 @@ class Server(NamedTuple):
     is_odd: bool = False  # its files disagree with the others'
     sync_limit_s: float = 0.0  # 0: unknown
     election_file: str = ""  # a student's, which runs its election
+    replication_file: str = ""  # likewise
     progress: JoinProgress = JoinProgress()
     proposal: Proposal = Proposal()  # of a reconfig in flight
 
@@ -270,6 +271,7 @@ class Verdict(NamedTuple):
     wait_s: float | None  # so long without progress, it is in vain; None: unknown
     repair: Repair
     caveats: tuple[Caveat, ...]  # on a write that can commit
+    replication_file: str = ""  # a student's, which may commit what Zab would not
 
     @property
     def voters(self) -> tuple[int, ...]:
@@ -322,7 +324,8 @@ def decide(
     ]
     if alone := [s.sid for s in servers if s.is_running and s.state == STANDALONE]:
         rivals.append(Standalone(tuple(alone)))
-    return verdict._replace(caveats=(*rivals, *verdict.caveats))
+    file = next(filter(None, (server.replication_file for server in servers)), "")
+    return verdict._replace(caveats=(*rivals, *verdict.caveats), replication_file=file)
 
 
 def binding_proposals(servers: Collection[Server]) -> list[Proposal]:

@@ -371,6 +371,7 @@ def _as_server(view: NodeView) -> Server:
         is_odd=view.is_odd,
         proposal=view.proposal,
         election_file=view.node.election_file,
+        replication_file=view.node.replication_file,
         sync_limit_s=view.sync_limit_s,
     )
     if view.answer is None:

@@ -82,6 +82,8 @@ def wait_text(verdict: Verdict) -> Text | None:
     if proposed := verdict.by.proposed:
         params = {"voters": verdict.voters, "proposed": proposed}
         texts.append(Text("waiting.reconfig", params))
+    if verdict.replication_file and (verdict.caveats or verdict.is_stalled):
+        texts.append(Text("replication.assumed", {"file": verdict.replication_file}))
     return reduce(_joined, texts) if texts else None
 
 

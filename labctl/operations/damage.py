@@ -67,12 +67,15 @@ def inject(lab: OpenLab, targets: Sequence[str], fault: NodeFault, for_ms: int) 
     if fault.effect.syncs_until_full:
         expectation_key = "fault.expect.full-after"
     print_overlaps(lab, fault_id)
-    expectation = Text(expectation_key, params)
+    lines = [Text(expectation_key, params)]
     if fault.effect.fsync_ms or fault.effect.syncs_until_full:  # these promise writes
         status = verdict(lab.look(), lab.changed_rule())
         if not status.can_commit:
-            expectation = wait_text(status) or headline(status)
-    lab.console.print(expectation)
+            lines = [wait_text(status) or headline(status)]
+        elif file := status.replication_file:
+            lines.append(Text("replication.assumed", {"file": file}))
+    for line in lines:
+        lab.console.print(line)
     lab.console.print(Text("fault.name.for" if for_ms else "fault.name", params))
 
 

@@ -35,6 +35,7 @@ def test_lock_passes_on_by_release_and_by_silence(url, tmp_path):
         assert "still believes" in card("B")
         load_axe(reader.page)
         assert axe_violations(reader.page) == []
+        assert "does not know yet" in card("C")
         act("C", "look")
         assert "holds the lock" in card("C")
         act("B", "heal-client")

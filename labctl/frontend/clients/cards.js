@@ -37,7 +37,9 @@ export function clientCard(client, frame, { harm, nowMs, control }) {
 /** @param {Client} client */
 function claimTag({ claim }) {
   if (!claim) return null;
-  const key = `clients.claim.${claim.kind}${claim.isOutdated ? ".outdated" : ""}`;
+  let key = `clients.claim.${claim.kind}`;
+  if (claim.isOutdated) key += ".outdated";
+  else if (claim.kind === "queued" && claim.value === "1") key += ".first";
   const symbol = { holds: icon("lock"), leads: icon("crown") }[claim.kind];
   const token = claim.kind === "holds" && claim.value ? ` · ${t("clients.token", claim)}` : "";
   return el("span", { class: "tag claim" }, symbol, t(key, claim) + token);

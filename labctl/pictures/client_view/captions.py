@@ -137,7 +137,7 @@ def event_caption(
             if any(names):
                 kind = Text(f"page.fault.{fault.kind}")
                 what = Text("caption.clients.fault", {"client": names[0], "kind": kind})
-                return Caption(what, usual.why if usual else None)
+                return Caption(what, None)
         case _:
             pass
     is_shown = lab_events.is_lab_event(event) or isinstance(event, _STRIP_EVENTS)

@@ -269,3 +269,10 @@ def test_unsupported_lab_is_refused_before_anything_starts(sandbox, options, mes
     assert (result.code, result.out) == (USAGE, "")
     assert message in result.err
     assert not sandbox.folder.exists()
+
+
+def test_forecast_about_slow_disks_does_not_vouch_for_the_code(sandbox):
+    caveat = "mine.py may do otherwise"
+    assert caveat not in play(sandbox, UP, "status")
+    for command in ("disk all --fsync-delay 1s", "status", "why"):
+        assert caveat in play(sandbox, command)
