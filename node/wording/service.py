@@ -342,7 +342,7 @@ def log_code_failed(context: LogContext, event: service_events.CodeFailed) -> Li
     context.has_code_failed = True
     what = f"{event.kind} in {event.call}" if event.call else event.kind
     detail = f" ({event.detail})" if event.detail else ""
-    trace = f"java.lang.RuntimeException: {event.place}: {what}{detail}"
+    trace = f"quorumlab.StudentCodeException: {event.place}: {what}{detail}"
     yield Line(context.peer, "QuorumPeer", "Unexpected exception", "WARN", trace)
 
 
