@@ -84,6 +84,7 @@ def test_bundled_exercises_score_every_stage_of_every_coding_assignment():
         for check in step.checks
     ]
     stages = [(name, stage) for name in TRACKS for stage in TRACKS[name].stages]
+    stages.remove(("server-replication", "meet-zookeeper"))  # it gives no points
     assert sorted(scored_stages) == sorted(stages)
 
 

@@ -189,6 +189,6 @@ def test_every_parameter_is_listed_as_ignored_or_has_a_case_here():
         if not model.is_passive
     }
     ignored = options.HARMLESS | options.COMPARED_BY_EFFECT
-    only_in_the_journal = {"bug", "rules", "election"}
+    only_in_the_journal = {"bug", "rules", "election", "replication"}
     assert declared - ignored - tried == only_in_the_journal
     assert ignored - declared == set()

@@ -179,6 +179,9 @@ def test_every_catalog_text_is_used() -> None:
         p for p in root.rglob("*.py") if "words" not in p.relative_to(root).parts
     ]
     code = "\n".join(path.read_text() for path in sources)
+    staged_check = (root / "assignments/staged/search.py").read_text()
+    for part in ("election", "replication"):  # its keys begin with the part
+        code += re.sub(r"\{[\w.]*part\}", part, staged_check)
     # f"lost.{why}", variant("short.{}"), or a narrator's "SessionRefused.{why}"
     key_prefix_pattern = r'(?:f"|variant\("|"(?=[A-Z]))([A-Za-z][A-Za-z.-]*\.)\{'
     # These are handed to the front end whole.

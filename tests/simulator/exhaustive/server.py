@@ -50,7 +50,7 @@ def txn(zxid: int) -> Proposal:
 
 def fingerprint(value):
     """Return a hashable copy of an object's state."""
-    if value is None or isinstance(value, int | str | bytes | Enum):
+    if value is None or isinstance(value, int | str | bytes | Enum | type):
         return value
     if isinstance(value, dict):
         return tuple(sorted((key, fingerprint(item)) for key, item in value.items()))
