@@ -9,7 +9,7 @@ import pytest
 from labctl.classroom.attempts.attempt import merged
 from labctl.classroom.exercises import library
 from labctl.classroom.journal import KNOWN_EVENTS, StepBegan
-from labctl.classroom.scoring import bounds
+from labctl.classroom.scoring import bounds, states
 from labctl.classroom.scoring.marking import mark
 from labctl.events.lab_events import LabOpened
 from node.events import EVENTS, Record
@@ -75,6 +75,7 @@ def steps(records: Sequence[Record]) -> int:
         bounds.check(merged_records)
         mark(library.find(NAME), merged_records, 1)
 
+    states._transitions.clear()  # or it may overflow halfway, and repeat some work
     return count_lines(grade)
 
 
