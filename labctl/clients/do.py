@@ -53,8 +53,8 @@ from labctl.errors import (
     USAGE,
     LabError,
 )
+from labctl.events.findings import SecondEnsemble, Standalone
 from labctl.events.states import LEADING, OBSERVING
-from labctl.events.verdict import SecondEnsemble, Standalone
 from labctl.faults.client_faults import trace_clients, trace_watches
 from labctl.i18n.text import Text
 from labctl.lab.divergence import mismatch_texts, mismatches

@@ -10,6 +10,8 @@ from typing import NamedTuple
 
 from labctl.events import lab_events
 from labctl.events.ballots import Ballots, advance_ballots
+from labctl.events.beliefs import Loss, Server, binding_proposals, count_uncommitted
+from labctl.events.ensemble import links_of
 from labctl.events.fault_kinds import FullDisk
 from labctl.events.log_comparison import (
     NodeLog,
@@ -23,15 +25,7 @@ from labctl.events.log_comparison import (
 from labctl.events.node_ids import IdHolder, NodeIds
 from labctl.events.quorum import Proposal, Quorum, most_common
 from labctl.events.states import LEADING, LOOKING, STANDALONE
-from labctl.events.verdict import (
-    Loss,
-    Server,
-    Verdict,
-    binding_proposals,
-    count_uncommitted,
-    decide,
-    links_of,
-)
+from labctl.events.verdict import Verdict, decide
 from node import events, fault_events, service_events
 from node.events import advance_progress
 from node.groups import Groups, parse_groups

@@ -9,8 +9,8 @@ from enum import Enum, auto
 from typing import NamedTuple
 
 from labctl.events.cluster_state import ClusterState, NodeState
+from labctl.events.ensemble import LOOP_MIN, links_of
 from labctl.events.states import LEADING, LOOKING, OBSERVING
-from labctl.events.verdict import LOOP_MIN, links_of
 
 LinkSet = frozenset[tuple[int, int]]  # one-way links: (sender, receiver)
 NO_BLOCKED_LINKS: LinkSet = frozenset()

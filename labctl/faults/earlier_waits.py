@@ -11,9 +11,9 @@ from math import inf
 
 from labctl.config.fault_ledger import Ledger
 from labctl.errors import TIMED_OUT, NotSettled
-from labctl.events import verdict as verdicts
 from labctl.events.cluster_state import ClusterState
 from labctl.events.fault_kinds import Effect
+from labctl.events.findings import Hindered, Stall
 from labctl.events.settled import (
     Ending,
     Goal,
@@ -197,7 +197,7 @@ def _awaits_backoff(lab: OpenLab, cluster: ClusterState) -> bool:
     if Ledger(lab.folder).active() or _odd(cluster) & {p.sid for p in cluster.alive()}:
         return False
     status = cluster.verdict()
-    if isinstance(status.wait, verdicts.Stall | verdicts.Hindered):
+    if isinstance(status.wait, Stall | Hindered):
         return False
     is_looking = any(cluster.peers[sid].state == LOOKING for sid in status.running)
     return is_looking and status.enough_running and Departure.AWAITS_BACKOFF.applies()

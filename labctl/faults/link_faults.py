@@ -7,6 +7,7 @@ from labctl.config.fault_ledger import Ledger
 from labctl.config.selectors import SelectableNode, select
 from labctl.console.line import Action
 from labctl.errors import NO_MATCH, USAGE, LabError
+from labctl.events.beliefs import Loss, awaited
 from labctl.events.fault_kinds import (
     CLIENT_FAULTS,
     CONTAINER_FAULTS,
@@ -19,7 +20,6 @@ from labctl.events.fault_kinds import (
     Unplug,
 )
 from labctl.events.settled import Goal, settled
-from labctl.events.verdict import Loss, awaited
 from labctl.faults import grammar
 from labctl.faults.active import NETWORK, Fault, fault_rows, faults
 from labctl.faults.client_targets import is_client_target, resolve_client, session_name

@@ -3,6 +3,7 @@
 from typing import Any
 
 from labctl.events.cluster_state import ClusterState
+from labctl.events.ensemble import PATIENCE_S
 from labctl.events.quorum import need_text, rule_text
 from labctl.events.settled import (
     blocked_links,
@@ -10,7 +11,6 @@ from labctl.events.settled import (
     leader_of,
     settled,
 )
-from labctl.events.verdict import PATIENCE_S
 from labctl.faults import stepping
 from labctl.faults.timeouts import describe_faults
 from labctl.i18n.text import Text, text_or_literal

@@ -10,6 +10,7 @@ from math import inf
 from labctl.console.line import Action
 from labctl.errors import TIMED_OUT, LabError, NotSettled, SlowStart
 from labctl.events.cluster_state import ClusterState
+from labctl.events.ensemble import PATIENCE_S
 from labctl.events.quorum import rule_text
 from labctl.events.settled import (
     Ending,
@@ -21,7 +22,7 @@ from labctl.events.settled import (
     roles,
     settled,
 )
-from labctl.events.verdict import PATIENCE_S, Verdict
+from labctl.events.verdict import Verdict
 from labctl.faults import earlier_waits
 from labctl.faults.resuming import refresh_resumed_nodes
 from labctl.faults.stuck_code import stuck_code_error

@@ -22,8 +22,9 @@ from labctl.console.console import Console
 from labctl.console.line import STORY, WIRE, Action
 from labctl.errors import NO_MATCH, LabError
 from labctl.events.fault_kinds import EVERY_MESSAGE, Effect
+from labctl.events.findings import Looping, Undecided, Unexplained
 from labctl.events.lab_events import LabOpened, QuorumRuleChanged, network_fault
-from labctl.events.verdict import Looping, Undecided, Unexplained, Verdict
+from labctl.events.verdict import Verdict
 from labctl.i18n.quoting import lab_option
 from labctl.i18n.text import Text
 from labctl.lab.admin import AdminClient, admin_client

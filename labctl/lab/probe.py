@@ -10,8 +10,8 @@ import socket
 from typing import Any, NamedTuple
 
 from labctl.config.topology import Node
+from labctl.events.beliefs import Loss, count_uncommitted
 from labctl.events.quorum import Proposal
-from labctl.events.verdict import Loss, count_uncommitted
 from labctl.lab.admin import LAB, QUERY_TIMEOUT_S, fetch_json
 from labctl.runtimes.admin_http import Exchange, over_tcp
 from node.members import JoinProgress

@@ -17,6 +17,7 @@ from labctl.config.server_config import ServerConfig, odd_nodes
 from labctl.config.starts import started_configs
 from labctl.config.topology import DOCKER_RUN, Node, Topology
 from labctl.console.results import NodeStatus, Status
+from labctl.events.beliefs import Server, binding_proposals
 from labctl.events.fault_kinds import LINK_FAULTS
 from labctl.events.lab_events import (
     FaultSet,
@@ -27,7 +28,7 @@ from labctl.events.lab_events import (
 from labctl.events.node_ids import IdHolder, NodeIds
 from labctl.events.quorum import Proposal, Quorum, most_common
 from labctl.events.states import FOLLOWING, LEADING, LOOKING, OBSERVING, STANDALONE
-from labctl.events.verdict import Server, Verdict, binding_proposals, decide
+from labctl.events.verdict import Verdict, decide
 from labctl.i18n.text import Text
 from labctl.lab import probe
 from labctl.lab.admin import TIMEOUT_S, transport_of

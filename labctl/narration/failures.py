@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from labctl.events.cluster_state import ClusterState, with_nodes
-from labctl.events.verdict import links_of
+from labctl.events.ensemble import links_of
 from labctl.i18n.text import Text, text_or_literal
 from node import events, login_events
 

@@ -1,7 +1,7 @@
 """Explain which voters a server can reach, and which faults are in its way."""
 
 from labctl.events.cluster_state import ClusterState
-from labctl.events.verdict import Link, links_of
+from labctl.events.ensemble import Link, links_of
 from labctl.i18n.text import Text
 from labctl.narration.counting import count_text
 

@@ -2,8 +2,7 @@
 
 from functools import reduce
 
-from labctl.events.quorum import need_text, rule_text
-from labctl.events.verdict import (
+from labctl.events.findings import (
     Caveat,
     Looping,
     Misconfigured,
@@ -12,9 +11,10 @@ from labctl.events.verdict import (
     SlowCommits,
     Undecided,
     Unexplained,
-    Verdict,
     Wait,
 )
+from labctl.events.quorum import need_text, rule_text
+from labctl.events.verdict import Verdict
 from labctl.i18n.text import Text, text_or_literal
 
 

@@ -7,10 +7,10 @@ from labctl.console.glyphs import state_label
 from labctl.console.line import STORY, Line
 from labctl.events.ballots import Ballot
 from labctl.events.cluster_state import ClusterState, NodeState, with_voter_count
+from labctl.events.findings import Absence, Undecided
 from labctl.events.lab_events import FaultSet, NodeEnded, NodePaused, reporter_of
 from labctl.events.participants import participants
 from labctl.events.states import FOLLOWING, LEADING, LOOKING, STANDALONE
-from labctl.events.verdict import Absence, Undecided
 from labctl.i18n.text import Text
 from labctl.narration.counting import count_text
 from labctl.narration.deviations import deviation, with_deviation

@@ -9,10 +9,11 @@ from typing import Any
 
 from labctl.events.ballots import Ballot
 from labctl.events.cluster_state import ClusterState, NodeState
+from labctl.events.findings import SilentFollowers, SilentLeader
 from labctl.events.lab_events import FaultSet
 from labctl.events.log_comparison import Spans, count, doomed, stored, subtract_spans
 from labctl.events.states import LEADING, LOOKING
-from labctl.events.verdict import SilentFollowers, SilentLeader, Verdict, decide
+from labctl.events.verdict import Verdict, decide
 from labctl.i18n.text import translations
 from labctl.narration.verdict import wait_text
 from labctl.pictures.sides import sides

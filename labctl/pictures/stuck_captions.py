@@ -1,9 +1,9 @@
 """Captions for a running server that is left without a leader, with the reason."""
 
 from labctl.events.cluster_state import ClusterState, NodeState
+from labctl.events.findings import UnheardVotes
 from labctl.events.settled import blocked_links
 from labctl.events.states import LOOKING
-from labctl.events.verdict import UnheardVotes
 from labctl.narration.failures import refused_epochs
 from labctl.pictures.frames import current_vote
 from labctl.pictures.write_captions import Caption, Loop, caption

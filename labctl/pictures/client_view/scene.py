@@ -9,8 +9,8 @@ from dataclasses import dataclass
 from functools import cached_property
 
 from labctl.events.cluster_state import ClusterState
+from labctl.events.ensemble import links_of
 from labctl.events.fault_kinds import Hold
-from labctl.events.verdict import links_of
 from labctl.pictures.client_view.frame import (
     Claim,
     Client,

@@ -4,10 +4,10 @@ from fnmatch import fnmatchcase
 from math import inf
 
 from labctl.events.cluster_state import ClusterState
+from labctl.events.ensemble import links_of
 from labctl.events.fault_kinds import ALL_CLIENTS, ClientFault, Hold
 from labctl.events.lab_events import ClientDid, VerbGiven
 from labctl.events.settled import blocked_links
-from labctl.events.verdict import links_of
 from labctl.pictures.client_view.session import Session
 from labctl.pictures.client_view.trees import Tree, Trees
 from labctl.pictures.requests import client_of

@@ -8,7 +8,8 @@ from unittest.mock import patch
 import pytest
 
 from labctl.config.topology import PATIENT_SETTINGS
-from labctl.events import verdict
+from labctl.events.ensemble import Ensemble
+from labctl.events.findings import Backoff
 from labctl.i18n.text import CATALOG, Text
 from labctl.lab.open_lab import OpenLab
 from tests.labctl.forecasts import search, steps
@@ -204,9 +205,7 @@ def test_search_catches_a_promise_from_the_count_alone():
 @pytest.mark.slow
 def test_search_catches_a_wait_that_does_not_end():
     with (
-        patch.object(
-            verdict._Ensemble, "misconfigured", return_value=verdict.Backoff((3,))
-        ),
+        patch.object(Ensemble, "misconfigured", return_value=Backoff((3,))),
         pytest.raises(AssertionError, match="still out"),
     ):
         search.carry_out(["up", *WRONG_ELECTION_PORT])
@@ -229,7 +228,7 @@ def test_search_catches_an_exit_code_that_any_fault_changes():
         return tuple(ensemble.servers) if ensemble.faults else ()
 
     with (
-        patch.object(verdict._Ensemble, "cut_off", excuse_everybody),
+        patch.object(Ensemble, "cut_off", excuse_everybody),
         pytest.raises(AssertionError, match="exit codes"),
     ):
         search.compare_with_harmless_fault(["up", *WRONG_ELECTION_PORT], "clock 1 +1s")

@@ -8,11 +8,13 @@ from unittest.mock import patch
 
 import pytest
 
+from labctl.events.beliefs import Server
 from labctl.events.cluster_state import ClusterState, NodeState, initial_state
+from labctl.events.findings import Backoff, Unexplained
 from labctl.events.lab_events import FaultSet, network_fault
 from labctl.events.quorum import Quorum
 from labctl.events.recording import CondensingParser, parse
-from labctl.events.verdict import Backoff, Server, Unexplained, decide
+from labctl.events.verdict import decide
 from labctl.execution import sandbox
 from labctl.execution.context import Caller
 from labctl.execution.sandbox import Sandbox
