@@ -1,17 +1,20 @@
 """`labctl down`: stop the lab and delete it with its data; calling it twice is safe."""
 
 from contextlib import suppress
+from itertools import product
 from pathlib import Path
 
 from labctl.clients.background import stop_all as end_helpers
 from labctl.config.capabilities import (
     Adopted,
     EngineProvisioning,
+    HostProcesses,
     Provisioning,
     SeveralHosts,
     VirtualTime,
     has,
 )
+from labctl.config.starts import read_starts
 from labctl.config.topology import Topology, load
 from labctl.console.console import Console
 from labctl.errors import CONFLICT, ENVIRONMENT, NO_SPACE_ERRNOS, LabError
@@ -136,6 +139,7 @@ def _take_down(
             console.print(Text("prune.guest", {"name": guest}))
     with suppress(OSError):  # on a full disk, running commands notice it later
         lab.down_marker.touch()
+    own_folders = _data_folders_of_user(lab)
     record = None
     try:
         with waiting_for_engine(lab, Text("down.waiting")):
@@ -161,10 +165,24 @@ def _take_down(
     if record is not None:
         console.print(Text("down.run", {"id": run_id(record), "path": record}))
     print_kept([folder / name for name in contents(folder).foreign], console)
-    for node in topology.nodes:
-        if not node.owns_data:
-            console.print(Text("down.stays", {"folder": node.data_dir}))
+    for own_folder in own_folders:
+        console.print(Text("down.stays", {"folder": own_folder}))
     return True
+
+
+def _data_folders_of_user(lab: OpenLab) -> list[str]:
+    """Return the data folders that `up --config` was given, or that an edit named."""
+    folders = [node.data_dir for node in lab.topology.nodes if not node.owns_data]
+    if not has(lab.topology.runtime, HostProcesses):
+        return folders
+    for home in map(lab.runtime.node_folder, lab.topology.sids):
+        for start, key in product(read_starts(home), ("dataDir", "dataLogDir")):
+            path = home / start.files.settings.get(key, "")
+            is_outside = not path.is_relative_to(lab.folder)
+            with suppress(OSError):  # an edit may name a folder that we cannot read
+                if is_outside and (path / "version-2").is_dir():
+                    folders.append(str(path))
+    return [*dict.fromkeys(folders)]
 
 
 def _what_is_left(runtime: Runtime) -> list[Text]:

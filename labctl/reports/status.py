@@ -32,7 +32,12 @@ from labctl.narration.guarantees import guarantee_text, timed_verdicts
 from labctl.narration.verdict import verdict_lines
 from labctl.operations.config_problems import config_remarks
 from labctl.runtimes.base import UP
-from labctl.runtimes.exits import EXIT_REFUSED, exception_hint, last_error
+from labctl.runtimes.exits import (
+    EXIT_REFUSED,
+    exception_hint,
+    failed_after_edit,
+    last_error,
+)
 from labctl.system.lock import is_being_started
 from node.zxid import show
 
@@ -181,13 +186,9 @@ def _remarks(lab: OpenLab, views: Sequence[NodeView]) -> list[Text]:
                 removed.discard(sid)
     for view in views:
         sid = view.node.sid
-        has_refused = (
-            view.run.exit_code == EXIT_REFUSED and not view.run.is_disconnected
-        )
-        if has_refused and (why := last_error(lab.runtime, sid)):
+        if failure := _failure(lab, view):
             remarks = [remark for remark in remarks if remark.params.get("sid") != sid]
-            params = {"sid": sid, "why": why.removeprefix("quorumlab: ")}
-            remarks.append(Text("status.refused", params))
+            remarks.append(failure)
         if view.run.is_disconnected:
             remarks.append(_disconnection(view))
             silent.discard(view.node.sid)
@@ -207,6 +208,20 @@ def _hosts_text(views: Sequence[NodeView]) -> Text | None:
             names.setdefault(view.run.host, []).append(f"n{view.node.sid}")
     parts = [f"{host}: {' '.join(nodes)}" for host, nodes in names.items()]
     return Text("status.hosts", {"hosts": " · ".join(parts)}) if parts else None
+
+
+def _failure(lab: OpenLab, view: NodeView) -> Text | None:
+    """Quote the error of a server that has refused its files, or may have."""
+    sid = view.node.sid
+    has_refused = view.run.exit_code == EXIT_REFUSED and not view.run.is_disconnected
+    if has_refused and (why := last_error(lab.runtime, sid)):
+        why = why.removeprefix("quorumlab: ")
+        return Text("status.refused", {"sid": sid, "why": why})
+    # Only the command that started a process learns its exit code.
+    if not view.up and failed_after_edit(lab.runtime, sid):
+        words = last_error(lab.runtime, sid)
+        return Text("why.failed.exit", {"sid": sid, "words": words})
+    return None
 
 
 def _disconnection(view: NodeView) -> Text:
