@@ -208,7 +208,7 @@ class Ensemble:
         for count, (ms, faults, _) in enumerate(acks, 1):
             if self.suffice([sid for *_, sid in acks[:count]]):
                 if ms >= NOTICEABLE_MS:
-                    yield SlowCommits(ms, _distinct(faults))
+                    yield SlowCommits(leader, ms, _distinct(faults))
                 break
         if faults := [f for f in self.faults if f.what.effect.hinders_clients]:
             yield ClientsHindered(_distinct(faults))

@@ -128,8 +128,9 @@ class Uncounted(NamedTuple):
 
 
 class SlowCommits(NamedTuple):
-    """Writes commit, but each of them takes this long."""
+    """This leader's writes commit, but each of them takes this long."""
 
+    leader: int
     ms: int
     faults: tuple[FaultSet, ...]
 

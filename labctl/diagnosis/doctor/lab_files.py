@@ -18,6 +18,7 @@ from labctl.config.topology import Topology
 from labctl.diagnosis.doctor.checks.ensemble import check_ensemble, compare_configs
 from labctl.diagnosis.doctor.finding import FIX, JAVA_ONLY, Finding
 from labctl.diagnosis.doctor.forms import zoo_cfg
+from labctl.diagnosis.doctor.lab_members import member_list_repair
 from labctl.diagnosis.doctor.lab_ports import blame_edited_member, ports_of_others
 from labctl.diagnosis.doctor.located import Located
 from labctl.diagnosis.doctor.model import Config, IdSource, Server
@@ -62,7 +63,9 @@ def file_problems(
     if has(topology.runtime, LocalServers):  # there, any other host is the mistake
         findings = [finding for finding in findings if finding.key != "loopback"]
     reference = by_trust(configs)[0]
-    for sid in odd_nodes(configs):
+    joint_repair = [*member_list_repair(topology, folder, configs)]
+    yield from joint_repair
+    for sid in () if joint_repair else odd_nodes(configs):
         config, files = configs[sid], starts[sid].files
         own, other = servers[sid].config, servers[reference].config
         if lines := [*_differing_lines(own, other, is_dynamic=config.is_dynamic)]:

@@ -59,7 +59,7 @@ def write_commits(lab, said):
 @check("waiting.SlowCommits")
 def write_is_that_slow(lab, said):
     code, output = lab.run(
-        "do --json --node leader --session-timeout 40s 'create -s /s'"
+        f"do --json --node {said['leader']} --session-timeout 40s 'create -s /s'"
     )
     if code == 0:
         assert json.loads(output)["answers"][0]["took_ms"] >= 990 * float(

@@ -51,6 +51,17 @@ def write_myid(lab, said):
     return run_commands(lab, said)
 
 
+@repair("files.members.repair")
+def replace_member_lines(lab, said):
+    listing = re.match(r"(\s+server\.\S+)+", said.string[said.end() :])[0]
+    for sid in said["nodes"].split(","):
+        path = lab.folder / f"n{sid}/zoo.cfg"
+        path.write_text(re.sub(r"(?m)^server\..*\n", "", path.read_text()))
+        for line in listing.split():
+            set_line(path, *line.split("=", 1))
+    return run_commands(lab, said)
+
+
 @repair("files.repair")
 def correct_lines(lab, said):
     """Of each pair of lines above the advice, the second is the other server's."""
@@ -110,7 +121,8 @@ repair(
 @repair("files.solo.next")
 def replace_solo_data(lab, said):
     """The comparison says what a wipe does; this reader gives up the solo writes."""
-    assert find("data.diff.diverged.repair", run_commands(lab, said))
+    has_diverged = bool(find("data.diff.diverged.repair", run_commands(lab, said)))
+    assert has_diverged == (lab.names_on(said["sid"]) != lab.names_on(said["number"]))
     lab.run(f"wipe {said['sid']} --yes")
     return lab.run(f"start {said['sid']}")[1]
 

@@ -96,6 +96,8 @@ def _draw_edit(rng):
     timeout = rng.choice(["tickTime=200", "syncLimit=1", "initLimit=1"])
     if rng.random() < 0.5:
         sid, edit = next(iter(edits.draw(rng.randrange(10**9)).edits.items()))
+        if rng.random() < 0.3:
+            return [*(partial(edit, sid=each) for each in edits.SIDS), "restart all"]
         return [partial(edit, sid=sid), f"restart {sid}"]
     return rng.choice(
         [

@@ -1,5 +1,7 @@
 """Advice about edited files names the edited line, and works when it is followed."""
 
+from functools import partial
+
 import pytest
 
 from labctl.diagnosis.doctor import machine
@@ -196,3 +198,28 @@ def test_new_data_folder_is_announced_with_the_place_of_the_old_writes(cli, tmp_
             str(lab.folder / "n1/data"),
             str(tmp_path),
         )
+    (tmp_path / "myid").unlink()
+    lab.run("restart 1")
+    assert f"{tmp_path / 'myid'} must hold" in lab.run("status")[1]
+    assert find("down.stays", lab.run("down --yes")[1])["folder"] == f" {tmp_path}"
+    assert any(tmp_path.glob("version-2/*"))
+
+
+@pytest.mark.parametrize("standalone", ["true", "false"])
+def test_unlisted_id_is_blamed_only_if_it_stops_the_server(lab, standalone):
+    start(lab)
+    edits.replace(lab.folder, 2, r"^server\.[23]=.*\n", "")
+    edits.append(lab.folder, 2, f"standaloneEnabled={standalone}")
+    output = lab.run("restart 2")[1]
+    assert ("does not start" in output) == (2 not in lab.nodes(up=True))
+
+
+@pytest.mark.parametrize(
+    "edit", [edits.make_standalone, partial(edits.drop_member, member=2)]
+)
+def test_members_that_every_file_has_lost_are_restored_at_once(lab, edit):
+    start(lab)
+    for sid in edits.SIDS:
+        edit(lab.folder, sid)
+    assert follow_advice(lab, lab.run("restart all")[1])[0] == "files.members.repair"
+    assert lab.nodes(serving=True) == {*edits.SIDS}

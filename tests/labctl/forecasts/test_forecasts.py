@@ -35,7 +35,7 @@ OF_THE_PRESENT = """
     waiting.both waiting.Uncounted waiting.ClientsHindered waiting.UnheardVotes
     waiting.Misconfigured waiting.Undecided files.disagree files.line files.no-line
     files.more files.other-id files.strangers files.c-stranger files.solo
-    files.agree-now files.own-address
+    files.agree-now files.own-address files.members
 """.split()
 WHERE_TO_LOOK = """
     waiting.Hindered waiting.Unexplained short.spare.untried why.repair.files
@@ -73,9 +73,10 @@ SITUATIONS = {
         partial(edits.make_standalone, sid=1),
         "restart 1",
     ],
-    "waiting.SecondEnsemble": [
+    "waiting.SecondEnsemble waiting.SlowCommits": [
         lambda folder: edits.append(folder, 1, "group.1=1:2:3", "weight.1=3"),
         "restart 1",
+        "delay 2-3 600ms",
     ],
     "waiting.Abstentions": [
         partial(edits.make_observer, sid=1, member=1),
@@ -86,6 +87,10 @@ SITUATIONS = {
     "files.repair.myid": [
         partial(steps.renumber, sid=3, server_id=7, files=[3]),
         "restart 3",
+    ],
+    "files.members.repair": [
+        *(partial(edits.swap_peers, sid=sid) for sid in edits.SIDS),
+        "restart all",
     ],
     "files.my-id-twice": [partial(edits.set_myid, sid=1, server_id=3), "restart all"],
     "edit.lab-line.changed files.data-dir-twice files.finding": [

@@ -64,7 +64,7 @@ def test_finding_ends_when_the_trees_agree_again(box: Sandbox) -> None:
 
 def test_tree_diff_finds_a_divergence_before_any_write_does(box: Sandbox) -> None:
     run(box, f"{DIVERGE}; start 1")
-    assert "at one and the same zxid they disagree about /value" in (
+    assert "have diverged: they disagree about /value" in (
         box.run("tree --diff 1 3").out
     )
     assert json.loads(box.run("tree --diff 1 3 --json").out)["diverged"] == ["/value"]

@@ -25,7 +25,7 @@ def _check_id(server: Server) -> Iterator[Finding]:
     holder = server.dialect.my_id if server.dialect and id_text.line else "myid"
     if server.copies > 1 and server.id_source in (IdSource.LITERAL, IdSource.MISSING):
         yield fix("c-copies", server.where, name=server.name, n=server.copies)
-    if not config.members:
+    if not config.members or _ignores_its_id(server):
         return
     if server.id_source is IdSource.MISSING:
         if server.dialect is None:
@@ -46,6 +46,15 @@ def _check_id(server: Server) -> Iterator[Finding]:
         yield fix("my-id-not-listed", id_text.where, **params)
     elif not 1 <= server.ids[-1] <= 255:
         yield consider("my-id-range", id_text.where, my_id=server.ids[-1])
+
+
+def _ignores_its_id(server: Server) -> bool:
+    """Return whether one member line makes it standalone, with any number or none."""
+    config = server.config
+    if len(config.members) > 1 or config.unreadable_members or server.copies > 1:
+        return False
+    is_readable = not server.id_text or server.id_text.text.rstrip("\r\n").isdecimal()
+    return is_readable and config.value("standaloneEnabled").lower() != "false"
 
 
 def _default_id_fits(server: Server) -> bool:
