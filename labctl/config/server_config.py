@@ -37,6 +37,7 @@ class ServerConfig(NamedTuple):
     init_limit: int
     sync_limit: int
     is_original: bool = True  # its id and shared settings are those of its first start
+    edited_hosts: frozenset[int] = frozenset()  # members whose host has changed since
 
     @property
     def own_line(self) -> ServerSpec | None:
@@ -178,10 +179,35 @@ def _shared_settings(config: ServerConfig) -> object:
 def _agree(one: ServerConfig, other: ServerConfig) -> bool:
     if _shared_settings(one) != _shared_settings(other):
         return False
-    return one.is_dynamic or all(
-        may_be_same_host(line.host, other.members[sid].host)
-        for sid, line in one.members.items()
+    return one.is_dynamic or not disputed_hosts(one, other)
+
+
+def edited_hosts(first: ServerConfig, config: ServerConfig) -> frozenset[int]:
+    """Return the members that a server now seeks on another host than at first."""
+    return frozenset(
+        sid
+        for sid in first.members.keys() & config.members.keys()
+        if first.members[sid].host != config.members[sid].host
+        and not (config.is_dynamic or _listens_everywhere(config, sid))
     )
+
+
+def disputed_hosts(one: ServerConfig, other: ServerConfig) -> set[int]:
+    """Return the members whose hosts differ; an edited name must match exactly."""
+
+    def fit(sid: int) -> bool:
+        hosts = one.members[sid].host, other.members[sid].host
+        if _listens_everywhere(one, sid) or _listens_everywhere(other, sid):
+            return True
+        if sid in one.edited_hosts | other.edited_hosts:
+            return hosts[0] == hosts[1]
+        return may_be_same_host(*hosts)
+
+    return {sid for sid in one.members.keys() & other.members.keys() if not fit(sid)}
+
+
+def _listens_everywhere(config: ServerConfig, sid: int) -> bool:
+    return sid == config.server_id and config.members[sid].host in _WILDCARD_HOSTS
 
 
 def may_be_same_host(one: str, other: str) -> bool:

@@ -11,9 +11,15 @@ from functools import lru_cache
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from labctl.config.server_config import ServerConfig, has_same_part, parse_config
+from labctl.config.server_config import (
+    ServerConfig,
+    edited_hosts,
+    has_same_part,
+    parse_config,
+)
 from labctl.config.server_files import ServerFile, ServerFiles
 from labctl.system.atomic import write_atomically
+from labctl.system.revision import Departure
 from labctl.system.small_files import read_file
 
 _FILE = "started.json"
@@ -48,8 +54,14 @@ def started_configs(lab_folder: Path, sids: Iterable[int]) -> dict[int, ServerCo
     configs = {}
     for sid in sorted(sids):
         if config := _last_config(_read(lab_folder, f"n{sid}/{_FILE}")):
-            configs[sid] = config
+            configs[sid] = _with_host_edits(config) if config.edited_hosts else config
     return configs
+
+
+def _with_host_edits(config: ServerConfig) -> ServerConfig:
+    if Departure.COMPARES_EDITED_HOSTS.applies():
+        return config._replace(is_original=False)
+    return config._replace(edited_hosts=frozenset())
 
 
 def add_start(node_folder: Path, start: Start) -> None:
@@ -102,5 +114,9 @@ def _last_config(data: bytes) -> ServerConfig | None:
     if config is None:
         return None
     first = starts[0].config
-    is_original = first is config or bool(first and has_same_part(first, config))
-    return config._replace(is_original=is_original)
+    if first is None or first is config:
+        return config._replace(is_original=first is config)
+    return config._replace(
+        is_original=has_same_part(first, config),
+        edited_hosts=edited_hosts(first, config),
+    )

@@ -257,7 +257,7 @@ class Ensemble:
         paused = [server.sid for server in self.voters.values() if server.paused]
         if self.suffice([sid, *followers, *paused]):
             return SilentFollowers(sid, tuple(sorted({*followers, *paused} - {*heard})))
-        # A leader takes their heartbeats for a voter's, and so does not step down.
+        # Java's leader takes their heartbeats for a voter's; ours soon steps down.
         observers = tuple(
             s.sid
             for s in self.servers.values()

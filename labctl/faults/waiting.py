@@ -11,6 +11,7 @@ from labctl.console.line import Action
 from labctl.errors import TIMED_OUT, LabError, NotSettled, SlowStart
 from labctl.events.cluster_state import ClusterState
 from labctl.events.ensemble import PATIENCE_S
+from labctl.events.findings import Abstentions
 from labctl.events.quorum import rule_text
 from labctl.events.settled import (
     Ending,
@@ -123,6 +124,8 @@ class _Wait:
         has_sides = connected_groups(cluster, blocked) is not None
         self.is_partial = not (has_sides or self.goal.is_start)
         self.is_settled = settled(cluster, blocked)
+        if cluster.odd and isinstance(cluster.verdict().wait, Abstentions):
+            self.is_settled = False  # only Java's leader keeps its role
         if roles(cluster) != self.roles:
             self.roles, self.quiet_since_s = roles(cluster), clock.monotonic()
 

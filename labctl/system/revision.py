@@ -54,6 +54,7 @@ class Departure(Enum):
     ASKS_FOR_MEMBERS = 4, "The lab kept its planned roles after an unanswered reconfig."
     COUNTS_PROPOSED = 4, "The lab's own counts ignored a reconfig in flight."
     FINDS_PORT_OWNER = 4, "A client gave up on a port that a stopped server had too."
+    COMPARES_EDITED_HOSTS = 4, "An edited host could pass for the name in other files."
     GUARDS_LAB_LINES = 4, "A server could start with another's `quorumlab.` lines."
 
     def __init__(self, revision: int, earlier_behaviour: str) -> None:

@@ -9,6 +9,7 @@ from labctl.config.lab_configs import config_text
 from labctl.config.server_config import (
     ServerConfig,
     by_trust,
+    disputed_hosts,
     may_be_same_host,
     odd_nodes,
 )
@@ -34,6 +35,7 @@ _SURPRISES = (
     "key-twice",
     "ignored",
     "peer-type",
+    "tick-odd",
     "admin-port-twice",
     "quorum-port-twice",
 )
@@ -68,7 +70,9 @@ def file_problems(
     for sid in () if joint_repair else odd_nodes(configs):
         config, files = configs[sid], starts[sid].files
         own, other = servers[sid].config, servers[reference].config
-        if lines := [*_differing_lines(own, other, is_dynamic=config.is_dynamic)]:
+        hosts = disputed_hosts(config, configs[reference])
+        lines = [*_differing_lines(own, other, hosts, is_dynamic=config.is_dynamic)]
+        if lines:
             yield Text("files.disagree", {"sid": sid, "other": reference})
             yield from lines
             faults = (f for f in findings if f.severity == FIX)
@@ -76,7 +80,7 @@ def file_problems(
                 yield from _consequences(own, other, lang)  # else those come first
                 yield (
                     Text("files.agree-now")
-                    if _agree_now(files, starts[reference].files)
+                    if _agree_now(files, starts[reference].files, hosts)
                     else _repair(sid, config, configs[reference], files)
                 )
     for sid, config in configs.items():
@@ -109,15 +113,15 @@ def _at_edited_lines(
             yield finding
 
 
-def _agree_now(own: ServerFiles, other: ServerFiles) -> bool:
+def _agree_now(own: ServerFiles, other: ServerFiles, hosts: Collection[int]) -> bool:
     """Return whether edits since two servers' starts have ended their disagreement."""
     try:
         texts = [config_text(Path(files.editable_path)) for files in (own, other)]
     except (LabError, OSError):
         return False
-    configs = [zoo_cfg.parse(Located(text, "")) for text in texts]
-    have_members = all(config.members for config in configs)
-    return have_members and not any(_differing_lines(*configs, is_dynamic=False))
+    mine, theirs = (zoo_cfg.parse(Located(text, "")) for text in texts)
+    lines = _differing_lines(mine, theirs, hosts, is_dynamic=False)
+    return bool(mine.members and theirs.members) and not any(lines)
 
 
 def _repair(
@@ -181,12 +185,19 @@ def _names(topology: Topology, sid: int) -> set[str]:
     return {f"n{sid}", f"{topology.prefix}-{sid}".lower()}
 
 
-def _differing_lines(own: Config, other: Config, *, is_dynamic: bool) -> Iterator[Text]:
-    """Yield both servers' lines for each setting that they must share, and do not."""
+def _differing_lines(
+    own: Config, other: Config, hosts: Collection[int], *, is_dynamic: bool
+) -> Iterator[Text]:
+    """Yield both servers' lines for each setting that they must share, and do not.
+
+    `hosts` are the members whose host names have to match exactly.
+    """
     keys = dict.fromkeys(s.key for s in chain(other.settings, own.settings))
     prefixes = _TIMING_KEYS if is_dynamic else (*_TIMING_KEYS, *MEMBERSHIP_PREFIXES)
     differing = [
-        key for key in keys if key.startswith(prefixes) and _differs(key, own, other)
+        key
+        for key in keys
+        if key.startswith(prefixes) and _differs(key, own, other, hosts)
     ]
     for key in differing[:_LINES_MAX]:
         for config in (own, other):
@@ -199,13 +210,14 @@ def _differing_lines(own: Config, other: Config, *, is_dynamic: bool) -> Iterato
         yield Text("files.more", {"count": more})
 
 
-def _differs(key: str, own: Config, other: Config) -> bool:
+def _differs(key: str, own: Config, other: Config, hosts: Collection[int]) -> bool:
     number = key.removeprefix("server.")
     sid = int(number) if number.isdecimal() else None
     if sid in own.members and sid in other.members:  # the role may be left out
         mine, theirs = own.members[sid].line, other.members[sid].line
-        is_same_host = may_be_same_host(mine.host, theirs.host)
-        return not is_same_host or mine._replace(host=theirs.host) != theirs
+        if sid not in hosts and may_be_same_host(mine.host, theirs.host):
+            mine = mine._replace(host=theirs.host)
+        return mine != theirs
     return own.value(key) != other.value(key)
 
 

@@ -125,6 +125,12 @@ def _expect_new_roles(lab, sids, limit_s):
     assert not sids & {sid for sid, _ in before.items() & _epochs(lab).items()}
 
 
+@check("outcome.same")
+def leader_stays(lab, said):
+    lab.run("wait 2s")
+    assert int(said["new"]) in lab.nodes(state="LEADING", serving=True)
+
+
 @check("waiting.Backoff")
 def join_after_the_backoff(lab, said):
     lab.run(f"wait {_BACKOFF_S}s")

@@ -51,6 +51,10 @@ def renumber(folder, sid, server_id, files=edits.SIDS):
         edits.replace(folder, other, rf"^server\.{sid}=", f"server.{server_id}=")
 
 
+def rename_host(folder, sid, member, host):
+    edits.replace(folder, sid, rf"^(server\.{member}=)[^:]+", rf"\g<1>{host}")
+
+
 def swap_ids(folder, one, other):
     edits.set_myid(folder, one, other)
     edits.set_myid(folder, other, one)
@@ -94,6 +98,7 @@ def _draw_edit(rng):
     a, b = rng.sample(edits.SIDS, 2)
     keys = rng.sample(["dataDir", "clientPort", "admin.serverPort"], rng.randint(0, 3))
     timeout = rng.choice(["tickTime=200", "syncLimit=1", "initLimit=1"])
+    host = rng.choice(["127.0.0.1.invalid", "0.0.0.0"])
     if rng.random() < 0.5:
         sid, edit = next(iter(edits.draw(rng.randrange(10**9)).edits.items()))
         if rng.random() < 0.3:
@@ -104,6 +109,7 @@ def _draw_edit(rng):
             [partial(copy_config, source=a, target=b, corrected=keys), f"restart {b}"],
             [partial(renumber, sid=a, server_id=7), "restart all"],
             [partial(renumber, sid=a, server_id=7, files=[a]), f"restart {a}"],
+            [partial(rename_host, sid=a, member=b, host=host), f"restart {a}"],
             [partial(swap_ids, one=a, other=b), "restart all"],
             [partial(set_everywhere, line=timeout), "restart all"],
             [partial(set_everywhere, line=timeout, files=[a]), f"restart {a}"],

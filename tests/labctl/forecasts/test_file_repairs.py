@@ -223,3 +223,13 @@ def test_members_that_every_file_has_lost_are_restored_at_once(lab, edit):
         edit(lab.folder, sid)
     assert follow_advice(lab, lab.run("restart all")[1])[0] == "files.members.repair"
     assert lab.nodes(serving=True) == {*edits.SIDS}
+
+
+@pytest.mark.parametrize("host", ["127.0.0.1.invalid", "0.0.0.0"])
+def test_edited_host_that_resembles_the_right_one_is_repaired(lab, host):
+    start(lab)
+    steps.rename_host(lab.folder, 1, 3, host)
+    output = lab.run("restart 1")[1]
+    assert not find("short.spare", output)
+    assert follow_advice(lab, output) == ["files.repair"]
+    assert find("short.spare", lab.run("restart 1")[1])

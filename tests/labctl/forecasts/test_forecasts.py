@@ -47,7 +47,7 @@ WRONG_QUORUM_PORT = [partial(edits.move_quorum_port, sid=3, member=3), "restart 
 WRONG_ELECTION_PORT = [partial(edits.move_election_port, sid=3, member=1), "restart 3"]
 # By the sentences that they bring about, the steps after `up`.
 SITUATIONS = {
-    "verdict.yes short.spare short.spare.none": ["kill 1", "start 1"],
+    "verdict.yes short.spare short.spare.none outcome.same": ["kill 1", "start 1"],
     "why.repair.more": ["kill 1,2"],
     "next.repair why.repair.commands": ["partition 1 / 2 / 3"],
     "verdict.stalled waiting.SilentLeader": ["hold 2->*"],
@@ -78,7 +78,9 @@ SITUATIONS = {
         "restart 1",
         "delay 2-3 600ms",
     ],
-    "waiting.Abstentions": [
+    "waiting.Abstentions": [  # it lasts until the leader's next half tick
+        partial(steps.set_everywhere, line="tickTime=20000"),
+        "restart all",
         partial(edits.make_observer, sid=1, member=1),
         "restart 1",
         "kill 3",
@@ -195,6 +197,15 @@ def test_random_steps_on_processes(cli, seed):
 @pytest.mark.parametrize("fault", ["clock 1 +1s", "delay 1-2 1ms"])
 def test_start_fails_alike_under_a_harmless_fault(fault):
     search.compare_with_harmless_fault(["up", *WRONG_ELECTION_PORT], fault)
+
+
+@pytest.mark.slow
+def test_kill_waits_for_a_leader_that_counted_on_an_observer():
+    edit = partial(edits.make_observer, sid=1, member=1)
+    with search.simulated_lab() as lab:
+        *_, (_, output) = search.play(lab, ["up", edit, "restart 1", "kill 3"])
+        search.try_on_copies(lab, output)
+    assert "no leader" in output
 
 
 @pytest.mark.slow
