@@ -35,9 +35,17 @@ _CONTAINER_KEYS = {  # by the reason for which a container keeps them
 
 def config_remarks(lab: OpenLab, views: Sequence[NodeView]) -> Iterator[Text]:
     """Yield what is wrong with the files that the servers started with."""
-    for sid in (view.node.sid for view in views if view.is_odd):
-        if fault := full_disk(Ledger(lab.folder).active(), sid):
+    remarks = [*_file_remarks(lab, views)]
+    if not remarks:
+        return
+    faults = Ledger(lab.folder).active()
+    for sid in (view.node.sid for view in views if view.up):
+        if fault := full_disk(faults, sid):
             yield Text("files.full-disk", {"sid": sid, "fault": fault})
+    yield from remarks
+
+
+def _file_remarks(lab: OpenLab, views: Sequence[NodeView]) -> Iterator[Text]:
     running = [view.node.sid for view in views if view.up]
     failed = [
         v.node.sid

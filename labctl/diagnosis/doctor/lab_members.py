@@ -7,7 +7,7 @@ from labctl.config.capabilities import Adopted, has
 from labctl.config.config_files import zoo_cfg
 from labctl.config.server_config import ServerConfig, by_trust, odd_nodes
 from labctl.config.server_files import settings_in
-from labctl.config.starts import read_starts
+from labctl.config.starts import read_starts, started_configs
 from labctl.config.topology import Topology
 from labctl.i18n.text import Text
 from node.members import ServerSpec
@@ -22,7 +22,7 @@ def member_list_repair(
         return
     planned = _member_lines(settings_in(zoo_cfg(topology, topology.nodes[0], folder)))
     edited = []
-    for sid, config in configs.items():
+    for sid, config in started_configs(folder, topology.sids).items():
         started = read_starts(folder / f"n{sid}")[-1].files.settings
         if not config.is_original and _member_lines(started) != planned:
             edited.append(sid)
@@ -36,7 +36,10 @@ def member_list_repair(
 
 def _can_copy_in_turn(configs: Mapping[int, ServerConfig]) -> bool:
     """Return whether the most trusted list gives each server ports that are free."""
-    model = configs[by_trust(configs)[0]].members
+    trusted = configs[by_trust(configs)[0]]
+    if trusted.is_standalone:
+        return False
+    model = trusted.members
     held = {sid: _addresses(configs[sid].own_line) for sid in odd_nodes(configs)}
     for sid, config in configs.items():
         needed = _addresses(model.get(config.server_id or sid) or model.get(sid))

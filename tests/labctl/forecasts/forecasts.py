@@ -48,18 +48,22 @@ def write_commits(lab, said):
     slow = find("waiting.SlowCommits", said.string)
     if slow and float(slow["seconds"]) >= _SLOW_WRITE_S:
         return
-    # A leader with a full disk exits, and its successor takes the write.
-    uncounted = find("waiting.Uncounted", said.string)
-    if uncounted and lab.status()["leader"] in nodes_in(uncounted["servers"]):
-        assert lab.write(min(lab.nodes(serving=True) - nodes_in(uncounted["servers"])))
-    else:
-        assert lab.write()
+    assert lab.write(_node_for_write(lab, lab.status()["leader"], said.string))
+
+
+def _node_for_write(lab, leader, output):
+    """A leader with a full disk exits, and its successor takes the write."""
+    uncounted = find("waiting.Uncounted", output)
+    if uncounted and leader in nodes_in(uncounted["servers"]):
+        return min(lab.nodes(serving=True) - nodes_in(uncounted["servers"]))
+    return leader
 
 
 @check("waiting.SlowCommits")
 def write_is_that_slow(lab, said):
+    sid = _node_for_write(lab, int(said["leader"]), said.string)
     code, output = lab.run(
-        f"do --json --node {said['leader']} --session-timeout 40s 'create -s /s'"
+        f"do --json --node {sid} --session-timeout 40s 'create -s /s'"
     )
     if code == 0:
         assert json.loads(output)["answers"][0]["took_ms"] >= 990 * float(

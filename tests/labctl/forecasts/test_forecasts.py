@@ -94,6 +94,11 @@ SITUATIONS = {
         *(partial(edits.swap_peers, sid=sid) for sid in edits.SIDS),
         "restart all",
     ],
+    "files.solo.next files.members.repair": [
+        *(partial(edits.make_standalone, sid=sid) for sid in edits.SIDS),
+        "restart all",
+        "kill 1,3",
+    ],
     "files.my-id-twice": [partial(edits.set_myid, sid=1, server_id=3), "restart all"],
     "edit.lab-line.changed files.data-dir-twice files.finding": [
         partial(steps.copy_config, source=1, target=2),
@@ -109,7 +114,10 @@ SITUATIONS = {
         ],
         "restart all; kill 2,3",
     ],
-    "edit.unapplied": [partial(steps.set_everywhere, line="snapCount=77"), "wait 1s"],
+    "edit.unapplied": [
+        partial(steps.set_everywhere, line="snapCount=77"),
+        "disk 2,3 --full",
+    ],
 }
 ON_DOCKER = "why.repair.reconnect files.loopback"
 
