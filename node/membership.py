@@ -80,6 +80,11 @@ class Membership:
         """The servers that get a vote from the reconfig in flight."""
         return self.last_seen.quorum.candidates - self.committed.quorum.candidates
 
+    def is_proposed(self, ensemble: Ensemble) -> bool:
+        """Return whether this configuration is the last one proposed to us."""
+        last = self.last_seen
+        return (ensemble.version, ensemble.servers) == (last.version, last.servers)
+
     def propose(self, ensemble: Ensemble) -> None:
         """Record a proposed configuration, from a reconfig or from NEWLEADER."""
         self.last_seen = ensemble

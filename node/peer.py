@@ -299,17 +299,16 @@ class Peer:
         """Adopt a configuration that we missed, and restart the election.
 
         The sender must be a member of the old or the new configuration (a removed
-        server still knows the new members).  Other senders are not trusted.
+        server still knows the new members).  Any other sender can only confirm that
+        the configuration which was proposed to us is committed.
         """
         try:
             newer_ensemble = read_ensemble(received.notification.config)
         except ValueError:
-            newer_ensemble = None
+            return self._pass_to_election(received)
         own_membership = self.member.membership
-        if newer_ensemble is None or received.sender not in {
-            *own_membership.members,
-            *newer_ensemble.members,
-        }:
+        is_member = received.sender in own_membership.members | newer_ensemble.members
+        if not (is_member or own_membership.is_proposed(newer_ensemble)):
             return self._pass_to_election(received)
         changed = record_config(own_membership, newer_ensemble, committed=True)
         return [*changed, *self._start_election(now_ms)]

@@ -27,5 +27,6 @@ def server_departures(*, has_student_rules: bool) -> AbstractContextManager[None
             earlier_server.defers_writes(Departure.DEFERS_WRITES.applies),
             earlier_server.activates_before_logging(Departure.ACTIVATES_FIRST.applies),
             earlier_server.counts_demoted_followers(Departure.COUNTS_DEMOTED.applies),
+            earlier_server.hears_non_members(Departure.HEARS_NON_MEMBERS.applies),
         ]
     )

@@ -44,6 +44,7 @@ class Departure(Enum):
     DEFERS_WRITES = 4, "Writes were proposed behind a reconfig that adds voters."
     ACTIVATES_FIRST = 4, "A learner logged proposals before it activated their config."
     FINISHES_PROMOTIONS = 4, "A new leader did not count an observer being promoted."
+    HEARS_NON_MEMBERS = 4, "Only a member could report that a reconfig had committed."
     COUNTS_DEMOTED = 4, "A reconfig that needed a newly demoted server was refused."
     JUDGES_VOTES = 4, "`code check` judged an election's decisions, but not its votes."
     PLAYS_RARE_ELECTIONS = 4, "`code check` played only 27 runs of an election."

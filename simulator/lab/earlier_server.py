@@ -12,6 +12,7 @@ from node.broadcast.leader import Leader
 from node.broadcast.learner_config import LearnerConfig
 from node.election import machine
 from node.election.machine import Effect, Election
+from node.membership import Membership
 from node.quorum import Majority
 from node.wire.txn import Proposal
 from simulator.bugs.bug import Patch
@@ -27,6 +28,7 @@ _is_adding_voters = Agreement._is_adding_voters
 _deposes_leader = LearnerConfig._deposes_leader
 _on_proposals = LearnerConfig.on_proposals
 _has_synced_quorum = Leader.has_synced_quorum
+_is_proposed = Membership.is_proposed
 
 
 def _only_if(applies: Applies, owner: type, predicate: Callable[..., bool]) -> Patch:
@@ -80,6 +82,11 @@ def admits_new_voters(applies: Applies) -> Patch:
 def leaves_deposed_leader(applies: Applies) -> Patch:
     """In 0.6.0, a learner stayed until a deposed leader closed the connection."""
     return _only_if(applies, LearnerConfig, _deposes_leader)
+
+
+def hears_non_members(applies: Applies) -> Patch:
+    """In 0.6.0, only a member could report that a reconfig had committed."""
+    return _only_if(applies, Membership, _is_proposed)
 
 
 def defers_writes(applies: Applies) -> Patch:

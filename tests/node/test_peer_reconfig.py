@@ -65,6 +65,14 @@ def test_removed_member_may_report_a_newer_config_but_no_outsider(sender, voters
     assert peer.member.membership.committed.quorum.voters == voters
 
 
+@pytest.mark.parametrize(("proposed", "voters"), [(4, {1, 3, 4}), (5, {1, 2, 3})])
+def test_outsider_may_confirm_only_the_proposed_config(proposed, voters):
+    peer = looking_peer(VOTERS)
+    peer.member.membership.propose(ensemble(1, 3, proposed, version=ZXID))
+    receive_vote(peer, 9, 3, ensemble(1, 3, 4, version=ZXID).config)
+    assert peer.member.membership.committed.quorum.voters == voters
+
+
 def test_tail_of_an_ended_role_is_not_delivered_as_committed():
     peer = serving_peer(VOTERS)
     entry = reconfig(ensemble(1, 2, version=ZXID), ZXID)

@@ -12,7 +12,7 @@ from tests.support.seeds import fresh_seeds
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", [*range(10), *fresh_seeds(100)])
+@pytest.mark.parametrize("seed", [*range(10), 856914940, *fresh_seeds(100)])
 def test_guarantees_hold_during_reconfiguration(seed: int) -> None:
     result = run_schedule(seed, reconfiguring=True)
     assert result.broken == ""
