@@ -47,6 +47,7 @@ _BACKOFF_MAX_S = 65.0  # until an unanswered server votes again, and then joins
 _OVERDUE_MS = 1600  # a server whose resends are further apart has waited 3 s
 _HARMLESS_MS = 20  # a tenth of an election's final wait
 _USUAL_SYNC_LIMIT_S = 10.0  # until a server has said what it runs with
+_USUAL_INIT_LIMIT_S = 20.0
 _LEADER_WAIT_MS = 400  # a follower tries its new leader's port for this long
 _WRITE_MESSAGES = ("PROPOSAL", "ACK")
 
@@ -417,6 +418,9 @@ class Ensemble:
         absent = [server for server in self.alive if not server.serving]
         reports = [server.progress for server in absent]
         if any(server.is_odd for server in self.alive):
+            # A server that was elected in vain joins the real leader after initLimit.
+            if self.leaders and any(server.state == LEADING for server in absent):
+                notice_s = max(notice_s, _USUAL_INIT_LIMIT_S)
             return _REDIAL_S + notice_s
         match wait:
             case Undecided() if any(p.failures >= _CODE_LOOP_MAX for p in reports):

@@ -72,7 +72,8 @@ def explanation(verdict: Verdict) -> Text:
 
 def needs_only_starts(verdict: Verdict) -> bool:
     """Return whether servers are missing, and nothing else is wrong."""
-    return bool(verdict.repair.start) and not verdict.paused and not verdict.obstacles
+    has_other_trouble = verdict.paused or verdict.obstacles or verdict.odd
+    return bool(verdict.repair.start) and not has_other_trouble
 
 
 def wait_text(verdict: Verdict) -> Text | None:
@@ -148,7 +149,7 @@ def repair_text(
     if any(repair):
         key = "why.repair.commands"
         is_short = not verdict.enough_running and not verdict.is_stalled
-        if is_short and not start and not repair.hosts:
+        if is_short and not (start or repair.hosts or verdict.odd):
             key = "why.repair.more"
         short = len(repair.start) + len(repair.resume)
         commands = repair_commands(verdict, start)

@@ -233,3 +233,26 @@ def test_edited_host_that_resembles_the_right_one_is_repaired(lab, host):
     assert not find("short.spare", output)
     assert follow_advice(lab, output) == ["files.repair"]
     assert find("short.spare", lab.run("restart 1")[1])
+
+
+def test_start_is_not_called_necessary_if_an_edit_would_do(lab):
+    start(lab)
+    for sid in (1, 2):
+        edits.drop_member(lab.folder, sid, 3)
+    lab.run("restart all")
+    output = lab.run("kill 1")[1] + lab.describe()
+    assert "must start" not in output
+    assert "must run" not in output
+    assert follow_advice(lab, output) == ["files.repair"]
+    assert lab.nodes(up=True) == {2, 3}
+
+
+def test_start_waits_for_a_leader_that_nobody_reaches_to_give_up(lab):
+    start(lab)
+    for sid in (1, 2):
+        edits.move_quorum_port(lab.folder, sid, 3)
+    lab.run("restart all")
+    lab.run("kill 2")
+    assert lab.nodes(state="LEADING", serving=False) == {3}
+    assert lab.run("start 2")[0] == 0
+    assert lab.nodes(serving=True) == {*edits.SIDS}

@@ -467,7 +467,7 @@ def yields_to_higher_sid(c, sid):
     return sid == c.event.sid > c.sid
 
 
-@claim("<N> is down, so the connection was refused")
+@claim("<N> is down, and the connection was refused")
 def dialed_dead_leader(c, sid):
     return sid == c.event.leader and not c.facts.nodes[sid].up
 
