@@ -462,6 +462,12 @@ class Ensemble:
         effect = fault.what.effect
         return is_between and bool(effect.holds_from or effect.loses in _WRITE_MESSAGES)
 
+    def _election_hazards(self, sids: set[int]) -> Iterator[str]:
+        """Yield the faults between these servers under which elections may not end."""
+        for fault in filter(_may_defeat_any_election, self.faults):
+            if any({*link} <= sids for link in links_of(fault)):
+                yield fault.fault
+
     def repair(self, wait: Wait | None) -> Repair:
         """Add voters to the running ones until they suffice, and connect them all."""
         needed = set(self.running)
@@ -483,6 +489,8 @@ class Ensemble:
                 needed.remove(sid)
         servers = [self.voters[sid] for sid in sorted(needed)]
         heal = self.obstacles(needed | awaited)
+        if added:  # they have to elect a leader
+            heal = tuple(dict.fromkeys((*heal, *self._election_hazards(needed))))
         if isinstance(wait, Hindered):
             heal = heal or tuple(fault.fault for fault in wait.faults)
         silences = [

@@ -72,8 +72,8 @@ def explanation(verdict: Verdict) -> Text:
 
 def needs_only_starts(verdict: Verdict) -> bool:
     """Return whether servers are missing, and nothing else is wrong."""
-    has_other_trouble = verdict.paused or verdict.obstacles or verdict.odd
-    return bool(verdict.repair.start) and not has_other_trouble
+    troubles = verdict.paused, verdict.obstacles, verdict.repair.heal, verdict.odd
+    return bool(verdict.repair.start) and not any(troubles)
 
 
 def wait_text(verdict: Verdict) -> Text | None:

@@ -208,6 +208,12 @@ def test_start_fails_alike_under_a_harmless_fault(fault):
 
 
 @pytest.mark.slow
+def test_repair_heals_a_delay_that_would_defeat_its_election():
+    faults = "partition 1 / rest; delay 2->* 1200ms; kill 2; kill 1"
+    assert "next.repair" in search.carry_out(["up --observers 1", faults], 29494554)
+
+
+@pytest.mark.slow
 def test_kill_waits_for_a_leader_that_counted_on_an_observer():
     edit = partial(edits.make_observer, sid=1, member=1)
     with search.simulated_lab() as lab:
