@@ -392,6 +392,19 @@ def leader_unheard(c, sid, leader):
     )
 
 
+@claim(
+    r"<N> votes for <N>, but cannot finish the election\. Each server counts for"
+    r" itself\. It needs <#> votes, and sees only those of <L>\."
+)
+def too_few_votes_seen(c, sid, leader, need, seen):
+    node = c.facts.nodes[sid]
+    return (
+        (node.state, node.election.vote.leader) == ("LOOKING", leader)
+        and seen == {sid, *node.election.supporters()} & c.facts.voters
+        and len(seen) < need == c.facts.need
+    )
+
+
 @claim(r"<N> chooses <N>, which is down\.")
 def chose_dead_server(c, sid, leader):
     is_chosen = (sid, leader) == (c.sid, c.event.leader)

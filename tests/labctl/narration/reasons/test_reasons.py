@@ -23,6 +23,7 @@ RESTART_COMMANDS = ["up", "partition 1 / rest", "restart 1"]
 TWO_LEADERS_COMMANDS = ["up --bug half-is-enough", "partition 1 / rest"]
 
 
+ONE_WAY_COMMANDS = ["up --nodes 4", "kill 2", "cut '1->3' --for 12s"]
 EMPTY_LOG_COMMANDS = [
     "up",
     "partition leader / rest",
@@ -52,6 +53,7 @@ def captions(sandbox, voters=(1, 2, 3)):
         RESTART_COMMANDS,
         TWO_LEADERS_COMMANDS,
         EMPTY_LOG_COMMANDS,
+        ONE_WAY_COMMANDS,
     ],
 )
 def test_explanation_checker_covers_all_outputs_and_finds_no_errors(commands):
@@ -89,6 +91,12 @@ def test_explanation_checker_covers_all_outputs_and_finds_no_errors(commands):
             "It has 1 of 3 votes. That is more than half: a majority.",
         ),
         (TWO_LEADERS_COMMANDS, "deviation", "{count}"),
+        (
+            ONE_WAY_COMMANDS,
+            "caption.uncounted.why",
+            "Each server counts for itself. It needs {need} votes, and sees only those"
+            " of n1, n4.",
+        ),
         (
             EMPTY_LOG_COMMANDS,
             "short.SyncPlanned.empty",
