@@ -44,12 +44,13 @@ from labctl.clients.interval import Interval
 from labctl.clients.steps import run_in_steps
 from labctl.clients.stored_input import Input
 from labctl.console.console import Console
-from labctl.errors import CONFLICT, USAGE, LabError
+from labctl.errors import CONFLICT, NO_MATCH, USAGE, LabError
 from labctl.faults.client_targets import CLIENT_NAME_PATTERN, NAMED_CLIENT, session_name
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab, open_lab
 from labctl.runtimes.base import wait_until
 from labctl.system import clock
+from labctl.system.processes.local import is_alive
 
 _POLL_S = 0.05
 _STAGE_IDLE = "idle"
@@ -102,7 +103,7 @@ def request(
     path = status_path(lab.folder, NAMED_CLIENT, spec.name)
     if all(client.path != path for client in running(lab.folder)):
         module = (__name__, json.dumps(spec))
-        start(_NamedClient(spec).serve, module, Path(os.devnull), resumable=True)
+        start(_NamedClient(spec), module, Path(os.devnull), resumable=True)
     elif stage_of(path) == _STAGE_REQUESTED:
         raise LabError.of("data.client.busy", CONFLICT, name=spec.name)
     command = parse_command(line)
@@ -128,6 +129,34 @@ def request(
         names=tuple(call.names), stat=call.stat and ZnodeStat(*call.stat)
     )
     return CommandResult(command, call, node, took_ms)
+
+
+def crash_client(lab: OpenLab, target: str) -> None:
+    """Kill a named client's process, which leaves its session open."""
+    match = re.fullmatch(f"client:({CLIENT_NAME_PATTERN})", target)
+    if not match:
+        raise LabError.of("client.crash-unnamed", USAGE, target=target)
+    name = match[1]
+    path = status_path(lab.folder, NAMED_CLIENT, name)
+    pids = {client.path: client.pid for client in running(lab.folder)}
+    if path not in pids:
+        raise LabError.of("client.no-name", NO_MATCH, target=target)
+    lab.record_command("disconnect", [target, "--crash"], ())
+    if simulated := clock.current_virtual():
+        for process, work in simulated.machine.resumable.items():
+            if isinstance(work, _NamedClient) and work.spec.name == name:
+                process.kill()
+    else:
+        _kill_process(pids[path])
+    path.unlink(missing_ok=True)
+    lab.console.print(Text("client.crashed", {"name": name}))
+
+
+def _kill_process(pid: int) -> None:
+    from labctl.system.processes import table  # a browser has no psutil
+
+    table.kill(pid)
+    wait_until(lambda: not is_alive(pid), TIMEOUT_S, _POLL_S)
 
 
 def _wait_until_idle(path: Path, spec: ClientSpec, *, writes: bool) -> None:
@@ -165,7 +194,7 @@ class _NamedClient:
     def _is_sending(self) -> bool:
         return self.send_task is not None and not self.send_task.done()
 
-    async def serve(self) -> None:
+    async def __call__(self) -> None:
         """Send each request found in the status file, until that file is removed."""
         is_resumed = self.poll.is_sleeping
         if is_resumed:
@@ -275,4 +304,5 @@ async def _send(
 
 
 if __name__ == "__main__":
-    clock.run(_NamedClient(ClientSpec(*json.loads(sys.argv[1]))).serve())
+    serve = _NamedClient(ClientSpec(*json.loads(sys.argv[1])))
+    clock.run(serve())

@@ -283,13 +283,17 @@ def expire(ctx: Context, client: Client) -> None:
         expire_sessions(lab, client)
 
 
-@fault_command("labctl disconnect clients")
-def disconnect(ctx: Context, client: Client) -> None:
+@fault_command("labctl disconnect clients", page_args=(CLIENT_RE, "--crash"))
+def disconnect(ctx: Context, client: Client, crash: bool = False) -> None:
     """Drop clients' connections; their sessions live on."""
+    from labctl.clients.named_client import crash_client
     from labctl.faults.client_faults import disconnect_clients
 
     with ctx.changing() as lab:
-        disconnect_clients(lab, client)
+        if crash:
+            crash_client(lab, client)
+        else:
+            disconnect_clients(lab, client)
 
 
 def _names_client(ctx: Context, target: str, *client_options: str) -> bool:

@@ -105,7 +105,6 @@ class Step(Block):
     commands: list[Command]  # the decisive one, and those that follow it
     prediction: str  # the key of the one that is open here, if any
     moment: Moment
-    crashed_client: str  # its `expire` stands for a crash
     link: str = ""  # makes the lab before the set-up
     result: int | None = None  # the picture of the key moment
     question: str = ""  # repeated, if the step answers one from further up

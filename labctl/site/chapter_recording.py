@@ -67,7 +67,7 @@ class _ChapterPlayer:
         start = 0  # for a step that starts a lab, or only looks at what has happened
         if step.picture != step.result and not _is_up(step.commands[0].line):
             start = len(self.runs[ENGLISH].entries)
-        self.execute([command.line for command in step.commands], step.crashed_client)
+        self.execute([command.line for command in step.commands])
         entries = self.runs[ENGLISH].entries
         captions = _captions(entries, start, subject)
         position = _position_of(step.moment, captions, len(entries))
@@ -78,7 +78,7 @@ class _ChapterPlayer:
         self.recording.outputs[step.key] = self.output
         self.output = defaultdict(list)
 
-    def execute(self, lines: Sequence[str], crashed_client: str = "") -> None:
+    def execute(self, lines: Sequence[str]) -> None:
         if not lines:
             return
         for line in lines:
@@ -88,9 +88,7 @@ class _ChapterPlayer:
             self.link = lab_after([line], self.link)
             for lang, run in self.runs.items():
                 self.output[lang] += run.execute(line)
-        run = self.runs[ENGLISH]
-        run.builder.client_view.sessions.crashing_client = crashed_client
-        run.update_entries()
+        self.runs[ENGLISH].update_entries()
         self._note_lab()
 
     def _start(self, up_line: str) -> None:

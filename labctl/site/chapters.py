@@ -10,7 +10,6 @@ Some comments in a chapter are meant for the browser:
     <!-- action: … | … | at: n3 is elected -->    the step's key moment, on which its
         picture rests: its last caption that begins so. `after:` also includes the
         events up to the next caption. Every step on a lab names one, in English only
-    <!-- action: … | … | at: … | crashed: A -->    draw `expire client:A` as A's crash
     <!-- outcome -->    marks the last prediction here, as its "Answer" does
     <!-- terminal --> … <!-- /terminal -->    terminal-only text, which is omitted
     <!-- browser: … -->    a paragraph that only the browser shows
@@ -161,7 +160,7 @@ class _ChapterReader:
     def _step(self, action: str, transcript: str) -> Step:
         decisive, label, *fields = action.split(" | ")
         options = dict(field.split(": ", 1) for field in fields)
-        if unknown := options.keys() - {"at", "after", "crashed"}:
+        if unknown := options.keys() - {"at", "after"}:
             raise ValueError(f"{self.path.name}: unknown field '{min(unknown)}'")
         caption = options.get("at") or options.get("after", "")
         commands = commands_in(transcript)
@@ -176,7 +175,6 @@ class _ChapterReader:
             commands=kept[index:],
             prediction=self.prediction.key if self.prediction else "",
             moment=Moment(caption, is_after="after" in options),
-            crashed_client=options.get("crashed", ""),
         )
         add_step_pictures(self.chapter, step, self.lab)
         self.lab = lab_after([item.line for item in commands], self.lab)

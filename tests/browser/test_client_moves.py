@@ -43,3 +43,21 @@ def test_lock_passes_on_by_release_and_by_silence(url, tmp_path):
         assert "still believes" not in card("B")
         act("C", "expire")
         assert not reader.texts("[data-claim=holds]")
+
+
+def test_crashed_holder_stays_crashed_and_loses_the_lock_in_time(still_reader, url):
+    reader = still_reader
+    link = urlencode({"seed": 1, "do": QUEUE}, doseq=True)
+    reader.visit(f"{url}#{link}", (1366, 650))
+    reader.run("#subject-clients")
+    reader.click("#session-A")
+    reader.run("[data-move=kill-client]")
+    reader.run("[data-move=wait]")
+    reader.reload()
+    reader.run("#subject-clients")
+    assert reader.texts("[data-status=crashed] .lease") == ["session: about 5 s left"]
+    assert not reader.texts("#session-A, [data-claim=holds]")
+    reader.type("wait 10s")
+    reader.skip_playback()
+    assert reader.texts("[data-status=crashed] .lease") == ["session expired"]
+    assert reader.texts("[data-claim=holds] .badge") == ["B"]

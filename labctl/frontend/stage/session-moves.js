@@ -20,6 +20,7 @@ export function sessionMoves({ name, handle, claim, link, notice }, scene) {
   const moves = [];
   if (cutBy) moves.push(move("heal-client", "heal", cutBy));
   else if (target) moves.push(move("cut-client", "cut", target));
+  if (target.startsWith("client:")) moves.push(move("kill-client", "disconnect", target, "--crash"));
   if (target && scene.quorum) moves.push(move("expire", "expire", target));
   if (release && (link === "connected" || link === "lagging")) {
     const isQueued = claim?.kind === "queued";

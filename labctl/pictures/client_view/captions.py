@@ -98,7 +98,8 @@ def session_caption(before: SessionsById, after: SessionsById) -> Caption | None
             continue
         if session.end not in (old.end, "closed"):
             name = "expired" if session.end == "unnoticed" else "refused"
-            return caption(f"clients.{name}", client=session.name)
+            why = "crashed" if session.has_crashed else ""
+            return caption(f"clients.{name}", why, client=session.name)
         if session.server != old.server and not session.end and session.is_named:
             name = "disconnected" if session.server is None else "moved"
             return caption(f"clients.{name}", client=session.name, node=session.server)
@@ -115,7 +116,7 @@ def event_caption(
     match event := record.event:
         case lab_events.VerbGiven(verb="do", words=("--client", name, line)):
             return _request_caption(name, line)
-        case lab_events.VerbGiven(verb="expire") if session:
+        case lab_events.VerbGiven(verb="disconnect") if session:
             return caption("clients.crashed", client=session.name)
         case events.TxnsProposed() if session and session.name:
             return _late_write_caption(session)

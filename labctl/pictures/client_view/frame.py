@@ -27,9 +27,17 @@ class Claim(NamedTuple):
 class Lease(NamedTuple):
     """A session's timeout, as the leader counts it."""
 
-    # frozen: no leader counts; unnoticed: expired, and the client has not been told
+    # frozen: no leader counts; unnoticed: expired, and the client has not been told;
+    # ended: expired, and the client has crashed
     state: Literal[
-        "renewed", "uncertain", "silent", "frozen", "unnoticed", "expired", "closed"
+        "renewed",
+        "uncertain",
+        "silent",
+        "frozen",
+        "unnoticed",
+        "expired",
+        "ended",
+        "closed",
     ]
     timeout_ms: int
     left_s: int = 0  # while it is silent; an estimate, since pings are not recorded

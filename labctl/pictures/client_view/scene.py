@@ -156,7 +156,7 @@ class Scene:
         )
 
     def _handle(self, key: int, session: Session) -> Handle | None:
-        if session.end in ("closed", "expired"):
+        if session.has_crashed or session.end in ("closed", "expired"):
             return None
         cut_by = next(iter(cuts_of(key, self.state)), "")
         if session.end:
@@ -175,13 +175,17 @@ class Scene:
     def _link(self, key: int, session: Session) -> Link:
         if session.end in ("closed", "expired"):
             return "closed"
+        if session.has_crashed:
+            return ""
         if is_cut_off(key, self.state):
             return "cut-off"
         if session.server is None:
-            return "" if self.has_java or session.has_crashed else "disconnected"
+            return "" if self.has_java else "disconnected"
         return "lagging" if session.server in self._copies else "connected"
 
     def _lease(self, session: Session) -> Lease | None:
+        if session.end and session.has_crashed:
+            return Lease("ended", session.timeout_ms)
         if session.end:
             return Lease(session.end, session.timeout_ms)
         if not session.timeout_ms or (self.has_java and session.server is None):
@@ -207,6 +211,8 @@ class Scene:
 
     def _claim(self, key: int, session: Session) -> Claim | None:
         """Return the ephemeral znode that matters most to a client."""
+        if session.has_crashed:
+            return None
         decided = self.trees.decided
         for path, czxid in session.owned:
             if (

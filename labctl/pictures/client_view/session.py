@@ -50,7 +50,7 @@ class Session(NamedTuple):
     silent_since_ms: float | None = None  # since when the leader cannot hear it
     is_expiring: bool = False  # the leader has decided to end it
     end: Literal["", "unnoticed", "expired", "closed"] = ""
-    has_crashed: bool = False  # in a chapter's story
+    has_crashed: bool = False
     watches: tuple[SetWatch, ...] = ()
     request: str = ""  # of a named client, as typed, until it has an outcome
     reply: ClientDid | None = None  # the last one
@@ -159,6 +159,8 @@ class Session(NamedTuple):
 
     def connected_to(self, server: int | None) -> "Session":
         """Replace the connection. A client sets its watches again on the next one."""
+        if self.has_crashed:  # a server may still answer its last handshake
+            return self
         watches = tuple(w._replace(fired="") for w in self.watches if w.is_confirmed)
         return self._replace(server=server, watches=watches)
 
@@ -174,7 +176,13 @@ class Session(NamedTuple):
     def crashed(self) -> "Session":
         """Apply the client's crash: it believes nothing and hears nothing any more."""
         return self._replace(
-            has_crashed=True, server=None, watches=(), reply=None, notice=None, owned=()
+            has_crashed=True,
+            server=None,
+            watches=(),
+            request="",
+            reply=None,
+            notice=None,
+            owned=(),
         )
 
     def told_of_expiry(self) -> "Session":

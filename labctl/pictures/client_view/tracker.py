@@ -1,5 +1,6 @@
 """Follows every session through a recording."""
 
+from collections import Counter
 from fnmatch import fnmatchcase
 from math import inf
 
@@ -25,12 +26,11 @@ class SessionTracker:
         self.by_id: dict[int, Session] = {}
         self.former_names: dict[int, str] = {}  # of named clients' earlier sessions
         self.java: set[int] = set()  # these servers do not record their connections
-        # A lab's client cannot crash. For this one, `expire` stands for a crash.
-        self.crashing_client = ""
         # By session and fault: how late its notifications are; 0 if they are held.
         self._delays: dict[tuple[int, str], int] = {}
         self._decided = Tree()
         self._requests: dict[str, str] = {}  # by client: the last one, as typed
+        self._restarts: Counter[str] = Counter()  # by client, after a crash
         self.skipped: set[int] = set()  # open sessions beyond the limit
 
     def update(
@@ -39,12 +39,13 @@ class SessionTracker:
         """Apply one record, which `state`, `trees` and `names` already include."""
         event = record.event
         peer = state.peers.get(record.node)
-        session_id = self.subject_of(event)
         match event:
             case VerbGiven(verb="do", words=("--client", name, request)):
                 self._requests[name] = request
+                self._set_aside_crashed(name)
             case _:
                 pass
+        session_id = self.subject_of(event)
         if isinstance(event, events.SessionOpened):
             self._open(event, record.node, names.names.get(session_id, ""))
         elif isinstance(event, events.SessionClosed) and not (peer and peer.serving):
@@ -71,9 +72,8 @@ class SessionTracker:
         match event:
             case VerbGiven(verb="do", words=("--client", name, _)):
                 return self._session_of(name)
-            case VerbGiven(verb="expire", words=(target,)):
-                name = self.crashing_client
-                return self._session_of(name) if target == f"client:{name}" else 0
+            case VerbGiven(verb="disconnect", words=(target, "--crash")):
+                return self._session_of(target.removeprefix("client:"))
             case events.TxnsProposed():
                 return self._refused_session(event)
             case _:
@@ -99,6 +99,15 @@ class SessionTracker:
     def _session_of(self, name: str) -> int:
         keys = (key for key, s in self.by_id.items() if s.is_named and s.name == name)
         return next(keys, 0)
+
+    def _set_aside_crashed(self, name: str) -> None:
+        """Free the name of a crashed client that starts again; A's card becomes A#1."""
+        key = self._session_of(name)
+        if key and self.by_id[key].has_crashed:
+            self._restarts[name] += 1
+            label = f"{name}#{self._restarts[name]}"
+            self.by_id[key] = self.by_id[key]._replace(name=label, is_named=False)
+            self.former_names[key] = label
 
     def _commit(self, tree: Tree) -> None:
         ended = self._decided.sessions - tree.sessions
@@ -166,7 +175,7 @@ class SessionTracker:
     def _after(self, record: events.Record, session_id: int, trees: Trees) -> Session:
         session = self.by_id[session_id]
         match event := record.event:
-            case VerbGiven(verb="expire"):
+            case VerbGiven(verb="disconnect"):
                 return session.crashed()
             case VerbGiven(words=words):
                 return session._replace(request=words[-1])

@@ -62,3 +62,10 @@ def test_expiry_is_reported_once_with_the_old_session(lab):
     expired = {"kind": "expired", "path": "", "session": session}
     assert as_client(lab, "ls /")["notices"] == [expired]
     assert as_client(lab, "ls /")["notices"] == []
+
+
+def test_only_a_running_named_client_can_crash(lab):
+    as_client(lab, "ls /")
+    targets = ("clients", "client:B", "client:A", "client:A")
+    codes = [lab.run(f"disconnect {target} --crash").code for target in targets]
+    assert codes == [2, 4, 0, 4]

@@ -21,6 +21,7 @@ from labctl.live.commands import is_allowed, parse_request
         "do --node 2 create",
         "do --client A ls",
         "cut client:A",
+        "disconnect client:A --crash",
         "expire 0x1000000047f0000",
         "wait 4s",
         "ex check",

@@ -69,12 +69,26 @@ def test_server_that_is_behind_a_client_is_drawn_refusing_it(lab):
     assert refusals(lab) == [Message("B", "n1", "refused")]
 
 
-def test_only_the_client_that_the_story_crashes_is_never_told(lab):
-    lab.view.sessions.crashing_client = "A"
-    lab.play("do --client A 'create -e /master'")
-    a, b = lab.play("expire client:A", "expire client:B", "wait 2s").clients
-    assert (a.status, a.claim, a.lease.state) == ("crashed", None, "unnoticed")
+def test_crashed_client_runs_out_of_time_and_is_never_told(lab):
+    lab.play("do --client A 'create -e /master' 'get -w /x'")
+    lab.play("disconnect client:A --crash", "wait 4s")
+    a, _ = lab.play("do --client B 'set /x new'").clients
+    assert (a.status, a.claim, a.notice, a.handle) == ("crashed", None, None, None)
+    assert (a.lease.state, a.lease.left_s) == ("silent", 5)  # commands take time too
+    assert "/master" in lab.ask("tree")["znodes"]
+    a, b = lab.play("expire client:B", "wait 10s").clients
+    assert "/master" not in lab.ask("tree")["znodes"]
+    assert (a.status, a.lease.state, a.handle) == ("crashed", "ended", None)
     assert (b.status, b.lease.state) == ("", "expired")
+
+
+def test_restarted_client_is_drawn_beside_its_crashed_session(lab):
+    create = "do --client A 'create -e /master'"
+    frame = lab.play(create, "disconnect client:A --crash", create)
+    new, _, old = frame.clients
+    assert (new.status, new.last_call) == ("", "create -e /master → NODE_EXISTS")
+    assert (old.name, old.status, old.claim) == ("A#1", "crashed", None)
+    assert frame.znodes[-1].owner == old.name
 
 
 def test_watch_is_called_used_up_only_while_no_notification_follows(lab):

@@ -233,6 +233,7 @@ def random_move(rng):
         *(f"{verb} client:{name}" for verb in ("cut", "expire", "disconnect")),
         *(f"cut client:{name} --lose {lost}" for lost in ("request", "reply")),
         f"hold client:{name} --messages events",
+        f"disconnect client:{name} --crash",
         *(f"{verb} {sid}" for verb in ("kill", "restart", "pause")),
         rng.choice(["partition 1 / 2,3", "partition 2 / 1,3", "partition 3 / 1,2"]),
         "kill leader",
@@ -305,6 +306,7 @@ def test_settled_frames_agree_with_tree_sessions_and_watches(seed):
         for move in ["do --client C --node 3 'stat -w /a'", *moves]:
             frame = lab.play(move)
             names |= lab.view.fields["names"]
+            names |= {hex(k): n for k, n in lab.view.sessions.former_names.items()}
             assert not frame.unrecorded
             for peer in lab.entries.state.alive():
                 if peer.serving:

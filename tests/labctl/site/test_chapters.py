@@ -197,10 +197,8 @@ def test_pictures_show_the_run_that_prints_the_books_lines(name, recorder, tmp_p
                 assert lab["rows"] == ask("rows")
                 window = ask("window")
                 entries = recording["runs"][lab["run"]][window["before"] : lab["end"]]
-                has_crash = '"status": "crashed"' in json.dumps(entries)
-                assert has_crash == bool(block.crashed_client)
-                # A link knows of no crash, and draws added servers from the start.
-                if has_crash or "do=add" in link:
+                # A link draws added servers from the start.
+                if "do=add" in link:
                     assert narration(entries) == narration(window["entries"])
                 else:
                     assert entries == window["entries"]
