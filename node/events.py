@@ -386,6 +386,9 @@ class SyncPlanned(NamedTuple):
     max_committed: int
     truncate_to: int  # zxid; -1 unless TRUNC
     sent_txns: int
+    # The zxids that a DIFF or TRUNC jumps over, as first, last, first, last, …
+    # A correct leader jumps only from the end of an epoch to the start of a later one.
+    gaps: tuple[int, ...] = ()
 
 
 class SyncReceived(NamedTuple):

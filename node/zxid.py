@@ -5,6 +5,8 @@ bits count within it.  Compare two zxids as plain integers and you compare
 epochs first: that is the key property, and the reason it is an `int` here.
 """
 
+from collections.abc import Iterable
+from itertools import pairwise
 from typing import Any, TypeVar
 
 COUNTER_MAX = 0xFFFFFFFF
@@ -32,6 +34,15 @@ def is_next_zxid(last: int, zxid: int) -> bool:
     """Return whether `zxid` is `last` + 1, or the first write of a newer epoch."""
     starts_new_epoch = epoch_of(zxid) > epoch_of(last) and counter_of(zxid) == 1
     return zxid == last + 1 or starts_new_epoch
+
+
+def gaps_between(zxids: Iterable[int]) -> tuple[int, ...]:
+    """Return the first and last zxid of each range that ascending zxids jump over."""
+    bounds: list[int] = []
+    for before, after in pairwise(zxids):
+        if after > before + 1:
+            bounds += (before + 1, after - 1)
+    return tuple(bounds)
 
 
 def show(zxid: int) -> str:

@@ -64,6 +64,7 @@ class NodeState(NamedTuple):
     handed_over: bool = False  # it is between two roles, and skips the election
     held_commits: frozenset[tuple[str, int]] = frozenset()  # by which fault, to whom
     unlogged: Spans = ()  # applied while it caught up, and not on its disk
+    sync_gaps: Spans = ()  # the zxids that its last DIFF or TRUNC jumped over
     lost: frozenset[Loss] = frozenset()
     syncs: int = 0  # since a full-disk fault was set; a transaction counts as one
     reported_failure: bool = False  # its last event said why it had to exit
@@ -373,7 +374,7 @@ def _advance_node(peer: NodeState, record: events.Record) -> NodeState:
     peer = _track_role(_track_connections(_track_learners(peer, event), event), event)
     peer = _track_unlogged(peer, event)
     ballots = advance_ballots(peer.ballots, record)
-    log = advance_log(peer.log, event)
+    log = advance_log(peer.log, event, peer.sync_gaps)
     progress = advance_progress(peer.progress, record)
     if progress.voted_ms and record.src.endswith(".java"):  # no event shows its resends
         progress = progress._replace(voted_ms=0.0)
@@ -430,14 +431,15 @@ def _track_unlogged(peer: NodeState, event: object) -> NodeState:
     """Track the transactions that a learner has caught up on in memory only."""
     unlogged = peer.unlogged
     if isinstance(event, events.TxnsCommitted) and not peer.serving:
-        applied = batch_spans(event.first, event.last, event.txns)
+        applied = batch_spans(event.first, event.last, event.txns, peer.sync_gaps)
         on_disk = ((0, peer.log.base), *peer.log.logged)
         unlogged = union_spans(unlogged, subtract_spans(applied, on_disk))
     if not unlogged:
         return peer
     match event:
         case events.TxnsLogged(first=first, last=last, txns=txns):
-            unlogged = subtract_spans(unlogged, batch_spans(first, last, txns))
+            batch = batch_spans(first, last, txns, peer.sync_gaps)
+            unlogged = subtract_spans(unlogged, batch)
         case events.SyncReceived(mode="TRUNC", zxid=zxid):
             unlogged = spans_up_to(unlogged, zxid)
         case events.SyncReceived(mode="SNAP"):
@@ -453,7 +455,7 @@ def _track_unlogged(peer: NodeState, event: object) -> NodeState:
 
 
 def _track_commits(cluster: ClusterState, record: events.Record) -> ClusterState:
-    """Track committed transactions, the newest epoch and reconfigurations."""
+    """Track committed transactions, syncs, the newest epoch and reconfigurations."""
     match record.event:
         case events.LeaderEstablished(epoch=epoch):
             cluster = cluster._replace(epoch=max(cluster.epoch, epoch))
@@ -461,6 +463,9 @@ def _track_commits(cluster: ClusterState, record: events.Record) -> ClusterState
             return _apply_proposal(cluster, cluster.peers[record.node], record.event)
         case events.ConfigActivated(version=version) if version > cluster.config:
             return _apply_reconfig(cluster, record.event)
+        case events.SyncPlanned(sid=sid, gaps=bounds) if sid in cluster.peers:
+            gaps = tuple(zip(bounds[::2], bounds[1::2], strict=False))
+            return with_peer(cluster, cluster.peers[sid]._replace(sync_gaps=gaps))
         case events.TxnsCommitted() | events.UpToDate():
             pass
         case _:

@@ -86,8 +86,14 @@ def count(spans: Spans) -> int:
     return sum(last - first + 1 for first, last in spans)
 
 
-def batch_spans(first: int, last: int, txns: int) -> Spans:
-    """Return the spans of one group commit, which may cross into the next epoch."""
+def batch_spans(first: int, last: int, txns: int, gaps: Spans = ()) -> Spans:
+    """Return the spans of one group commit; `gaps` are those of the last sync.
+
+    Without recorded gaps, a batch is taken to cross into at most one later epoch.
+    """
+    spans = subtract_spans(((first, last),), gaps)
+    if count(spans) == txns:
+        return spans
     if epoch_of(first) == epoch_of(last):
         return ((first, last),)
     start = make_zxid(epoch_of(last), 1)
@@ -95,15 +101,15 @@ def batch_spans(first: int, last: int, txns: int) -> Spans:
     return ((first, first + earlier_count - 1), (start, last))
 
 
-def advance_log(log: NodeLog, event: object) -> NodeLog:
+def advance_log(log: NodeLog, event: object, sync_gaps: Spans = ()) -> NodeLog:
     """Return a node's log state after one of its events."""
     match event:
         case events.TxnsLogged(first=first, last=last, txns=txns):
-            new = batch_spans(first, last, txns)
+            new = batch_spans(first, last, txns, sync_gaps)
             logged_spans = union_spans(log.logged, new)
             return log._replace(logged=logged_spans, cut=subtract_spans(log.cut, new))
         case events.TxnsCommitted(first=first, last=last, txns=txns):
-            new = batch_spans(first, last, txns)
+            new = batch_spans(first, last, txns, sync_gaps)
             if log.offered is not None:
                 return log._replace(offered=union_spans(log.offered, new))
             return log._replace(committed=union_spans(log.committed, new))

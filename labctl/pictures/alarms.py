@@ -1,7 +1,8 @@
 """Notices what the picture must not show as healthy.
 
-That is a lost write, two leaders, a stale read, and two writes with one zxid. All are
-read from the servers' logs and the clients' replies, so they need no planted bug.
+That is a lost write, two leaders, a stale read, a hole in a log, and two writes with
+one zxid. All are read from the servers' logs and the clients' replies, so they need no
+planted bug.
 """
 
 from typing import NamedTuple
@@ -12,7 +13,7 @@ from labctl.events.states import LEADING
 from labctl.i18n.text import Text
 from labctl.narration.guarantees import guarantee_text
 from labctl.pictures.requests import request_of
-from labctl.pictures.write_captions import Caption, caption
+from labctl.pictures.write_captions import Caption, caption, named
 from labctl.pictures.writes import Write, Writes, acknowledged_zxid, label_of
 from node import events
 
@@ -22,7 +23,7 @@ _REMEMBERED_MAX = 64  # writes, and paths
 class Alarm(NamedTuple):
     """What went wrong, and on which servers."""
 
-    kind: str  # lost | same-epoch | two-leaders | deposed | stale | diverged
+    kind: str  # lost | same-epoch | two-leaders | deposed | stale | diverged | hole
     caption: Caption
     nodes: tuple[int, ...]
     missing: tuple[Write, ...] = ()  # from these servers
@@ -61,7 +62,8 @@ class Alarms:
                 self.wiped.add(wiped)
             case events.UpToDate():
                 self.wiped.discard(sid)
-                self.broken = _any_divergence(sid, state, writes) or self.broken
+                diverged = _any_divergence(sid, state, writes)
+                self.broken = diverged or _hole(sid, state, writes) or self.broken
             case events.TxnsCommitted(first=first, last=last):
                 self._remember(writes.between(sid, first, last))
             case events.ElectionDecided(state=role, votes=voters) if role == LEADING:
@@ -226,6 +228,18 @@ def _any_divergence(sid: int, state: ClusterState, writes: Writes) -> Alarm | No
     return None
 
 
+def _hole(sid: int, state: ClusterState, writes: Writes) -> Alarm | None:
+    """Return an alarm if a server's synchronization has skipped a write."""
+    leader = state.peers[sid].leader if sid in state.peers else None
+    if leader is None or leader not in state.peers:
+        return None
+    skipped = writes.skipped_in_sync(sid, leader, state)
+    if not skipped:
+        return None
+    text = caption("hole", node=sid, leader=leader, write=named(skipped))
+    return Alarm("hole", text, (sid,), tuple(skipped))
+
+
 def _code_harm(record: events.Record, state: ClusterState) -> Alarm | None:
     """Return an alarm for lost or differing data that no new leader's log shows."""
     event = record.event
@@ -252,6 +266,8 @@ def with_code_advice(alarm: Alarm, state: ClusterState) -> Alarm:
 
 def _still_holds(alarm: Alarm, state: ClusterState, writes: Writes) -> bool:
     """Return False once a diverged server no longer differs from a leader."""
+    if alarm.kind == "hole":
+        return _hole(alarm.nodes[0], state, writes) is not None
     if alarm.kind != "diverged":
         return True
     label = str(alarm.caption.what.params["old"])

@@ -148,7 +148,9 @@ class Entries:
             return []
         match arrow.kind:
             case "DIFF":
-                writes = self.writes.missing_on(arrow.target, arrow.source, self.state)
+                writes = self.writes.sent_in_sync(
+                    arrow.target, arrow.source, self.state
+                )
             case "TRUNC":
                 writes = self.writes.missing_on(arrow.source, arrow.target, self.state)
             case "SNAP":

@@ -131,6 +131,8 @@ def _sync_sent_caption(
         return caption("snapshot", **node_params)
     if mode == "TRUNC" and extra_writes:
         return caption("truncated", write=named(extra_writes), **node_params)
+    if skipped := writes.skipped_in_sync(learner, leader, state):
+        return caption("skipped", write=named(skipped), **node_params)
     if missing:
         return caption("caught-up", write=named(missing), **node_params)
     return None

@@ -139,6 +139,19 @@ class Writes:
             if not self._holds(sid, write.zxid, state) and write not in unlogged
         ]
 
+    def sent_in_sync(self, sid: int, leader: int, state: ClusterState) -> list[Write]:
+        """Return the missing writes that a leader's DIFF or TRUNC brings a learner."""
+        skipped = self.skipped_in_sync(sid, leader, state)
+        return [w for w in self.missing_on(sid, leader, state) if w not in skipped]
+
+    def skipped_in_sync(
+        self, sid: int, leader: int, state: ClusterState
+    ) -> list[Write]:
+        """Return the missing writes that a faulty leader did not send a learner."""
+        gaps = state.peers[sid].sync_gaps
+        missing = self.missing_on(sid, leader, state)
+        return [write for write in missing if spans_contain(gaps, write.zxid)]
+
     def count_session_records(self, sid: int, state: ClusterState) -> int:
         """Count the transactions in a server's log after its last write."""
         peer = state.peers[sid]

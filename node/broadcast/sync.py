@@ -20,7 +20,7 @@ from node.effects import note
 from node.events import SyncPlanned
 from node.wire.quorum import Batch, PacketType
 from node.wire.txn import Proposal
-from node.zxid import counter_of
+from node.zxid import counter_of, gaps_between
 
 # The window advances while the log is read, so also read what it may drop meanwhile.
 LOG_READS_MAX = 3
@@ -42,6 +42,14 @@ class SyncPlan(NamedTuple):
             return Batch.of(PacketType.SNAP, newest_zxid)
         reached_zxid = self.missing[-1].zxid if self.missing else learner_last_zxid
         return Batch.of(PacketType.DIFF, reached_zxid)
+
+    def gaps(self, learner_last_zxid: int, newest_zxid: int) -> tuple[int, ...]:
+        """Return the bounds of the zxids that the learner neither keeps nor is sent."""
+        if self.mode == "SNAP":
+            return ()
+        kept_zxid = self.truncate_to if self.mode == "TRUNC" else learner_last_zxid
+        sent_zxids = [proposal.zxid for proposal in self.missing]
+        return gaps_between([kept_zxid, *sent_zxids, newest_zxid + 1])
 
     def replay(self) -> list[Batch]:
         """Return the transactions that the learner lacks, each with its commit."""
@@ -101,6 +109,7 @@ def _announce_sync_mode(
         *history.window,
         plan.truncate_to,
         len(plan.missing),
+        plan.gaps(last, newest_zxid),
     )
     return [
         note(planned_event),

@@ -23,7 +23,12 @@ from node.events import EVENTS, Record, SyncPlanned
 _PARTNERS = "Partners"
 _COPY = "ExerciseCopy"  # an older grader would not notice that its own file differs
 # Only the picture needs these fields, so an older grader may drop them.
-_DRAWN_ONLY = {"TxnsProposed.changes", "ClientDid.session", "ClientDid.children"}
+_DRAWN_ONLY = {
+    "TxnsProposed.changes",
+    "ClientDid.session",
+    "ClientDid.children",
+    "SyncPlanned.gaps",
+}
 
 
 def _has_input(line: str, event: object) -> bool:

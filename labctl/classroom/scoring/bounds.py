@@ -26,7 +26,8 @@ def check(records: Iterable[Record]) -> None:
 
 
 def _exceeds_limits(cluster: ClusterState, sid: int) -> bool:
-    gap_count = len(cluster.agreed)
+    sync_gaps = [peer.sync_gaps for peer in cluster.peers.values()]
+    gap_count = max(map(len, [cluster.agreed, *sync_gaps]))
     open_item_count = len(cluster.faults)
     if (peer := cluster.peers.get(sid)) is not None:
         log = peer.log

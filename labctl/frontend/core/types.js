@@ -48,7 +48,7 @@
 
 /**
  * @typedef {object} Alarm What must not look healthy, such as a lost write.
- * @property {"lost" | "same-epoch" | "two-leaders" | "deposed" | "stale" | "diverged"} kind
+ * @property {"lost" | "same-epoch" | "two-leaders" | "deposed" | "stale" | "diverged" | "hole"} kind
  * @property {Translated} what
  * @property {Translated} why
  * @property {number[]} nodes
