@@ -17,6 +17,7 @@ import time
 from collections.abc import Iterator
 from contextlib import suppress
 from itertools import cycle, islice
+from operator import truediv
 from pathlib import Path
 
 import psutil
@@ -91,18 +92,15 @@ def row(name: str, times_ms: list[float], limit_ms: int = 0) -> str:
     return line
 
 
-def first_paint(reader: Reader, site: Path, fragment: str, time_js: str) -> list[float]:
-    """Open the site with an empty cache each time: a new port is a new origin."""
-    times = []
-    for _ in range(VISITS):
-        with serve_site(site) as url:
-            reader.page.reopen()
-            reader.page.set_size(1440, 900)
-            reader.page.open(url + fragment)
-            reader.page.until(f"{time_js} < Infinity")
-            times.append(reader.page.evaluate(time_js))
-            reader.page.until("quorumlab.session.python.running")  # it has the bundle
-    return times
+def first_paint(reader: Reader, site: Path, fragment: str) -> float:
+    """Open the site with an empty cache: a new port is a new origin."""
+    with serve_site(site) as url:
+        reader.page.reopen()
+        reader.page.set_size(1440, 900)
+        reader.page.open(url + fragment)
+        reader.page.until(f"{PICTURE_MS} < Infinity")
+        reader.page.until("quorumlab.session.python.running")  # it has the bundle
+        return float(reader.page.evaluate(PICTURE_MS))
 
 
 def live_servers(reader: Reader, url: str) -> Iterator[str]:
@@ -171,6 +169,9 @@ def long_use(reader: Reader, url: str, commands: int, pause_s: float) -> Iterato
 
 def measure(reader: Reader, site: Path, options: argparse.Namespace) -> Iterator[str]:
     """Yield one browser's figures."""
+    if options.first_pictures:
+        yield from first_pictures(reader, site, options.first_pictures)
+        return
     with serve_site(site) as url:
         # First, so that the browser has finished its own start before the short times.
         yield from live_servers(reader, url)
@@ -180,14 +181,24 @@ def measure(reader: Reader, site: Path, options: argparse.Namespace) -> Iterator
     yield from first_pictures(reader, site)
 
 
-def first_pictures(reader: Reader, site: Path) -> Iterator[str]:
-    """Yield the times until a page shows something, none of which needs Python."""
-    pages = {"a story": "", "shared link": SHARED_LINK, "a chapter": LONG_CHAPTER}
-    for name, fragment in pages.items():
-        times = first_paint(reader, site, fragment, PICTURE_MS)
-        yield row(f"first picture, {name}, empty cache", times, 500)
-    times = first_paint(reader, site, LONG_CHAPTER, CHAPTER_MS)
-    yield row("a chapter's text, empty cache", times, 500)
+def first_pictures(reader: Reader, site: Path, rounds: int = VISITS) -> Iterator[str]:
+    """Yield the times until a page shows something, none of which needs Python.
+
+    The pages take turns, so that a change in the machine's load affects them alike.
+    """
+    story, chapter, shared, text = [], [], [], []
+    for _ in range(rounds):
+        story.append(first_paint(reader, site, ""))
+        chapter.append(first_paint(reader, site, LONG_CHAPTER))
+        text.append(reader.page.evaluate(CHAPTER_MS))
+        shared.append(first_paint(reader, site, SHARED_LINK))
+    yield row("first picture, a story, empty cache", story, 500)
+    yield row("first picture, shared link, empty cache", shared, 500)
+    yield row("first picture, a chapter, empty cache", chapter, 500)
+    yield row("a chapter's text, empty cache", text, 500)
+    ratio = statistics.median(map(truediv, chapter, story))
+    verdict = "met" if ratio <= 1.1 else "MISSED"
+    yield f"first picture, chapter / story: {ratio:.2f}; limit 1.10: {verdict}"
 
 
 def main() -> None:
@@ -197,6 +208,9 @@ def main() -> None:
     parser.add_argument("--pause", type=float, default=0, help="seconds before each")
     parser.add_argument("--browser", choices=BROWSERS, default="chromium")
     parser.add_argument("--site", type=Path, help="one that is built already")
+    parser.add_argument(
+        "--first-pictures", type=int, metavar="ROUNDS", help="measure nothing else"
+    )
     options = parser.parse_args()
     with tempfile.TemporaryDirectory() as scratch, Sandbox() as box:
         site = options.site or Path(scratch, "site")

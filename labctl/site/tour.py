@@ -161,7 +161,7 @@ def preview_scenes(stories: Sequence[dict[str, Any]]) -> list[dict[str, Any]]:
     """Return the preview scenes shown while Python loads; the first is a new lab."""
     pictures = [
         {"link": link_of([line]), "recording": record([line])[0]}
-        for line in ("up", "up --nodes 5")
+        for line in ("up", "up --nodes 5", "up --patient", "up --observers 1")
     ]
     for story in stories:
         start = story["recording"] | {"entries": []}

@@ -164,3 +164,13 @@ export function openDialog(title, ...children) {
 export function closeDialog() {
   /** @type {HTMLDialogElement} */ (byId("dialog")).close();
 }
+
+const PAINT_WAIT_MS = 300; // a hidden tab never paints
+
+/** Resolves once the page has been painted. */
+export function painted() {
+  return new Promise((resolve) => {
+    requestAnimationFrame(() => setTimeout(resolve));
+    setTimeout(resolve, PAINT_WAIT_MS);
+  });
+}

@@ -28,7 +28,8 @@ if (PACE_NAMES.includes(readSetting("pace"))) stage.player.setPace(readSetting("
 stage.player.addEventListener("pace", () => writeSetting("pace", stage.player.pace));
 app.start([new StoriesScreen(app), courseScreen, new LevelsScreen(app), new CodeScreen(app), labScreen]);
 // Python starts in the background, but its download must not hold up a chapter's.
-const started = courseScreen.recordings.idle.then(() => session.queue(() => {}));
+const chapterLoaded = courseScreen.opened.then(() => courseScreen.recordings.idle);
+const started = chapterLoaded.then(() => session.queue(() => {}));
 
 /** A released site kept no `place`; its visitors return to their last lab. */
 async function resumeReleasedLab() {
@@ -39,7 +40,7 @@ async function resumeReleasedLab() {
   app.navigate("lab");
 }
 
-const opened = firstVisit ? resumeReleasedLab() : courseScreen.recordings.idle;
+const opened = firstVisit ? resumeReleasedLab() : chapterLoaded;
 
 async function prepare() {
   await started;

@@ -22,6 +22,8 @@ export class App {
   screens = [];
   /** @type {Screen | null} */
   screen = null;
+  /** False while the page opens its first address. */
+  hasStarted = false;
   #panel = el("section", { id: "panel", "data-label": "panel" });
   #drawer = el("div", { id: "drawer" });
 
@@ -47,6 +49,7 @@ export class App {
     window.addEventListener("hashchange", () => this.#open());
     if (!location.hash.slice(1)) this.setAddress(readSetting("place") ?? screens[0].home());
     this.#open();
+    this.hasStarted = true;
   }
 
   /**

@@ -62,7 +62,7 @@ export class ChapterPicture {
     if (picture === this.#wanted) return;
     this.#want(picture);
     if (picture.kind !== "lab") return;
-    this.#previewNewLab(picture);
+    this.previewNewLab(picture);
     const recording = await this.#recordingFor(chapter, picture);
     if (recording) this.#rest(picture, recording);
   }
@@ -129,11 +129,17 @@ export class ChapterPicture {
     this.#drawPauseNote();
   }
 
-  /** @param {LabPicture} picture Most chapters open on a new lab, whose scene the page has without a download. */
-  #previewNewLab({ link, started, step }) {
-    const [newLab] = this.screen.bench.openings;
-    const isNewLab = started && !step && String(commandsOf(link)) === String(commandsOf(newLab.link));
-    if (isNewLab && !this.stage.player.timeline.sids.length) this.stage.load(newLab.recording);
+  /**
+   * A chapter opens on a new lab, whose scene the page has without a download.
+   * @param {LabPicture} picture
+   * @returns {boolean} Whether that scene was put on an empty stage.
+   */
+  previewNewLab({ link, started, step }) {
+    const commands = commandsOf(link);
+    if (!started || step || commands.length > 1 || this.stage.player.timeline.sids.length) return false;
+    const newLab = this.screen.bench.openings.find((opening) => String(commandsOf(opening.link)) === String(commands));
+    if (newLab) this.stage.load(newLab.recording);
+    return Boolean(newLab);
   }
 
   #drawPauseNote() {

@@ -4,7 +4,7 @@
 /** @import {StepView} from "./chapter-step.js" */
 /** @import {Chapter, LabPicture, Place} from "./chapter-types.js" */
 /** @import {LabScreen} from "./lab-screen.js" */
-import { byId, el } from "../core/dom.js";
+import { byId, el, painted } from "../core/dom.js";
 import { language, onLanguageChange } from "../core/i18n.js";
 import { ChapterPage, phone } from "./chapter-page.js";
 import { ChapterPicture } from "./chapter-picture.js";
@@ -34,6 +34,8 @@ export class CourseScreen {
   page = null;
   /** Whether the reader has stepped aside to experiment. */
   isAside = false;
+  /** Settles when the last address has its text. */
+  opened = Promise.resolve();
   #visit = 0;
   /** The last one that this screen has put into the address bar. */
   #address = "";
@@ -80,14 +82,21 @@ export class CourseScreen {
   }
 
   /** @param {URLSearchParams} route Without a chapter, the reading goes on where it was left. */
-  async open(route) {
+  open(route) {
+    this.opened = this.#open(route);
+  }
+
+  /** @param {URLSearchParams} route */
+  async #open(route) {
     const visit = ++this.#visit;
     const chapter = route.get("course");
     this.progress.load();
     this.bench.tabs.show("course");
     this.app.remember("course");
     if (chapter) {
-      this.#show({ chapter, section: route.get("section") ?? "" }, route.get("term"));
+      const section = route.get("section") ?? "";
+      if (!section && this.#previewOpening(chapter)) await painted();
+      if (visit === this.#visit) this.#show({ chapter, section }, route.get("term"));
     } else if (this.page && this.chapters.includes(this.page.chapter)) {
       this.returnToChapter();
     } else {
@@ -183,11 +192,26 @@ export class CourseScreen {
     this.page?.element.remove();
     this.page = new ChapterPage(chapters[index], next, this);
     this.#pane.append(this.page.element);
+    this.#bar.element.hidden = false;
     this.#address = "";
     if (!this.isAside) this.#takeStage();
     this.page.openAt(place.section, term);
     if (document.activeElement === document.body) this.page.focusCurrent({ focusVisible: false }); // keys scroll the text
     performance.mark("chapter"); // for bench/site.py
+  }
+
+  /**
+   * On a page that is still blank, draw a chapter's first picture without waiting for the layout of its text.
+   * @param {string} chapter
+   * @returns {boolean} Whether there is a picture to paint.
+   */
+  #previewOpening(chapter) {
+    if (this.app.hasStarted || phone.matches) return false;
+    const opening = this.chapters.find(({ id }) => id === chapter)?.pictures[0];
+    if (opening?.kind !== "lab") return false;
+    this.drawer.hidden = this.tools.hidden = this.#bar.element.hidden = true;
+    this.picture.enter();
+    return this.picture.previewNewLab(opening);
   }
 
   #takeStage() {

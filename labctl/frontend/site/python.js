@@ -1,22 +1,13 @@
 // Python in a worker. labctl/site/tab.py answers the requests, in order.
 import { blobOf } from "../core/bytes.js";
-import { byId } from "../core/dom.js";
+import { byId, painted } from "../core/dom.js";
 import { language } from "../core/i18n.js";
 
 const SNAPSHOT = "memory"; // its name in the cache
 const SIZE_HEADER = "X-Size"; // on the entries that this page writes
-const PAINT_WAIT_MS = 300; // a hidden tab never paints
 
 /** @param {Blob} blob */
 const withSize = (blob) => new Response(blob, { headers: { [SIZE_HEADER]: String(blob.size) } });
-
-/** Resolves once the page has been painted. */
-function painted() {
-  return new Promise((resolve) => {
-    requestAnimationFrame(() => setTimeout(resolve));
-    setTimeout(resolve, PAINT_WAIT_MS);
-  });
-}
 
 export class Python {
   /** @type {Worker | null} */
