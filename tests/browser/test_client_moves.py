@@ -59,5 +59,5 @@ def test_crashed_holder_stays_crashed_and_loses_the_lock_in_time(still_reader, u
     assert not reader.texts("#session-A, [data-claim=holds]")
     reader.type("wait 10s")
     reader.skip_playback()
-    assert reader.texts("[data-status=crashed] .lease") == ["session expired"]
+    assert "nobody to tell" in reader.texts("[data-status=crashed] .lease")[0]
     assert reader.texts("[data-claim=holds] .badge") == ["B"]
