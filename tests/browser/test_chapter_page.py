@@ -96,6 +96,8 @@ def test_page_stops_until_the_prediction_is_made_and_its_step_has_played(reader)
     ticked = [title for title in reader.texts("#chapters option") if "✓" in title]
     assert ticked == ["6. Partitions ✓"]
     reader.click("#index")
+    close = box_of(reader.page, "#dialog form button")
+    assert close["bottom"] < box_of(reader.page, "#dialog")["bottom"]
     reader.click("#terms a", reader.texts("#terms a").index("herd effect (ch. 8)"))
     reader.page.until("Boolean(document.querySelector('.looked-up'))")
     assert 0 < box_of(reader.page, ".looked-up")["top"] < 300

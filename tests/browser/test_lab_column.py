@@ -192,3 +192,10 @@ def test_open_terminal_does_not_cover_the_servers_on_a_phone(reader):
     reader.page.evaluate("document.querySelector('#picture').scrollIntoView(false)")
     picture = box_of(reader.page, "#picture")
     assert box_of(reader.page, "#terminal")["top"] >= picture["bottom"]
+
+
+def test_moves_of_a_tapped_server_are_in_sight_on_a_short_phone(reader):
+    reader.page.set_size(390, 560)
+    reader.click("[data-key=n2]")
+    bottom = box_of(reader.page, "[data-move=pause]")["bottom"]
+    assert bottom <= min(560, box_of(reader.page, "#terminal")["top"])

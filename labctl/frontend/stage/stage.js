@@ -379,7 +379,9 @@ export class Stage {
     }
     const byKeyboard = Boolean(document.activeElement?.matches(":focus-visible"));
     this.select(keyOf(target) === keyOf(this.picture.selection) ? null : target);
-    if (byKeyboard && this.picture.selection) this.#moves.querySelector("button")?.focus();
+    if (!this.picture.selection) return;
+    this.#moves.scrollIntoView({ block: "nearest" }); // on a phone they may be below the screen
+    if (byKeyboard) this.#moves.querySelector("button")?.focus();
   }
 
   /** @param {Move} move */
