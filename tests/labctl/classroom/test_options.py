@@ -43,6 +43,7 @@ DIFFERENT = [
     ("up; cut 1-3; cut '3->2'; heal f1", "up; cut 1-3; cut '3->2'; heal f2"),
     ("up; cut 1-3; cut '3->2'; heal 1-3", "up; cut 1-3; cut '3->2'; heal --all"),
     (f"up; {NAMED}; expire client:A", f"up; {NAMED}; expire client:B"),
+    (f"up; {NAMED}; disconnect client:A", f"up; {NAMED}; disconnect client:A --crash"),
     ("up; do --client A 'create /a 1'", "up; do --client B 'create /a 1'"),
     (f"up; {NAMED}", f"up; {NAMED} --session-timeout 30s"),
     ("up; do 'create -e /a 1'", "up; do 'create /a 1'"),
