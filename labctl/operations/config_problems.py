@@ -14,7 +14,7 @@ from labctl.config.capabilities import (
 from labctl.config.fault_ledger import Ledger
 from labctl.config.lab_configs import config_bytes, config_text, is_utf16
 from labctl.config.server_files import settings_in
-from labctl.config.starts import last_start, read_starts
+from labctl.config.starts import last_start, read_starts, started_configs
 from labctl.errors import LabError
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
@@ -142,7 +142,19 @@ def problems_of(lab: OpenLab, sids: Sequence[int]) -> Iterator[Text]:
     """Return the doctor's findings on the files that these nodes started with."""
     from labctl.diagnosis.doctor.lab_files import file_problems  # it loads the doctor
 
-    return file_problems(lab.topology, lab.folder, {*sids}, lab.console.lang)
+    concerned = {*sids, *_owners_of_ids(lab, sids)}
+    return file_problems(lab.runtime.topology, lab.folder, concerned, lab.console.lang)
+
+
+def _owners_of_ids(lab: OpenLab, sids: Sequence[int]) -> Iterator[int]:
+    """Yield the other nodes that still have a number which one of these has taken."""
+    taken = {config.server_id for config in started_configs(lab.folder, sids).values()}
+    others = started_configs(lab.folder, {*lab.topology.sids} - {*sids})
+    for sid, config in others.items():
+        if config.server_id == sid and sid in taken:
+            myid = lab.runtime.server_files(sid).myid
+            if myid.text.strip() == str(sid):
+                yield sid
 
 
 def has_own_containers(lab: OpenLab) -> bool:

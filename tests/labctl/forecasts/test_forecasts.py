@@ -99,7 +99,13 @@ SITUATIONS = {
         "restart all",
         "kill 1,3",
     ],
-    "files.my-id-twice": [partial(edits.set_myid, sid=1, server_id=3), "restart all"],
+    "files.my-id-twice": [
+        partial(edits.set_myid, sid=1, server_id=3),
+        "restart all",
+        partial(edits.set_myid, sid=2, server_id=3),
+        "restart all",
+        "wait 1s",
+    ],
     "edit.lab-line.changed files.data-dir-twice files.finding": [
         partial(steps.copy_config, source=1, target=2),
         "restart 2",
