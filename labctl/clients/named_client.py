@@ -51,6 +51,7 @@ from labctl.lab.open_lab import OpenLab, open_lab
 from labctl.runtimes.base import wait_until
 from labctl.system import clock
 from labctl.system.processes.local import is_alive
+from labctl.system.revision import Departure
 
 _POLL_S = 0.05
 _STAGE_IDLE = "idle"
@@ -141,6 +142,7 @@ def crash_client(lab: OpenLab, target: str) -> None:
     pids = {client.path: client.pid for client in running(lab.folder)}
     if path not in pids:
         raise LabError.of("client.no-name", NO_MATCH, target=target)
+    Departure.CRASHES_CLIENTS.applies()  # so that no earlier release tries to replay it
     lab.record_command("disconnect", [target, "--crash"], ())
     if simulated := clock.current_virtual():
         for process, work in simulated.machine.resumable.items():

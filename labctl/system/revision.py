@@ -56,6 +56,7 @@ class Departure(Enum):
     COUNTS_PROPOSED = 4, "The lab's own counts ignored a reconfig in flight."
     FINDS_PORT_OWNER = 4, "A client gave up on a port that a stopped server had too."
     COMPARES_EDITED_HOSTS = 4, "An edited host could pass for the name in other files."
+    CRASHES_CLIENTS = 4, "`disconnect` had no `--crash`."
     GUARDS_LAB_LINES = 4, "A server could start with another's `quorumlab.` lines."
 
     def __init__(self, revision: int, earlier_behaviour: str) -> None:
