@@ -288,7 +288,7 @@ def test_losing_the_majority_explains_why_the_leader_steps_down() -> None:
     ("because", "mode", "reason"),
     [
         ("same", "DIFF", "same history, both end at 0x5"),
-        ("behind", "DIFF", "still has everything after that"),
+        ("behind", "DIFF", "sends only the recent writes"),
         ("ahead", "TRUNC", "truncate to 0x3"),
         ("unknown-tail", "TRUNC", "not in the leader's history: truncate to 0x3"),
         ("too-far-behind", "SNAP", "recent writes begin at 0x1"),

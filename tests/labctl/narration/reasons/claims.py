@@ -632,7 +632,7 @@ def zxid_equals_last_committed(c, zxid):
     return _reported_zxid(c, zxid) and zxid == c.event.max_committed
 
 
-@claim("<N>'s log ends at <Z>; the leader still has everything after that")
+@claim("<N>'s log ends at <Z>; the leader sends only the recent writes")
 def zxid_is_inside_commit_log(c, sid, zxid):
     is_inside = c.event.min_committed <= zxid < c.event.max_committed
     return sid == c.event.sid and _reported_zxid(c, zxid) and is_inside
