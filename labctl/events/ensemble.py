@@ -130,6 +130,7 @@ class Ensemble:
         """Return the timeout of those who wait for a leader, or else the leader's."""
         waiting = wait.followers if isinstance(wait, SilentLeader) else ()
         servers = [self.servers[sid] for sid in waiting]
+        servers.sort(key=lambda server: -server.sync_limit_s)  # the last to give up
         servers += [*self.leaders, *self.running.values(), *self.servers.values()]
         limits = (server.sync_limit_s for server in servers)
         return next(filter(None, limits), _USUAL_SYNC_LIMIT_S)
@@ -140,6 +141,10 @@ class Ensemble:
         is_dropped = effect.loses == message and message in _WRITE_MESSAGES
         if effect.stops(message) or is_dropped or effect.latency_ms >= self.limit_ms:
             return links_of(fault)
+        if effect.latency_ms:  # an edit may have given the receiver less patience
+            limits = {s.sid: s.sync_limit_s * 1000 for s in self.alive}
+            hasty = {sid for sid, ms in limits.items() if 0 < ms <= effect.latency_ms}
+            return {link for link in links_of(fault) if link[1] in hasty}
         if not effect.holds_from or "NOTIFICATION" in (message, effect.holds_from):
             return set()  # votes have a connection of their own
         held = {(s.sid, peer) for s in self.voters.values() for peer in s.withholding}
@@ -160,7 +165,9 @@ class Ensemble:
     def _too_slow(self, leader: int, follower: int) -> list[FaultSet]:
         """Return the faults that together make a follower's ACK miss the timeout."""
         total_ms, causes = self._ack_delay(leader, follower)
-        return causes if total_ms >= self.limit_ms else []
+        if total_ms >= self.limit_ms:
+            return causes
+        return [f for f in causes if (leader, follower) in self._blocked_by(f, "PING")]
 
     def _filling(self, sid: int) -> list[FaultSet]:
         """Return the faults that make this voter's next disk write fail."""

@@ -131,6 +131,8 @@ def print_outcome(
     has_changed = leader is not None and previous != (leader.sid, leader.epoch)
     if not even_if_unchanged and not (has_changed and before.quorum):
         return
+    if leader and not has_changed and cluster.verdict().is_stalled:
+        return  # the verdict says how long this leader stays
     rule = cluster.changed_rule
     live_voters = [peer.sid for peer in cluster.alive() if peer.voter]
     params: dict[str, object] = {
@@ -146,7 +148,7 @@ def print_outcome(
         outcome = "none.changed-rule"
         params["rule"] = rule_text(rule)
     elif leader is None:
-        outcome = _leaderless_outcome(cluster, live_voters)
+        outcome = _leaderless_outcome(lab, cluster, live_voters)
     elif not has_changed:
         params["out"] = out = _left_out(cluster, leader.sid)
         outcome = "same-without" if out else "same-joined"
@@ -156,16 +158,19 @@ def print_outcome(
         outcome = "first"
     else:
         outcome = "again" if before.leader == leader.sid else "new"
-    if outcome == "none" and lab.topology.replication_file:
-        outcome = "none.by-code"  # only Zab promises that an outage loses nothing
     lab.console.print(Text(f"outcome.{outcome}", params))
 
 
-def _leaderless_outcome(cluster: ClusterState, live_voters: list[int]) -> str:
+def _leaderless_outcome(
+    lab: OpenLab, cluster: ClusterState, live_voters: list[int]
+) -> str:
     rules = {peer.quorum for peer in cluster.alive() if peer.quorum}
     if cluster.odd and len(rules) > 1:
         return "none.own-counts"
-    return "none-agreed" if cluster.agree(live_voters) else "none"
+    if cluster.agree(live_voters):
+        return "none-agreed"
+    # Only Zab promises that an outage loses nothing.
+    return "none.by-code" if lab.topology.replication_file else "none"
 
 
 def _print_lost_writes(lab: OpenLab) -> None:

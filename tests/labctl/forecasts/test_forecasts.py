@@ -50,7 +50,10 @@ SITUATIONS = {
     "verdict.yes short.spare short.spare.none outcome.same": ["kill 1", "start 1"],
     "why.repair.more": ["kill 1,2"],
     "next.repair why.repair.commands": ["partition 1 / 2 / 3"],
-    "verdict.stalled waiting.SilentLeader": ["hold 2->*"],
+    "verdict.stalled waiting.SilentLeader": [
+        partial(steps.set_everywhere, line="syncLimit=1", files=[1]),
+        "restart 1; hold 2->*",
+    ],
     "waiting.SilentLeader.one": ["cut 1-2; hold 2->3"],
     "waiting.SilentFollowers": ["hold *->2"],
     "waiting.SilentFollowers.one": ["kill 1", "hold 3->2"],
@@ -217,6 +220,15 @@ def test_start_fails_alike_under_a_harmless_fault(fault):
 def test_repair_heals_a_delay_that_would_defeat_its_election():
     faults = "partition 1 / rest; delay 2->* 1200ms; kill 2; kill 1"
     assert "next.repair" in search.carry_out(["up --observers 1", faults], 29494554)
+
+
+@pytest.mark.slow
+def test_delay_counts_against_the_timeout_of_its_receiver():
+    edit = partial(steps.set_everywhere, line="syncLimit=1", files=[1, 3])
+    lines = "restart 1; restart 3; delay 2->* 3s"
+    tried = search.carry_out(["up", edit, lines, "kill 1"])
+    assert {"waiting.SilentLeader", "next.repair"} <= tried
+    assert "outcome.same" not in tried
 
 
 @pytest.mark.slow

@@ -730,7 +730,7 @@ def is_advice(c):
 
 
 @claim(
-    "the lab knows no command for this; read labctl logs <#>",
+    "and read labctl logs <#>",
     r"<N> joins once the epoch is at least \d+, and each election raises it",
     r"a new epoch lets <N> join\. But its data is of epoch \d+: .*",
 )
