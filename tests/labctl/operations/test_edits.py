@@ -83,6 +83,9 @@ def test_standalone_server_is_a_split_brain_in_every_view(box):
 
 
 def test_leader_that_counts_on_an_observer_is_stalled(box):
+    for sid in edits.SIDS:  # the leader steps down at its next half tick
+        edits.replace(box.folder, sid, "^tickTime=.*", "tickTime=60000")
+    said(box, "restart all")
     edits.make_observer(box.folder, 1, member=1)
     said(box, "restart 1")
     assert "quorum: stalled" in said(box, "kill 3")
@@ -163,9 +166,7 @@ def test_standalone_server_that_rejoins_with_its_own_writes_is_found(box):
     assert "quorum had it" not in said(box, "do --node 1 'create /master A'")
     said(box, "do --node 2 'create /master B'")
     path.write_text(original)
-    advice = re.search(
-        r"check with labctl (tree --diff \w+ \w+)", said(box, "restart 1")
-    )
+    advice = re.search(r"labctl (tree --diff \w+ \w+)", said(box, "restart 1"))
     assert "/master" in box.run(advice[1]).out
 
 
