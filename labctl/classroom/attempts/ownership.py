@@ -11,7 +11,7 @@ from contextlib import suppress
 from labctl.classroom.attempts import attempt
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.commands import RecordedCommand, commands_of_last_lab
-from labctl.classroom.journal import CommandGiven, is_paused
+from labctl.classroom.journal import CommandGiven, events_of, is_paused
 from labctl.console.console import Console
 from labctl.errors import LabError
 from labctl.execution.declaration import Command
@@ -50,6 +50,8 @@ def resume_attempt(
     if not is_paused(owner.journal):
         return
     script = commands_of_last_lab(attempt.records(owner, console))
+    if script is None and not events_of(CommandGiven, owner.journal):
+        script = []  # a lab that was up when the attempt began is not its own
     lab_is_up = owner.lab_is_up
     has_real_servers = lab_is_up and not simulated(lab_folder(owner.lab))
     if command.removes_lab and (has_real_servers or not script):

@@ -236,6 +236,17 @@ def test_listing_shows_finished_exercises_and_recommends_prerequisites(sandbox):
     assert "labctl kill leader ·" in run(sandbox, "down -y", "up")
 
 
+def test_attempt_paused_before_its_first_command_gets_a_fresh_lab():
+    solution = ("ex start first-quorum", "ex predict 2", "up --nodes 3")
+    with Sandbox(seed=1) as sandbox:
+        run(sandbox, *solution)
+        expected = graded(sandbox)
+    with Sandbox(seed=1) as sandbox:
+        run(sandbox, "up", "ex start first-quorum", "ex start no-majority", "kill 2")
+        run(sandbox, *solution)
+        assert graded(sandbox) == expected
+
+
 # --- any interleaving -------------------------------------------------------------
 
 EXERCISE_IDS = (
