@@ -149,10 +149,14 @@ class Search:
             now = {node["id"]: node for node in self.ask("status")["nodes"]}
             if now != nodes:  # real servers do not wait for us
                 return
+            latest_round = max((vote["round"] for vote in why["votes"]), default=0)
             for vote in why["votes"]:
                 candidate = nodes[vote["leader"]]
                 if nodes[vote["voter"]]["state"] == candidate["state"] == "LOOKING":
-                    assert vote["epoch"] == candidate["epoch"], why
+                    # A late vote of an earlier round may predate the candidate's epoch.
+                    is_late = vote["heard"] and vote["round"] < latest_round
+                    is_outdated = is_late and vote["epoch"] < candidate["epoch"]
+                    assert vote["epoch"] == candidate["epoch"] or is_outdated, why
             for rule in why["rules"]:
                 if rival := re.match(r"over n(\d): .*epoch \d+ > (\d+)", rule):
                     loser = nodes[int(rival[1])]

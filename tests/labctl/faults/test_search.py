@@ -11,7 +11,7 @@ from tests.support.seeds import fresh_seeds
 
 @pytest.mark.slow
 @pytest.mark.full(in_system=["[0-5]"])
-@pytest.mark.parametrize("seed", [*range(30), *fresh_seeds(970)])
+@pytest.mark.parametrize("seed", [*range(30), 856915013, *fresh_seeds(970)])
 def test_random_faults_on_the_simulator(seed):
     with Sandbox(seed, limit_s=600) as box:  # no command waits for a patient lab
         Search(seed, lambda args: box.run(args)[:3]).play()
