@@ -52,6 +52,9 @@ def _file_remarks(lab: OpenLab, views: Sequence[NodeView]) -> Iterator[Text]:
         for v in views
         if not v.up and failed_after_edit(lab.runtime, v.node.sid)
     ]
+    removed = [sid for sid in failed if _was_removed(lab, sid)]
+    yield from (edit_remedy(lab, sid) for sid in removed)
+    failed = [sid for sid in failed if sid not in removed]
     has_strangers = any(
         {*v.quorum.voters} - {*lab.topology.sids} for v in views if v.up and v.quorum
     )
@@ -73,9 +76,20 @@ def edit_remedy(lab: OpenLab, sid: int) -> Text:
     folder = lab.runtime.node_folder(sid)
     path = read_starts(folder)[-1].files.editable_path
     params = {"sid": sid, "path": path, "lab": lab.suffix}
+    if _was_removed(lab, sid):
+        return Text("files.removed", params)
     if _keeps_files_in_containers(lab):  # no editor runs in a stopped one
         return Text("start.died.edited.inside", {**params, "copy": folder / "zoo.cfg"})
     return Text("start.died.edited", params)
+
+
+def _was_removed(lab: OpenLab, sid: int) -> bool:
+    """Return whether a reconfig that the lab did not see finish has dropped a node."""
+    start = last_start(lab.runtime.node_folder(sid))
+    config = start.config if start else None
+    if not (config and config.is_dynamic and config.members):
+        return False
+    return config.server_id == sid and config.own_line is None
 
 
 def _keeps_files_in_containers(lab: OpenLab) -> bool:

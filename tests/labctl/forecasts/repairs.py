@@ -115,6 +115,7 @@ repair(
     "why.repair.reconnect",
     "why.repair.go",
     "why.repair.epoch",
+    "files.removed",
 )(run_commands)
 
 

@@ -141,7 +141,8 @@ def test_every_promise_wait_and_repair_in_the_catalog_is_carried_out():
     assert forecasts - checked == {*OF_THE_PRESENT, *WHERE_TO_LOOK}, (
         "give the sentence a check in forecasts.py or repairs.py"
     )
-    situations = " ".join([*SITUATIONS, *NEWER_EPOCHS, IN_FLIGHT, ON_DOCKER]).split()
+    others = [IN_FLIGHT, REMOVED, ON_DOCKER]
+    situations = " ".join([*SITUATIONS, *NEWER_EPOCHS, *others]).split()
     assert checked == set(situations), "add the steps that bring the sentence about"
 
 
@@ -172,6 +173,15 @@ PROMOTION = ["up --dynamic --patient --observers 1", "pause 3,4; reconfig 4=vote
 def test_forecasts_hold_while_a_reconfig_is_in_flight(lines):
     with patch.dict(PATIENT_SETTINGS, syncLimit="40"):  # short enough to wait out
         assert IN_FLIGHT in search.carry_out(lines)
+
+
+REMOVED = "files.removed"
+
+
+@pytest.mark.slow
+def test_removal_that_got_no_answer_can_be_finished():
+    lines = "hold 3,4->* --from ACK; remove 1; heal --all; restart 1"
+    assert REMOVED in search.carry_out(["up --dynamic --observers 1", lines], 708531496)
 
 
 # n1 accepts an epoch, and the others then lose their disks.
