@@ -209,7 +209,8 @@ class Ensemble:
     def caveats(self, leader: int) -> Iterator[Caveat]:
         """Yield what the active faults do to the writes that this leader commits."""
         contact = self.in_contact(leader)
-        if left_out := tuple(s for s in self.backers(leader) if s not in contact):
+        serving = (s for s in self.backers(leader) if not self._is_unplugged(s))
+        if left_out := tuple(sid for sid in serving if sid not in contact):
             causes = (f for sid in left_out for f in self._keeping_out(leader, sid))
             yield Uncounted(left_out, _distinct(causes))
         acks = sorted((*self._ack_delay(leader, sid), sid) for sid in contact)
@@ -220,6 +221,9 @@ class Ensemble:
                 break
         if faults := [f for f in self.faults if f.what.effect.hinders_clients]:
             yield ClientsHindered(_distinct(faults))
+
+    def _is_unplugged(self, sid: int) -> bool:
+        return any(f.what == Unplug() and sid in f.nodes for f in self.faults)
 
     def committer(self) -> int | None:
         """Return the leader that is in contact with a quorum."""
@@ -251,7 +255,7 @@ class Ensemble:
             f for f in followers if leader.paused or (sid, f) in self.blocked["PING"]
         )
         is_leading = sid in self.running and leader.state == LEADING and leader.serving
-        is_unplugged = any(f.what == Unplug() and sid in f.nodes for f in self.faults)
+        is_unplugged = self._is_unplugged(sid)
         if waiting and (is_unplugged or not is_leading or self._is_replaceable(sid)):
             return SilentLeader(sid, waiting)
         if not is_leading:

@@ -226,7 +226,7 @@ class Game:
         status = self.cli.ok("status")
         assert status.strip().startswith(headline), status
         assert answer["state"].startswith(headline), answer
-        assert (answer["waiting"] or "") in " ".join(status.split())
+        assert (answer["waiting"] or "") in " ".join(status.split()), (answer, status)
         assert not re.search("pause-n|unplug|no answer", status), "it is said twice"
         with self.cli.popen("watch") as watch:
             try:

@@ -53,7 +53,7 @@ def test_random_mix_of_actions_is_told_truly(cli, cleanup, runtime, seed):
 
 
 @pytest.mark.full(in_system=["process-0", "docker-0"])
-@pytest.mark.parametrize("seed", [0, 1, *fresh_seeds(10)])
+@pytest.mark.parametrize("seed", [0, 1, 856914912, *fresh_seeds(10)])
 @pytest.mark.parametrize("runtime", RUNTIMES)
 def test_views_agree_before_the_timeout_and_advice_works(cli, cleanup, runtime, seed):
     cli.runtime = runtime
