@@ -27,6 +27,8 @@ def test_lock_passes_on_by_release_and_by_silence(url, tmp_path):
         reader.click("#subject-clients")
         reader.skip_playback()
         act("A", "release")
+        assert "does not know yet" in card("B")
+        act("B", "look")
         assert "holds the lock" in card("B")
         act("B", "cut-client")
         for seconds in (10, 5, 1):  # a command itself takes a moment
@@ -60,4 +62,7 @@ def test_crashed_holder_stays_crashed_and_loses_the_lock_in_time(still_reader, u
     reader.type("wait 10s")
     reader.skip_playback()
     assert "nobody to tell" in reader.texts("[data-status=crashed] .lease")[0]
+    assert not reader.texts("[data-claim=holds]")
+    reader.click("#session-B")
+    reader.run("[data-move=look]")
     assert reader.texts("[data-claim=holds] .badge") == ["B"]

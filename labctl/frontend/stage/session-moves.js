@@ -25,7 +25,7 @@ export function sessionMoves({ name, handle, claim, link, notice }, scene) {
   if (release && (link === "connected" || link === "lagging")) {
     const isQueued = claim?.kind === "queued";
     moves.push(move(isQueued ? "leave" : "release", "do", "--client", name, release));
-    if (isQueued && notice) moves.push(move("look", "do", "--client", name, look));
+    if (isQueued && (notice || claim.value === "1")) moves.push(move("look", "do", "--client", name, look));
   }
   return moves;
 }

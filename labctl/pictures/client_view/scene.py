@@ -226,7 +226,8 @@ class Scene:
         if not paths:
             return None
         place = self._places.get(paths[0], 0)
-        # It knows that its turn has come only when told that all before it are gone.
+        # A client learns of its turn from a listing; if no replies are recorded,
+        # the notification stands for the listing that follows.
         queue = parent_of(paths[0])
         awaited = [w.path for w in session.watches if w.path not in decided.znodes]
         awaited += session.ahead - decided.znodes.keys()

@@ -62,7 +62,7 @@ class Session(NamedTuple):
     is_stale: bool = False  # that reply came from an outdated tree
     notice: Notice | None = None  # since its last request
     owned: tuple[tuple[str, int], ...] = ()  # as it believes: path and czxid
-    ahead: frozenset[str] = frozenset()  # their older siblings, for all it knows
+    ahead: frozenset[str] = frozenset()  # older siblings, until a listing lacks them
 
     @property
     def late_write(self) -> ClientDid | None:
@@ -192,7 +192,7 @@ class Session(NamedTuple):
     def disowning(self, path: str) -> "Session":
         """Apply the news that a znode is gone."""
         owned = tuple((other, zxid) for other, zxid in self.owned if other != path)
-        return self._replace(owned=owned, ahead=self.ahead - {path})
+        return self._replace(owned=owned)
 
 
 def is_built_in(path: str) -> bool:

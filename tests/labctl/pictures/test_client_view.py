@@ -118,10 +118,13 @@ def test_held_notification_arrives_when_the_fault_is_healed(lab):
     assert lab.play("heal --all").clients[0].notice == Notice("/x", "NODE_CREATED")
 
 
-def test_first_in_line_holds_the_lock_only_once_it_is_notified(lab):
+def test_first_in_line_holds_the_lock_only_once_it_has_looked_again(lab):
     frame = lab.play(*QUEUE, "hold client:B --messages events", "expire client:A")
     assert frame.clients[1].claim == Claim("queued", "1")
-    assert lab.play("heal --all").clients[1].claim == Claim("holds")
+    notified = lab.play("heal --all").clients[1]
+    assert notified.notice == Notice("/lock/n-0000000000", "NODE_DELETED")
+    assert notified.claim == Claim("queued", "1")
+    assert lab.play("do --client B 'ls /lock'").clients[1].claim == Claim("holds")
 
 
 def test_client_that_has_lost_only_its_predecessor_must_look_again(lab):
