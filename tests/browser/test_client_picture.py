@@ -23,7 +23,7 @@ CASES = {
         QUEUE,
         {"[data-card=A]": "holds the lock", "[data-card=C]": "waits for B"},
     ),
-    "stale": (STALE_READ, {"[data-card=A]": "stale", ".copy": "read by A/x= old"}),
+    "stale": (STALE_READ, {"[data-card=A]": "stale", ".copy": "serves A/x= old"}),
     "crowd": (CROWD, {"[data-card=J]": "waits for I", "[data-path='/jobs/j7']": "7"}),
 }
 FITS_JS = """(({scrollWidth, clientWidth, scrollHeight, clientHeight}) =>

@@ -46,7 +46,7 @@ export function wiresOf({ name: client, isHarmed, notice }, { znodes, watches, m
  */
 export function wireElement({ client, kind, isHarmed }, [x1, y1], [x2, y2]) {
   const middle = (x1 + x2) / 2;
-  const reachesZnode = ["ok", "error", "refused", "lost-reply", "reads"].includes(kind);
+  const reachesZnode = ["ok", "error", "refused", "lost-reply"].includes(kind);
   const reachesClient = ["event", "fired"].includes(kind);
   const isCrossed = ["refused", "lost-request", "lost-reply"].includes(kind);
   const [start, end] = [reachesClient ? x1 + 7 : x1, reachesZnode ? x2 - 7 : x2];
