@@ -119,6 +119,7 @@ def test_picture_follows_the_reading_and_an_experiment_leaves_it_alone(reader):
     for _ in range(2):  # each begins at the chapter's run
         reader.click("#aside")
         assert reader.events == events
+        assert "not saved" in shown_text(reader, "#panel")
         reader.click("[data-move=kill-leader]")
         assert reader.leader is None
         reader.click("#aside")
@@ -131,6 +132,23 @@ def test_picture_follows_the_reading_and_an_experiment_leaves_it_alone(reader):
     open_chapter(reader, "election", "bring-n2-back")
     reader.click("[name=command]")
     assert "n3 leads because" in reader.output
+
+
+def test_gap_is_drawn_at_its_place_in_the_log(reader):
+    open_chapter(reader, "why-correct")
+    reader.click("#show-chapter")
+    steps = ["Start n4 again" in text for text in reader.texts(STEP_BUTTON)]
+    reader.run(STEP_BUTTON, steps.index(True))
+    assert reader.texts("[data-key=n4] .missing b") == ["b"]
+    assert reader.texts("[data-key=n4] .disk b") == ["a", "b", "c"]
+
+
+def test_experiment_beside_a_figure_has_the_subject_of_the_last_lab(reader):
+    open_chapter(reader, "watches-and-locks", "a-queue-instead-of-a-crowd")
+    assert is_shown(reader, "#figure")
+    assert "not saved" not in shown_text(reader, "#panel")
+    reader.click("#aside")
+    assert is_shown(reader, "#clients")
 
 
 def test_deeper_views_and_the_terminal_open_from_a_chapter(reader):

@@ -122,7 +122,6 @@ export class ServerCard {
     this.heading = el("span", { class: "heading" });
     this.role = el("span", { class: "role" });
     this.disk = el("span", { class: "disk" });
-    this.gaps = el("span", { class: "gaps" });
     this.marks = el("span", { class: "marks" });
     /** @type {Map<string, HTMLElement>} By zxid. */
     this.blocks = new Map();
@@ -165,14 +164,19 @@ export class ServerCard {
     /** @param {Block[]} log */
     const roomFor = (log) => Math.max(0, countFitting([...log, ...gaps], box, layout) - gaps.length);
     const drawn = abbreviated(blocks, roomFor);
+    for (const gap of this.disk.querySelectorAll(".missing, .late")) gap.remove();
     this.#drawBlocks(drawn, roomFor(drawn), animated);
     const conflicts = scene.alarm?.kind === "diverged" ? scene.alarm.missing.map(({ zxid }) => zxid) : [];
     for (const [zxid, block] of this.blocks) block.toggleAttribute("data-conflict", conflicts.includes(zxid));
-    fill(this.gaps, ...gaps.map(({ label }) => gapElement(label, Boolean(alarm?.late))));
+    for (const gap of gaps) {
+      const later = drawn.filter(({ zxid }) => BigInt(zxid) > BigInt(gap.zxid));
+      const next = later.map(({ zxid }) => this.blocks.get(zxid)).find(Boolean);
+      this.disk.insertBefore(gapElement(gap.label, Boolean(alarm?.late)), next ?? null);
+    }
     const common = Math.max(0, Math.min(...Object.values(scene.marks)) - 1); // only the difference matters
     const shown = sid in scene.marks ? Math.min(scene.marks[sid] - common, MARKS_MAX) : 0;
     fill(this.marks, ...Array.from({ length: shown }, () => el("i")));
-    this.disk.append(this.gaps, this.marks);
+    this.disk.append(this.marks);
     // For voice control, the name begins with the visible text.
     const visible = [...this.disk.querySelectorAll(simple ? "b" : "b, small")].map((part) => part.textContent).join(" ");
     const details = server.state === "REMOVED" ? [role] : [epoch, role, visible, ...described];

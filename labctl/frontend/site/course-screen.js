@@ -40,7 +40,8 @@ export class CourseScreen {
   /** The last one that this screen has put into the address bar. */
   #address = "";
   #bar = new CourseBar(this);
-  #pane = el("div", { class: "reading", onclick: (event) => this.#onClick(event) }, this.#bar.element);
+  #unsaved = el("p", { id: "unsaved", "data-text": "course.unsaved", hidden: true });
+  #pane = el("div", { class: "reading", onclick: (event) => this.#onClick(event) }, this.#bar.element, this.#unsaved);
 
   /**
    * @param {App} app
@@ -151,7 +152,8 @@ export class CourseScreen {
     if (!this.isAside) {
       const link = page.lab?.started ? page.lab.link : "";
       const { timeline } = this.app.stage.player;
-      const { subject } = timeline;
+      const showsFigure = this.app.stage.element.hidden;
+      const { subject } = showsFigure && page.lab ? page.lab : timeline;
       this.isAside = true;
       this.picture.leave();
       this.#arrange();
@@ -224,7 +226,7 @@ export class CourseScreen {
 
   #arrange() {
     const { page, isAside } = this;
-    this.drawer.hidden = this.tools.hidden = !isAside;
+    this.drawer.hidden = this.tools.hidden = this.#unsaved.hidden = !isAside;
     this.#pane.classList.toggle("aside", isAside);
     const hasPane = isAside || (!phone.matches && page?.chapter.pictures.length);
     this.app.setLayout(hasPane ? "split" : "panel");
