@@ -97,6 +97,8 @@ def _match_term(term: str, nodes: Sequence[SelectableNode]) -> set[int]:
 
 def _match_role(term: str, nodes: Sequence[SelectableNode]) -> set[int]:
     name, colon, position = term.partition(":")
+    if name == "client" and position.isalnum():
+        raise BadTarget.of("target.client", USAGE, term=term)
     matches = _ROLE_PREDICATES.get(name) or _ROLE_PREDICATES.get(name.removesuffix("s"))
     if matches is None or (colon and not position.isdecimal()):
         similar = tuple(difflib.get_close_matches(name, _ROLE_PREDICATES, n=1))

@@ -210,7 +210,7 @@ def test_sessions_command_marks_only_the_cut_off_session_as_isolated(sandbox):
         "/a": True,
         "/b": False,
     }
-    assert text.count("(isolated)") == 1
+    assert text.count("(client cut off)") == 1
 
 
 def small_screen_lines(sandbox, monkeypatch, line):
@@ -266,3 +266,15 @@ def test_site_accepts_its_folder_as_the_out_option(sandbox, tmp_path, monkeypatc
     assert sandbox.run(["site", "other", "--out", str(folder)]).code == USAGE
     assert sandbox.run(["site", "--out", str(folder)]).code == 0
     assert (folder / "index.html").read_bytes() == b"x"
+
+
+@pytest.mark.parametrize("command", ["kill", "crash"])
+def test_node_fault_on_a_client_suggests_a_command_that_crashes_the_client(command):
+    with Sandbox() as box:
+        box.run("up")
+        box.run("do --client A 'create -e /a'")
+        refused = box.run(f"{command} client:A")
+        assert refused.code == USAGE
+        assert box.run(refused.err.partition("labctl ")[2].strip()).code == 0
+        box.run("wait 15s")
+        assert json.loads(box.run("sessions --json").out)["sessions"] == []
