@@ -46,9 +46,7 @@ def site(
         sources = [source for source in (exercises, pyodide) if source]
         inputs = (path for source in sources for path in (source, *source.rglob("*")))
         refuse_overwrite(folder, inputs)
-    build.check_runtime(pyodide)
-    contents = build.course_contents(exercises)
-    bundle = build.bundle(pyodide, exercises, console)
+    bundle, contents = build.bundle_and_contents(pyodide, exercises, console)
     if folder and folder.suffix == ".html":
         files = {
             "index.html": build.single_file_site(bundle, contents, console.page_lang)

@@ -63,8 +63,15 @@ class Contents(NamedTuple):
     recordings: dict[str, bytes]  # by chapter
 
 
-def bundle(runtime: Path | None, exercises: Path | None, console: Console) -> bytes:
-    """Return the gzipped bundle: a JSON line of names and sizes, then the files."""
+def bundle_and_contents(
+    runtime: Path | None, exercises: Path | None, console: Console
+) -> tuple[bytes, Contents]:
+    """Build both side by side, after refusing any wrong input.
+
+    The bundle is gzipped: a JSON line of names and sizes, then the files.
+    """
+    if exercises:
+        _read_exercises(exercises)
     pyodide_files = pyodide.files(runtime)
     console.print(Text("site.building"))
     code_editor = editor.load_library()
@@ -84,7 +91,9 @@ def bundle(runtime: Path | None, exercises: Path | None, console: Console) -> by
         (app / "runtime").mkdir()
         for name, content in pyodide_files.items():
             (app / "runtime" / name).write_bytes(content)
-        is_compiled = nodejs.precompile(app, list(_libraries()))
+        with nodejs.precompiling(app, list(_libraries())) as await_bytecode:
+            contents = course_contents(exercises)
+            is_compiled = await_bytecode()
         if not is_compiled:
             console.remark(Text("site.uncompiled"))
         paths = sorted(filter(Path.is_file, app.rglob("*")), key=_bundle_order)
@@ -92,7 +101,8 @@ def bundle(runtime: Path | None, exercises: Path | None, console: Console) -> by
         if is_compiled:
             nodejs.try_command(app)
     index = json.dumps([(name, len(content)) for name, content in files.items()])
-    return gzip.compress(b"".join((index.encode(), b"\n", *files.values())), 5, mtime=0)
+    bundle = b"".join((index.encode(), b"\n", *files.values()))
+    return gzip.compress(bundle, 5, mtime=0), contents
 
 
 def _bundle_order(path: Path) -> str:
@@ -142,12 +152,6 @@ def check_target(folder: Path) -> None:
         raise LabError.of("site.taken", CONFLICT, path=folder / "index.html")
 
 
-def check_runtime(folder: Path | None) -> None:
-    """Refuse a folder that lacks our version of Pyodide, before any long work."""
-    if folder:
-        pyodide.files(folder)
-
-
 def write(files: dict[str, bytes], folder: Path) -> None:
     """Write the files into a folder; a new site replaces the old one's data."""
     with reporting_write_errors(folder):
@@ -194,14 +198,20 @@ def _preview_tags(lang: str) -> str:
     )
 
 
-def course_contents(user_folder: Path | None) -> Contents:
-    """Return the level map, and the course and exercises in each language."""
+def _read_exercises(user_folder: Path | None) -> list[Exercise]:
     if user_folder and not any(user_folder.glob("*.yaml")):
         raise LabError.of("site.exercises", NO_MATCH, path=user_folder)
     with environment(LABCTL_EXERCISES=str(user_folder or "")):
         exercises = [library.find(str(path)) for path in library.files()]
         if user_folder:
             _check_readable_in_browser(user_folder, exercises)
+    return exercises
+
+
+def course_contents(user_folder: Path | None) -> Contents:
+    """Return the level map, and the course and exercises in each language."""
+    exercises = _read_exercises(user_folder)
+    with environment(LABCTL_EXERCISES=str(user_folder or "")):
         levels = level_map()
     parsed = {lang: chapters(lang) for lang in LANGUAGES}
     course = {lang: list(map(asdict, parsed[lang])) for lang in LANGUAGES}

@@ -2,6 +2,9 @@
 
 import shutil
 import subprocess
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from functools import partial
 from pathlib import Path
 
 from labctl.errors import ENVIRONMENT, LabError
@@ -29,40 +32,59 @@ setFlagsFromString("--no-wasm-tier-up --no-wasm-dynamic-tiering");
 _REASON_LENGTH_MAX = 300  # characters
 
 
-def precompile(app: Path, libraries: list[str]) -> bool:
-    """Compile bytecode with Pyodide's Python; False if Node.js cannot run Pyodide."""
+@contextmanager
+def precompiling(app: Path, libraries: list[str]) -> Iterator[Callable[[], bool]]:
+    """Compile bytecode with Pyodide's Python, while the caller does other work.
+
+    The yielded function waits, and returns False if Node.js cannot run Pyodide.
+    """
     code = (
         "from labctl.site.bytecode import Path, precompile;"
         f" precompile(Path('/app'), {libraries!r})"
     )
     if shutil.which("node") is None:
+        yield lambda: False
+        return
+    with _running(app, code) as process:
+        yield partial(_await_bytecode, process)
+
+
+def _await_bytecode(process: subprocess.Popen[str]) -> bool:
+    output, errors = process.communicate()
+    if _STARTED_MARKER not in output:
         return False
-    result = _run(app, code)
-    if _STARTED_MARKER not in result.stdout:
-        return False
-    _require_success(result)
+    _require_success(process.returncode, errors)
     return True
 
 
 def try_command(app: Path) -> None:
     """Run `labctl up` as the page would; LabError if it fails."""
     code = "from labctl.site.start import try_command; try_command()"
-    _require_success(_run(app, code, _SHORT_RUN))
+    with _running(app, code, _SHORT_RUN) as process:
+        _, errors = process.communicate()
+    _require_success(process.returncode, errors)
 
 
-def _run(app: Path, code: str, prelude: str = "") -> subprocess.CompletedProcess[str]:
+@contextmanager
+def _running(
+    app: Path, code: str, prelude: str = ""
+) -> Iterator[subprocess.Popen[str]]:
     node = shutil.which("node") or "node"
-    return subprocess.run(  # noqa: S603
+    with subprocess.Popen(  # noqa: S603
         [node, "--input-type=module", "--eval", prelude + _SCRIPT, code],
         cwd=app,
-        capture_output=True,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.PIPE,
         encoding="utf-8",
         errors="replace",
-        check=False,
-    )
+    ) as process:
+        try:
+            yield process
+        finally:
+            process.kill()  # if the caller has failed
 
 
-def _require_success(result: subprocess.CompletedProcess[str]) -> None:
-    if result.returncode:
-        reason = result.stderr.strip().rpartition("\n")[2]
+def _require_success(exit_code: int, errors: str) -> None:
+    if exit_code:
+        reason = errors.strip().rpartition("\n")[2]
         raise LabError.of("site.broken", ENVIRONMENT, why=reason[:_REASON_LENGTH_MAX])

@@ -259,8 +259,7 @@ def test_watch_prints_one_json_document_for_each_event(sandbox, monkeypatch):
 
 
 def test_site_accepts_its_folder_as_the_out_option(sandbox, tmp_path, monkeypatch):
-    monkeypatch.setattr("labctl.site.build.bundle", lambda *_: b"")
-    monkeypatch.setattr("labctl.site.build.course_contents", lambda _: None)
+    monkeypatch.setattr("labctl.site.build.bundle_and_contents", lambda *_: (b"", None))
     monkeypatch.setattr("labctl.site.build.site_files", lambda *_: {"index.html": b"x"})
     folder = tmp_path / "public"
     assert sandbox.run(["site", "other", "--out", str(folder)]).code == USAGE
