@@ -13,7 +13,11 @@ from tools.harness import pages
 
 pytestmark = pytest.mark.slow
 # That release refused these.
-NEW_OPTIONS = {"grade": {"accept", "regrade"}, "up": {"election"}}
+NEW_OPTIONS = {
+    "disconnect": {"crash"},
+    "grade": {"accept", "regrade"},
+    "up": {"election"},
+}
 
 
 def documented_lines():
