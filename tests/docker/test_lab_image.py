@@ -24,9 +24,10 @@ def vote_beats(a, b):
     return (a.peer_epoch, a.zxid, a.leader) > (b.peer_epoch, b.zxid, b.leader)
 """
 CLIENT_PROGRAM = """
+import sys
 from kazoo.client import KazooClient
 from labctl.testing.lab import ZooKeeperLab
-with ZooKeeperLab() as lab:
+with ZooKeeperLab(base_port=int(sys.argv[1])) as lab:
     lab.kill("leader")
     client = KazooClient(lab.route().connection)
     client.start()
@@ -109,10 +110,12 @@ def test_saved_image_is_used_without_a_build(cli, copy, tmp_path):
     assert "building" not in labctl(*up_options(cli))
 
 
-def test_fixture_works_in_a_container_with_the_engines_socket():
+def test_fixture_works_in_a_container_with_the_engines_socket(cli):
     # The container uses this machine's Python and packages.
     folders = {"/usr", str(ROOT), sys.prefix, sys.base_prefix}
     command = ["docker", "run", "--rm", *(f"-v{path}:{path}:ro" for path in folders)]
     command += ["-v/var/run/docker.sock:/var/run/docker.sock", f"-ePYTHONPATH={ROOT}"]
     command += ["-eTESTCONTAINERS_RYUK_DISABLED=true", base_image()]
-    assert "created /a" in run([*command, sys.executable, "-c", CLIENT_PROGRAM], ROOT)
+    # From inside, it cannot see which of this machine's ports other tests hold.
+    command += [sys.executable, "-c", CLIENT_PROGRAM, str(cli.base_port)]
+    assert "created /a" in run(command, ROOT)
