@@ -5,6 +5,7 @@ from collections.abc import Sequence
 
 from labctl.config.fault_ledger import Ledger
 from labctl.config.selectors import SelectableNode, select
+from labctl.config.starts import started_configs
 from labctl.console.line import Action
 from labctl.errors import NO_MATCH, USAGE, LabError
 from labctl.events.beliefs import Loss, awaited
@@ -125,9 +126,21 @@ def delay(
     is_two_way = any((b, a) in links for a, b in links)
     round_trip_ms = latency.ms * (2 if is_two_way else 1)
     silent_ms = min(round_trip_ms, for_ms or round_trip_ms)  # all arrives at its end
-    within_limit = silent_ms < lab.sync_limit_s * 1000
-    reason = Text("delay.why" if within_limit else "delay.too-long")
+    reason = _delay_forecast(lab, {sid for link in links for sid in link}, silent_ms)
     _announce(lab, spec, Text("delay.set", params), reason)
+
+
+def _delay_forecast(lab: OpenLab, sids: set[int], silent_ms: int) -> Text:
+    """Compare a silence with the timeout of each server at a delayed link."""
+    if silent_ms >= lab.sync_limit_s * 1000:
+        return Text("delay.too-long")
+    configs = started_configs(lab.folder, sids)
+    at_risk = tuple(
+        sid for sid in configs if silent_ms >= configs[sid].sync_limit_s * 1000
+    )
+    if at_risk:
+        return Text("delay.too-long.for-some", {"servers": at_risk})
+    return Text("delay.why")
 
 
 def heal_faults(lab: OpenLab, target: str) -> None:

@@ -256,3 +256,13 @@ def test_start_waits_for_a_leader_that_nobody_reaches_to_give_up(lab):
     assert lab.nodes(state="LEADING", serving=False) == {3}
     assert lab.run("start 2")[0] == 0
     assert lab.nodes(serving=True) == {*edits.SIDS}
+
+
+@pytest.mark.parametrize(("delay", "times_out"), [("500ms", False), ("3s", True)])
+def test_delay_is_called_harmless_only_if_no_server_times_out(lab, delay, times_out):
+    start(lab)
+    set_line(lab.folder / "n1/zoo.cfg", "syncLimit", 1)
+    lab.run("restart 1")
+    output = lab.run(f"delay 2->* {delay}")[1]
+    assert ("no word from n2" in lab.run("wait 5s")[1]) == times_out
+    assert bool(find("delay.why", output)) != times_out
