@@ -1,6 +1,6 @@
 """Runs the doctor's checks on the files that a lab's servers have started with."""
 
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from itertools import chain
 from pathlib import Path
 
@@ -64,32 +64,12 @@ def file_problems(
     findings = _causes([finding for finding in checked if _matters(finding)])
     if has(topology.runtime, LocalServers):  # there, any other host is the mistake
         findings = [finding for finding in findings if finding.key != "loopback"]
-    reference = by_trust(configs)[0]
-    joint_repair = [*member_list_repair(topology, folder, configs)]
-    yield from joint_repair
-    for sid in () if joint_repair else odd_nodes(configs):
-        config, files = configs[sid], starts[sid].files
-        own, other = servers[sid].config, servers[reference].config
-        hosts = disputed_hosts(config, configs[reference])
-        lines = [*_differing_lines(own, other, hosts, is_dynamic=config.is_dynamic)]
-        if lines:
-            yield Text("files.disagree", {"sid": sid, "other": reference})
-            yield from lines
-            faults = (f for f in findings if f.severity == FIX)
-            if not any(fault.where.startswith(f"n{sid}/zoo") for fault in faults):
-                yield from _consequences(own, other, lang)  # else those come first
-                yield (
-                    Text("files.agree-now")
-                    if _agree_now(files, starts[reference].files, hosts)
-                    else _repair(sid, config, configs[reference], files)
-                )
-    for sid, config in configs.items():
-        myid = starts[sid].files.myid.path
-        is_own_file = [s.files.myid.path for s in starts.values()].count(myid) == 1
-        if config.own_line and config.server_id != sid and is_own_file:
-            yield Text(
-                "files.other-id", {"sid": sid, "id": config.server_id, "path": myid}
-            )
+    files = {sid: start.files for sid, start in starts.items()}
+    if joint_repair := [*member_list_repair(topology, folder, configs)]:
+        yield from joint_repair
+    else:
+        yield from _disagreements(configs, files, servers, findings, lang)
+    yield from _other_ids(configs, files)
     if strangers := _strangers(topology, folder, configs.values()):
         yield Text("files.strangers", {"keys": tuple(f"server.{n}" for n in strangers)})
     static = [servers[sid] for sid in configs if not configs[sid].is_dynamic]
@@ -99,6 +79,47 @@ def file_problems(
             yield _in_lab_words(finding, folder)
         else:
             yield from _finding_lines(finding, lang)
+
+
+def _disagreements(
+    configs: Mapping[int, ServerConfig],
+    files: Mapping[int, ServerFiles],
+    servers: Mapping[int, Server],
+    findings: Sequence[Finding],
+    lang: str,
+) -> Iterator[Text]:
+    """Compare each odd server's lines with those of the most trusted server."""
+    reference = by_trust(configs)[0]
+    faults = [finding for finding in findings if finding.severity == FIX]
+    for sid in odd_nodes(configs):
+        config = configs[sid]
+        own, other = servers[sid].config, servers[reference].config
+        hosts = disputed_hosts(config, configs[reference])
+        lines = [*_differing_lines(own, other, hosts, is_dynamic=config.is_dynamic)]
+        if not lines:
+            continue
+        yield Text("files.disagree", {"sid": sid, "other": reference})
+        yield from lines
+        if any(fault.where.startswith(f"n{sid}/zoo") for fault in faults):
+            continue  # the fault's own repair comes first
+        yield from _consequences(own, other, lang)
+        if _agree_now(files[sid], files[reference], hosts):
+            yield Text("files.agree-now")
+        else:
+            yield _repair(sid, config, configs[reference], files[sid])
+
+
+def _other_ids(
+    configs: Mapping[int, ServerConfig], files: Mapping[int, ServerFiles]
+) -> Iterator[Text]:
+    """Name each server whose own myid file differs from its node's number."""
+    paths = [own.myid.path for own in files.values()]
+    for sid, config in configs.items():
+        path = files[sid].myid.path
+        if config.own_line and config.server_id != sid and paths.count(path) == 1:
+            yield Text(
+                "files.other-id", {"sid": sid, "id": config.server_id, "path": path}
+            )
 
 
 def _at_edited_lines(
