@@ -18,7 +18,9 @@ from node.events import Record
 from node.service_events import ReplicationCodeStep
 from node.zxid import epoch_of
 
-LATE_MS = 100.0  # no node publishes a write later than this after it happened
+# Only a stalled node publishes a write later than this. A higher limit would hide a
+# commit that really came before the disks, as it can under a student's rules.
+LATE_MS = 100.0
 CYCLE_WAIT_MS = 2 * LATE_MS  # a longer wait means a cycle
 _AT_MS = attrgetter("at_ms")
 _WRITE_EVENTS = (
