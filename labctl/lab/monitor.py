@@ -337,8 +337,9 @@ class EventMonitor:
         self.cluster = released_state
 
     def expect_running(self, sid: int) -> None:
-        """Expect this node to be running from now on."""
+        """Expect a new process of this node to be running from now on."""
         self.expected.add(sid)
+        self.exceptions.pop(sid, None)
 
     def expect_exit(self, sid: int) -> None:
         """Expect this node to exit, so that its exit is not reported as a crash."""

@@ -5,7 +5,10 @@ from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
 
+import pytest
+
 from labctl.console.line import Line
+from labctl.errors import LabError
 from labctl.events.cluster_state import initial_state
 from labctl.events.settled import settled
 from labctl.i18n.text import ENGLISH, text
@@ -14,6 +17,7 @@ from labctl.lab.status import NodeView
 from labctl.runtimes.base import DOWN, UP, NodeRun
 from labctl.runtimes.record_tails import DecodingTail
 from node.events import encode
+from node.service_events import ExceptionRaised
 from tests.support.event_streams import EventStream, first_quorum
 
 
@@ -134,3 +138,16 @@ def test_events_already_reflected_in_the_state_are_not_narrated_again() -> None:
     watch.until(lambda _cluster: False, 0.2)
     assert {line.node for line in lines} == {2, 3}
     assert not watch.cluster.peers[1].up
+
+
+def test_exception_ends_a_wait_only_until_the_server_is_launched_again():
+    stream = EventStream()
+    stream.at(0, 1, ExceptionRaised("node/rules.py:68", "AssertionError"))
+    watch = monitor_of(RecordedRuntime(stream), lambda _line: None)
+    watch.expect_running(1)
+    assert watch.until(lambda _cluster: 1 in watch.exceptions, 60.0)
+    with pytest.raises(LabError):
+        watch.check_exceptions()
+    watch.mark_down(1)
+    watch.expect_running(1)  # the new process has not reported its start yet
+    watch.check_exceptions()
