@@ -86,6 +86,7 @@ class Faults:
             host.resume()
             host.slow()
             host.stall_disk(0)
+            host.skew_clock(0)
         world.boot_all()
 
     def add_lasting_fault(self, host: Host, rng: Random) -> None:
