@@ -15,7 +15,8 @@ from tests.support.failing_disk import FailingDisk
 
 START = ("ex start first-quorum",)
 UP = (*START, "ex predict 2", "up")
-SECOND_STEP = (*UP, "ex next", "ex predict 3", "down --yes", "up --together")
+UNSOLVED = (*UP, "ex next", "ex predict 3")
+SECOND_STEP = (*UNSOLVED, "down --yes", "up --together")
 SUBMITTED = (*START, "ex submit -o w.sub.gz")
 LAB = ("up",)
 # A command line, and the lines that prepare for it.
@@ -46,7 +47,7 @@ SLOW_CASES = {
     "ex submit --student Ada -o w.sub.gz": START,
     "ex submit --partner Bo -o w.sub.gz": START,
     "ex start kill-leader": UP,
-    "ex retry --yes": UP,
+    "ex retry --yes": UNSOLVED,
     "ex leave": ("ex start first-quorum",),
     "ex reveal --yes": ("ex start read-the-log",),
     "ex present first-quorum -o slides.html": (),
@@ -57,13 +58,16 @@ SLOW_CASES = {
     "up": (),
     "kill 2": UP,
     "cut 1-2": LAB,
-    "undo": (*UP, "kill 2"),
+    "undo": (*UNSOLVED, "kill 2"),
     "down --yes": UP,
 }
 
 
 def visible_state(desk):
-    """Return what the user can get at: files, recordings, the lab and the grade."""
+    """Return what the user can get at: files, recordings, the lab and the grade.
+
+    Looking at the grade finishes a solved step.
+    """
     state = {
         path.relative_to(desk.folder).as_posix(): path.read_bytes()
         for path in desk.folder.rglob("*")
@@ -103,6 +107,7 @@ def check_each_write(tmp_path, line, setup, *, stays_full):
     desk.ok(*setup)
     restore = desk.back_up()
     old = visible_state(desk)
+    restore()
     with FailingDisk(desk.folder).installed() as healthy:
         desk.ok(line)
     new = visible_state(desk)
