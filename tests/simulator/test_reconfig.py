@@ -20,15 +20,12 @@ def test_guarantees_hold_during_reconfiguration(seed: int) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    ("config_index", "likely_seed"),
-    [(0, 19), (1, 38)],
-    ids=["the old one", "the new one"],
-)
+@pytest.mark.parametrize("config_index", [0, 1], ids=["the old one", "the new one"])
 def test_counting_only_one_config_during_reconfig_is_detected(
-    config_index: int, likely_seed: int, monkeypatch: pytest.MonkeyPatch
+    config_index: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Any of the seeds may find it; the likely one only saves time."""
+    likely_seed = 19
 
     def agrees_in_one_config(self: JointMajority, sids: Iterable[int]) -> bool:
         return self.majorities[config_index].agrees(frozenset(sids))
