@@ -46,7 +46,8 @@ def assert_config_is_that_of_the_service(cli, lab):
     with (cli.home / "labs" / lab / "n1" / "zoo.cfg").open("a") as file:
         file.write("snapCount=500\n")
     config = cli.ok("config", "1")
-    assert config.startswith(f"# quorumlab-{lab}-1:/conf/zoo.cfg\ntickTime=")
+    assert config.startswith(f"# quorumlab-{lab}-1:/conf/zoo.cfg\n")
+    assert "tickTime=2000" in config.splitlines()
     mentions = [line for line in config.splitlines() if "snapCount" in line]
     assert mentions == ["#   + snapCount=500"], "the service has not been given it yet"
 
