@@ -20,7 +20,8 @@ def connected(
     hosts: str, timeout_s: float = SESSION_TIMEOUT_S
 ) -> Iterator[KazooClient]:
     """Yield a connected client, and close its session on exit."""
-    retry_forever = {"max_tries": -1, "delay": 0.05, "backoff": 1, "max_delay": 0.05}
+    # Keep kazoo's backoff: with a factor of 1, its jitter shrinks the delay to nothing.
+    retry_forever = {"max_tries": -1, "delay": 0.05, "max_delay": 0.05}
     client = KazooClient(
         hosts=hosts,
         timeout=timeout_s,
