@@ -23,8 +23,8 @@ from tools.harness.browser import chromium, site
 
 load()  # the commands, for every Sandbox
 gc.set_threshold(50_000)  # as in `labctl`: the default collects too often
-# Optimizing Python's WebAssembly takes more CPU time than a short test gains from it.
-chromium.extra_flags.append("--js-flags=--liftoff-only")
+# Optimize only the hottest of Python's WebAssembly: the rest costs more than it saves.
+chromium.extra_flags.append("--js-flags=--wasm-tiering-budget=2000000000")
 
 pytest_plugins = [
     "tests.systems.support",

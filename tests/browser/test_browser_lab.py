@@ -389,6 +389,7 @@ def test_site_is_not_written_if_its_commands_fail_to_run(tmp_path, monkeypatch):
     (broken / "__init__.py").write_text("raise ImportError('too old for this Python')")
     folders = build._bundled_paths(None) | {"cloudpickle": broken}
     monkeypatch.setattr(build, "_bundled_paths", lambda _: folders)
+    monkeypatch.setattr(build, "chapters", lambda _: [])  # slow to record
     with Sandbox() as box:
         result = box.run(["site", str(tmp_path / "lab")])
     assert result.code == ENVIRONMENT

@@ -17,7 +17,7 @@ _MODULE = "python.wasm"
 _HOLDER = "holder.html"
 _FLAGS = (
     "--process-per-site",
-    "--js-flags=--no-liftoff-only",
+    "--js-flags=--wasm-dynamic-tiering",  # V8's default, in place of conftest.py's flag
     "--blink-settings=preferredColorScheme=1",  # light
 )
 

@@ -139,6 +139,7 @@ class DisposableEngine:
                     self.hostname,
                     *options,
                 ],
+                env={**os.environ, "GOGC": "800"},  # as in .ci/run
                 stdout=log,
                 stderr=log,
                 start_new_session=True,

@@ -51,10 +51,11 @@ def play(sandbox, bug, commands):
     return "".join(result.out for result in results)
 
 
-def simulated_violations(bug):
+def simulated_violations(bug, command):
     """Yield the final verdict of each schedule in which `labctl sim` finds the bug."""
+    first_seed = int(command.partition("--seed ")[2] or 1)
     with Sandbox() as sandbox:
-        for seed in range(1, 200):
+        for seed in range(first_seed, 200):
             result = sandbox.run(f"sim --bug {bug} --seed {seed} --brief")
             yield from re.findall(r"✕ seed \d+: (.*)", result.out)
 
@@ -80,7 +81,7 @@ def test_violation_is_reported_with_a_planted_bug_but_not_without(bug):
     if commands[0].startswith("sim"):
         assert any(
             re.fullmatch(pattern_of(kind), violation)
-            for violation in simulated_violations(bug)
+            for violation in simulated_violations(bug, commands[0])
         )
         return
     with Sandbox() as sandbox:
