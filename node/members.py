@@ -157,7 +157,7 @@ def server_problem(
         )
     for other in others:
         shared = shared_ports(server, other)
-        if may_share_quorum_port:
+        if shared and may_share_quorum_port:
             shared -= {*server.quorum_addresses} & {*other.quorum_addresses}
         if other.sid != server.sid and shared:
             host, port = min(shared)
