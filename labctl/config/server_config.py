@@ -166,6 +166,22 @@ def odd_nodes(configs: Mapping[int, ServerConfig]) -> tuple[int, ...]:
     )
 
 
+def retimed_nodes(configs: Mapping[int, ServerConfig]) -> tuple[int, ...]:
+    """Return the odd nodes that differ from the others only in their timeouts."""
+    odd = odd_nodes(configs)
+    if not odd:
+        return ()
+    trusted = by_trust(configs)[0]  # both comparisons must be with the same node
+    untimed = {
+        sid: config._replace(
+            tick_ms=0, init_limit=0, sync_limit=0, is_original=sid == trusted
+        )
+        for sid, config in configs.items()
+    }
+    still_odd = odd_nodes(untimed)
+    return tuple(sid for sid in odd if sid not in still_odd)
+
+
 def _shared_settings(config: ServerConfig) -> object:
     """Return what must be the same on every server, apart from the hosts."""
     timing = (config.tick_ms, config.init_limit, config.sync_limit)

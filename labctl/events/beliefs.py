@@ -44,6 +44,7 @@ class Server(NamedTuple):
     replication_file: str = ""  # likewise
     progress: JoinProgress = JoinProgress()
     proposal: Proposal = Proposal()  # of a reconfig in flight
+    is_retimed: bool = False  # it is odd only in its timeouts
 
     @property
     def server_id(self) -> int:

@@ -100,6 +100,7 @@ class ClusterState(NamedTuple):
     odd: tuple[int, ...] = ()  # the nodes whose files disagree with the others'
     counter: int | None = None  # the node by whose rule to count; see `seen_by`
     replication_file: str = ""  # a student's, if any node has run one
+    retimed: tuple[int, ...] = ()  # the odd nodes that differ only in timing
 
     @property
     def voters(self) -> tuple[int, ...]:
@@ -228,6 +229,7 @@ def _as_server(peer: NodeState, cluster: ClusterState) -> Server:
         quorum=peer.quorum,
         abstains=peer.is_standalone or bool(peer.quorum and not peer.voter),
         is_odd=peer.sid in cluster.odd,
+        is_retimed=peer.sid in cluster.retimed,
         progress=peer.progress,
         proposal=peer.proposal,
         election_file=peer.ballots.code,
@@ -533,7 +535,7 @@ def _apply_config_event(
     cluster: ClusterState, event: lab_events.ConfigEdited | lab_events.ConfigsCompared
 ) -> ClusterState:
     if isinstance(event, lab_events.ConfigsCompared):
-        return cluster._replace(odd=event.odd)
+        return cluster._replace(odd=event.odd, retimed=event.retimed)
     ids = {**cluster.server_ids, event.sid: event.server_id}
     return cluster._replace(server_ids={s: n for s, n in ids.items() if s != n})
 

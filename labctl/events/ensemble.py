@@ -81,6 +81,10 @@ def _is_overdue(progress: JoinProgress) -> bool:
     return not progress.voted_ms or progress.resend_ms > _OVERDUE_MS
 
 
+def _has_suspect_files(server: Server) -> bool:
+    return server.is_odd and not server.is_retimed
+
+
 def _distinct(faults: Iterable[FaultSet]) -> tuple[FaultSet, ...]:
     """Return one entry for each fault, ordered by id."""
     return tuple({fault.fault: fault for fault in sorted(faults)}.values())
@@ -339,9 +343,16 @@ class Ensemble:
                     suspects.append(fault)
         return Hindered(absent, _distinct(suspects)) if suspects else None
 
+    def suspects_files(self, wait: Wait | None) -> bool:
+        """Return whether an edit may be needed to end the wait."""
+        if isinstance(wait, Looping | Hindered):  # a timeout may be too short
+            return any(server.is_odd for server in self.alive)
+        return any(map(_has_suspect_files, self.alive))
+
     def misconfigured(self, committer: int | None) -> Misconfigured | None:
         """Return the servers that do not serve, if files disagree."""
-        odd = tuple(s.sid for s in self.alive if s.is_odd and s.state != STANDALONE)
+        suspects = filter(_has_suspect_files, self.alive)
+        odd = tuple(server.sid for server in suspects if server.state != STANDALONE)
         if not odd:
             return None
         absent = tuple(server.sid for server in self._absent(committer))
@@ -351,7 +362,7 @@ class Ensemble:
     def undecided(self, committer: int | None) -> Undecided | None:
         """Return the servers that reach a quorum, and wait for a student's election."""
         file = next(filter(None, (s.election_file for s in self.running.values())), "")
-        if not file or any(server.is_odd for server in self.running.values()):
+        if not file or any(map(_has_suspect_files, self.running.values())):
             return None
         if any(_may_defeat_any_election(fault) for fault in self.hindrances):
             return None
@@ -428,7 +439,7 @@ class Ensemble:
         notice_s = self.longest_limit_s if self.hindrances else self.timeout_s(wait)
         absent = [server for server in self.alive if not server.serving]
         reports = [server.progress for server in absent]
-        if any(server.is_odd for server in self.alive):
+        if self.suspects_files(wait):
             # A server that was elected in vain joins the real leader after initLimit.
             if self.leaders and any(server.state == LEADING for server in absent):
                 notice_s = max(notice_s, _USUAL_INIT_LIMIT_S)

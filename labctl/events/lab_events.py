@@ -60,6 +60,7 @@ class ConfigsCompared(NamedTuple):
     """The files of the running nodes have begun or ceased to disagree."""
 
     odd: tuple[int, ...]  # their id, members or timing do not fit those of the others
+    retimed: tuple[int, ...] = ()  # those of them that differ only in timing
 
 
 class JavaStarted(NamedTuple):

@@ -59,6 +59,7 @@ class Verdict(NamedTuple):
     repair: Repair
     caveats: tuple[Caveat, ...]  # on a write that can commit
     replication_file: str = ""  # a student's, which may commit what Zab would not
+    suspects_files: bool = False  # the odd servers' files may keep a server out
 
     @property
     def voters(self) -> tuple[int, ...]:
@@ -168,6 +169,7 @@ def _verdict_of(ensemble: Ensemble) -> Verdict:
         faults=tuple(fault.fault for fault in ensemble.hindrances),
         cut_off=ensemble.cut_off(committer),
         odd=tuple(server.sid for server in ensemble.alive if server.is_odd),
+        suspects_files=ensemble.suspects_files(wait),
         is_stepping=ensemble.is_stepping,
         wait=wait,
         timeout_s=ensemble.timeout_s(wait),

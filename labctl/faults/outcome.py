@@ -17,6 +17,7 @@ from labctl.i18n.text import Text, text_or_literal
 from labctl.lab.monitor import EventMonitor
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.status import verdict
+from labctl.narration.narrator.zab import was_joining
 from labctl.runtimes.base import DOWN
 from labctl.system import clock
 from node import events
@@ -30,17 +31,21 @@ def print_detections(lab: OpenLab, monitor: EventMonitor) -> None:
     Closed connections are skipped: they are noticed at once, and already narrated.
     The summary names only the first node; its rows have the times of the others.
     """
-    for sid, record in sorted(monitor.losses.items(), key=lambda item: item[1].at_ms):
+    losses = sorted(monitor.losses.values(), key=lambda loss: loss[0].at_ms)
+    for record, before in losses:
+        sid, is_silence = record.node, record.event.why == "silent"
         is_immediate = record.event.why in ("closed", "reset")
         if is_immediate or lab.condition(sid) == DOWN:
             continue
         limit_s = monitor.cluster.peers[sid].sync_limit_s or lab.sync_limit_s
         after = max(0.0, record.at_ms - lab.console.origin_ms) / 1000
         rule = _describe_detection(record.event, limit_s, monitor.cluster.seen_by(sid))
+        if is_silence and was_joining(before, sid, record.event):  # initLimit may apply
+            rule, is_silence = Text("lost.silent.joining"), False
         params = {"sid": sid, "after": f"{after:.1f}", "rule": rule}
         lab.console.print(Text("noticed", params))
         if lab.console.summarizes:
-            if record.event.why == "silent" and round(after, 1) < limit_s:
+            if is_silence and round(after, 1) < limit_s:
                 lab.console.print(Text("noticed.early"))
             return
 

@@ -161,12 +161,13 @@ class _Wait:
             return None
         if verdict.timeout_s > PATIENCE_S:
             return Ending.AWAITS_TIMEOUT
-        if verdict.wait_s is None or (self.has_planted_bug and not verdict.odd):
+        suspects_bug = self.has_planted_bug and not verdict.suspects_files
+        if verdict.wait_s is None or suspects_bug:
             return None
         self.overtime_s = max(self.overtime_s, min(verdict.wait_s, PATIENCE_S))
         if now_s < self.quiet_since_s + verdict.wait_s:
             return None
-        if verdict.odd:
+        if verdict.suspects_files:
             return Ending.AWAITS_EDIT
         return None if self.is_partial else Ending.FAILED
 

@@ -141,7 +141,8 @@ class EventMonitor:
         self.buffer = ReorderBuffer(_REORDER_WINDOW_MS)
         self.expected = {view.node.sid for view in start.views if view.up}  # to run
         self.elections = 0  # how many times a voter began to vote
-        self.losses: dict[int, Record] = {}  # the first that each node reported
+        # The first that each node reported, and the state just before.
+        self.losses: dict[int, tuple[Record, ClusterState]] = {}
         self.exceptions: dict[int, ExceptionRaised] = {}  # since each node's start
         self.code_failures: list[Record] = []  # of a student's election; not yet raised
         self.has_seen_truncation = False
@@ -438,7 +439,7 @@ class EventMonitor:
             if isinstance(record.event, ElectionStarted) and peer and peer.voter:
                 self.elections += 1
             if isinstance(record.event, LeaderLost | LearnerLost | LeadershipLost):
-                self.losses.setdefault(record.node, record)
+                self.losses.setdefault(record.node, (record, self.cluster))
             if isinstance(record.event, SyncReceived) and record.event.mode == "TRUNC":
                 self.has_seen_truncation = True
             if isinstance(record.event, ExceptionRaised):
@@ -552,5 +553,6 @@ def state_from_views(topology: Topology, views: Sequence[NodeView]) -> ClusterSt
             v.node.sid: v.server_id for v in views if v.server_id != v.node.sid
         },
         odd=tuple(view.node.sid for view in views if view.is_odd),
+        retimed=tuple(view.node.sid for view in views if view.is_retimed),
         replication_file=topology.replication_file,
     )

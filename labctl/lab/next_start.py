@@ -4,13 +4,11 @@ from collections.abc import Mapping
 
 from labctl.config.capabilities import LocalServers, Provisioning, has
 from labctl.config.lab_configs import config_text
-from labctl.config.server_config import odd_nodes
 from labctl.config.server_files import ServerFiles
-from labctl.config.starts import started_configs
-from labctl.events.lab_events import ConfigEdited, ConfigsCompared
+from labctl.events.lab_events import ConfigEdited
 from labctl.events.recorder import Recorder
 from labctl.lab.monitor import EventMonitor
-from labctl.lab.start_record import ConfigEvent, note_starts
+from labctl.lab.start_record import ConfigEvent, compare_starts, note_starts
 from labctl.runtimes.base import Runtime
 from labctl.system import clock
 
@@ -38,9 +36,9 @@ def record_starts(
     for event in events:
         recorder.record(event, command_id, at_ms=now_ms)
     edited = [event for event in events if isinstance(event, ConfigEdited)]
-    odd = odd_nodes(started_configs(runtime.folder, {*running, *files_by_sid}))
+    comparison = compare_starts(runtime, {*running, *files_by_sid})
     # The recording may have this comparison already, but the monitor has not.
-    news: list[ConfigEvent] = [*edited, ConfigsCompared(odd)]
+    news: list[ConfigEvent] = [*edited, comparison]
     for event in news:
         monitor.apply(recorder.dated(event, now_ms))
     return edited

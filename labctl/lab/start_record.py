@@ -4,7 +4,7 @@ from collections.abc import Collection, Iterator, Mapping
 
 from labctl.config.lab_configs import config_text
 from labctl.config.rewrites import changed_lines
-from labctl.config.server_config import odd_nodes, parse_config
+from labctl.config.server_config import odd_nodes, parse_config, retimed_nodes
 from labctl.config.server_files import ServerFiles
 from labctl.config.starts import Start, add_start, last_start, started_configs
 from labctl.events.lab_events import ConfigEdited, ConfigsCompared
@@ -40,11 +40,17 @@ def note_starts(
         add_start(folder, Start(outside_at_ms or clock.now_ms(), files, copy))
         if previous:
             events += edits(sid, previous.files, files)
-    odd = odd_nodes(started_configs(runtime.folder, {*running, *files_by_sid}))
-    comparisons = read_events(runtime.folder, ConfigsCompared.__name__)
-    if odd != (comparisons[-1].event.odd if comparisons else ()):
-        events.append(ConfigsCompared(odd))
+    comparison = compare_starts(runtime, {*running, *files_by_sid})
+    earlier = read_events(runtime.folder, ConfigsCompared.__name__)
+    if comparison != (earlier[-1].event if earlier else ConfigsCompared(())):
+        events.append(comparison)
     return events
+
+
+def compare_starts(runtime: Runtime, sids: Collection[int]) -> ConfigsCompared:
+    """Compare the files that these nodes last started with."""
+    configs = started_configs(runtime.folder, sids)
+    return ConfigsCompared(odd_nodes(configs), retimed_nodes(configs))
 
 
 def edits(sid: int, old: ServerFiles, new: ServerFiles) -> Iterator[ConfigEdited]:

@@ -13,7 +13,7 @@ from labctl.config.capabilities import (
 )
 from labctl.config.fault_ledger import Ledger, peer_of
 from labctl.config.selectors import SelectableNode, select
-from labctl.config.server_config import ServerConfig, odd_nodes
+from labctl.config.server_config import ServerConfig, odd_nodes, retimed_nodes
 from labctl.config.starts import started_configs
 from labctl.config.topology import DOCKER_RUN, Node, Topology
 from labctl.console.results import NodeStatus, Status
@@ -67,6 +67,7 @@ class NodeView(NamedTuple):
     config: ServerConfig | None = None  # that it last started with, if that is known
     is_odd: bool = False  # it runs, and its files disagree with the others'
     proposal: Proposal = Proposal()  # of other voters, and in force on no server yet
+    is_retimed: bool = False  # it is odd only in its timeouts
 
     @property
     def role(self) -> str:
@@ -117,9 +118,12 @@ def look(topology: Topology, runtime: Runtime) -> list[NodeView]:
         views = _with_proposals(_with_reported_roles(views))
     ledger = Ledger(runtime.folder)
     running = {view.node.sid for view in views if view.up}
-    odd = odd_nodes({sid: config for sid, config in configs.items() if sid in running})
+    configs = {sid: config for sid, config in configs.items() if sid in running}
+    odd, retimed = odd_nodes(configs), retimed_nodes(configs)
     views = [
-        _with_faults(view, ledger, topology)._replace(is_odd=view.node.sid in odd)
+        _with_faults(view, ledger, topology)._replace(
+            is_odd=view.node.sid in odd, is_retimed=view.node.sid in retimed
+        )
         for view in views
     ]
     if any(view.server_id != view.node.sid for view in views):
@@ -370,6 +374,7 @@ def _as_server(view: NodeView) -> Server:
         quorum=view.quorum,
         abstains=view.role != PARTICIPANT,
         is_odd=view.is_odd,
+        is_retimed=view.is_retimed,
         proposal=view.proposal,
         election_file=view.node.election_file,
         replication_file=view.node.replication_file,

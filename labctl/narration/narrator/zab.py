@@ -112,11 +112,21 @@ def _serving_stopped(event: events.ServingStopped) -> Narration:
     return detail("ServingStopped", "ServingStopped.{why}")
 
 
+def was_joining(cluster: ClusterState, sid: int, loss: object) -> bool:
+    """Return whether a server lost a connection that was not synchronized yet."""
+    ends = [cluster.peers[sid]]
+    if isinstance(loss, events.LearnerLost):
+        learner = cluster.peers.get(loss.sid)
+        if learner and learner.leader == sid:  # else the learner joins a newer leader
+            ends.append(learner)
+    return any(end.phase in _JOINING for end in ends)
+
+
 def _leader_lost(
     cluster: ClusterState, sid: int, event: events.LeaderLost
 ) -> Narration:
     leader = cluster.peers[sid].leader
-    joining = cluster.peers[sid].phase in _JOINING
+    joining = was_joining(cluster, sid, event)
     reason = _disconnect_reason(event.why, joining=joining)
     is_observer = not cluster.peers[sid].voter
     if is_observer and leader not in (None, event.leader):  # via an ObserverMaster
@@ -144,10 +154,7 @@ def _why_refused(cluster: ClusterState, sid: int, leader: int) -> Text:
 def _learner_lost(
     cluster: ClusterState, sid: int, event: events.LearnerLost
 ) -> Narration:
-    joining = cluster.peers[sid].phase in _JOINING
-    learner = cluster.peers.get(event.sid)
-    if learner and learner.leader == sid:  # else the learner joins a newer leader
-        joining = joining or learner.phase in _JOINING
+    joining = was_joining(cluster, sid, event)
     reason = _disconnect_reason(event.why, joining=joining)
     if event.why == "silent" and not joining:  # a learner may answer only the PINGs
         reason = Text("lost.silent.learner")

@@ -356,3 +356,65 @@ def test_status_why_and_a_write_agree_after_random_edits(box, seed, tmp_path):
     for node in filter(lambda node: node["serving"], now["nodes"]):
         has_committed = box.run(f"do --node {node['id']} 'create -s /w 1'").code == 0
         assert has_committed == (now["can_commit"] or node["state"] == "STANDALONE")
+
+
+def restart_with_timing(box, key, value):
+    path = box.folder / "n1/zoo.cfg"
+    path.write_text(re.sub(rf"{key}=\d+", f"{key}={value}", path.read_text()))
+    return box.run("restart 1")
+
+
+@pytest.mark.parametrize(
+    ("sync_limit", "lines"),
+    [
+        (2, ["delay 1-2 4500ms", "kill 3", "wait 21s"]),
+        (6, ["partition 1 / rest", "restart 1", "wait 70s"]),
+    ],
+    ids=["leader-without-followers", "backoff"],
+)
+def test_heal_awaits_servers_whose_files_differ_only_in_timing(box, sync_limit, lines):
+    restart_with_timing(box, "syncLimit", sync_limit)
+    for line in lines:
+        box.run(line)
+    assert "disagree" not in said(box, "heal --all")
+    assert states(box)[0] == "FOLLOWING"
+    assert f"syncLimit={sync_limit}" in said(box, "status")
+
+
+def test_edited_timing_is_not_blamed_for_an_election_backoff(box):
+    restart_with_timing(box, "syncLimit", 6)
+    for line in ("cut 1->3", "restart 1"):
+        box.run(line)
+    assert states(box)[0] == "LOOKING"
+    for line in ("status", "why"):
+        assert "not serving: n1. n1 started with files" not in said(box, line)
+
+
+def test_restart_does_not_await_a_server_whose_timeout_is_below_a_delay(box):
+    box.run("delay 1-2 2500ms")
+    result = restart_with_timing(box, "syncLimit", 1)
+    assert (result.code, "but without n1" in result.out) == (0, True), result
+
+
+def test_heal_awaits_a_server_that_was_looping_on_its_init_limit(box):
+    box.run("delay 1-2 1500ms")
+    restart_with_timing(box, "initLimit", 1)
+    assert "syncLimit" not in said(box, "kill 3")
+    assert "quorum: yes" in said(box, "heal --all")
+
+
+def test_edited_timing_shares_no_blame_with_a_wrong_port(box):
+    restart_with_timing(box, "syncLimit", 6)
+    path = box.folder / "n3/zoo.cfg"
+    path.write_text(path.read_text().replace(":2889:", ":2999:"))
+    box.run("restart 3")
+    for line in ("status", "why"):
+        assert "not serving: n3. n3 started with files" in said(box, line)
+
+
+@pytest.mark.system
+def test_loop_on_an_edited_timeout_is_named_and_does_not_fail_a_kill(box):
+    box.run("delay 1-2 15ms")
+    assert restart_with_timing(box, "tickTime", 1).code == TIMED_OUT
+    assert "did not catch up within initLimit" in said(box, "status")
+    said(box, "kill 3")
