@@ -40,6 +40,11 @@ class Operator:
             configure(server, settings)
             self.restart(server)
 
+    def leader_last(self, servers: list[Server]) -> list[Server]:
+        """Order these servers so that only the last restart causes an election."""
+        leader = self.servers.leader()
+        return sorted(servers, key=lambda server: server is leader)
+
     def kill_leader(self) -> None:
         """Force an election, then bring the old leader back."""
         leader = self.servers.leader()

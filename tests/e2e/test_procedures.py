@@ -284,19 +284,26 @@ def test_quorum_sasl_can_be_enabled_by_rolling_restarts_under_load(tmp_path):
 @pytest.mark.full
 @pytest.mark.parametrize("new_sid", [1, 4])
 def test_ensemble_grows_and_shrinks_by_rolling_restarts(tmp_path, new_sid):
-    """Runs without reconfigEnabled; the new server starts first (ZOOKEEPER-3829)."""
+    """Runs without reconfigEnabled; the new server starts first (ZOOKEEPER-3829).
+
+    No server follows a leader that its file lacks. So the new server must not lead
+    while the files differ, and the leader restarts last.
+    """
     with Ensemble(tmp_path, [ours] * 4) as servers:
         new = servers[new_sid]
         old = [server for server in servers.servers if server is not new]
         for server in old:
             write_member_lines(server, *map(server_line, old))
-        with under_load(servers, *(server.sid for server in old)) as operator:
+        with under_load(servers, old[0].sid, old[1].sid) as operator:
+            operator.start(old[2])  # late, so that the leader is not the last by id
             operator.start(new)
-            for server in old:
+            for server in operator.leader_last(old):
                 write_member_lines(server, *map(server_line, servers.servers))
                 operator.restart(server)
             operator.kill_leader()  # three of four: the new server's vote is needed
-            for server in old:
+            if servers.leader() is new:
+                operator.kill_leader()
+            for server in operator.leader_last(old):
                 write_member_lines(server, *map(server_line, old))
                 operator.restart(server)
             assert new.stop() == 0
