@@ -292,7 +292,7 @@ def test_browser_storage_from_an_earlier_release_is_restored(still_reader, url):
     assert "6 of 12 points" in reader.texts("#card h2")[0]
 
 
-@pytest.mark.full(in_system=["61361131"])
+@pytest.mark.full(in_system=["b47ec624"])
 @pytest.mark.long(in_full=["f3567cf8"])
 @pytest.mark.parametrize("entry", STORAGE)
 def test_progress_stored_by_a_released_site_is_shown(entry, still_reader, url):

@@ -52,6 +52,7 @@ def ask(tab, target, **request):
         ("2b6a516e", 2, 6),
         ("0238ed93", 2, 6),
         ("61361131", 2, 6),
+        ("b47ec624", 2, 6),
     ],
 )
 def test_a_saved_attempt_keeps_its_score_and_can_be_finished(
@@ -88,7 +89,7 @@ def test_saved_code_exercise_keeps_its_score(tab, entry):
     assert (step["score"], step["most"], len(step["hints"])) == (2.5, 15, 1)
 
 
-@pytest.mark.system(in_quick=["61361131"])
+@pytest.mark.system(in_quick=["b47ec624"])
 @pytest.mark.parametrize("lab", SAVED_LABS.values(), ids=SAVED_LABS)
 def test_link_reproduces_the_events_the_release_recorded(tab, lab):
     restore(tab, lab["state"])

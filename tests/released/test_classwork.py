@@ -22,6 +22,7 @@ FORMATS = {
     "2b6a516e": [2, 3, 4, 4],
     "0238ed93": [2, 3, 4, 4, 5],
     "61361131": [6, 6, 6, 6, 6],
+    "b47ec624": [6, 6, 7, 7, 7],
 }
 
 
@@ -73,7 +74,7 @@ def test_released_formats_are_listed():
 
 
 @pytest.mark.full
-@pytest.mark.long(in_full=["61361131"])
+@pytest.mark.long(in_full=["b47ec624"])
 def test_submissions_keep_their_marks_when_they_are_run_again(box, entry):
     options = ("-f", "json", "--rerun", "--seed", "1", "--run-code")
     report = ok(box, "grade", str(box.home / "submissions"), *options)

@@ -42,7 +42,7 @@ def test_simulated_lab_from_a_release_keeps_its_state_data_and_history(entry, tm
     assert "/fig = 无花果" in cli.ok("do", "get /fig")
 
 
-@pytest.mark.system(in_quick=["61361131"])
+@pytest.mark.system(in_quick=["b47ec624"])
 @pytest.mark.parametrize("entry", ENTRIES)
 def test_shared_link_from_a_release_reproduces_the_same_lab_state(entry, tmp_path):
     link = (HERE / entry / "link.txt").read_text(encoding="utf-8").strip()
@@ -53,7 +53,7 @@ def test_shared_link_from_a_release_reproduces_the_same_lab_state(entry, tmp_pat
         assert "/fig = ripe" in run_command(tab, 'do "get /fig"')
 
 
-@pytest.mark.system(in_quick=["61361131"])
+@pytest.mark.system(in_quick=["b47ec624"])
 @pytest.mark.parametrize("entry", ENTRIES)
 def test_commands_of_a_stored_simulated_lab_give_the_same_events(entry, tmp_path):
     stored = read_script(unpack_simulation(entry, tmp_path) / "labs" / "default")
