@@ -9,7 +9,7 @@ from labctl.config.server_files import ServerFiles
 from labctl.config.starts import Start, add_start, last_start, started_configs
 from labctl.events.lab_events import ConfigEdited, ConfigsCompared
 from labctl.events.recorder import read_events
-from labctl.lab.earlier_starts import add_missing_starts
+from labctl.lab.missing_starts import add_missing_starts
 from labctl.runtimes.base import Runtime
 from labctl.system import clock
 from node.config_keys import hide_secret

@@ -10,7 +10,7 @@ from labctl.config.starts import last_start, started_configs
 from labctl.errors import USAGE, LabError
 from labctl.events.lab_events import ConfigEdited
 from labctl.i18n.text import Text
-from labctl.lab.earlier_starts import generated_config
+from labctl.lab.missing_starts import generated_config
 from labctl.lab.monitor import EventMonitor
 from labctl.lab.next_start import next_files, record_starts
 from labctl.lab.open_lab import OpenLab
