@@ -6,7 +6,7 @@ bytes are in docs/design/protocol/wire.md.
 """
 
 from node.clients.connection import CONNECTING, OPEN, Connection, Pending
-from node.clients.session import make_session_id, password_of
+from node.clients.session import make_session_id
 from node.clients.state import ClientState
 from node.clients.throttle import TokenBucket
 from node.events import SessionOpened, SessionRefused
@@ -21,6 +21,7 @@ from node.wire.client import (
     unpack_connect_request,
 )
 from node.wire.jute import INT, LONG, MalformedRecord, ustring_bytes
+from node.wire.password import password_of
 
 FOUR_LETTER_WORDS = frozenset(
     b"conf cons crst dirs dump envi gtmk hash isro mntr ruok srst srvr stat stmk "

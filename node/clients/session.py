@@ -12,10 +12,6 @@ from node.clients.clock import SessionClock
 from node.tree.znodes import is_session_owner
 from node.wire.client import Err
 
-_PASSWORD_SECRET = 0xB3415C00
-_JAVA_MULTIPLIER = 0x5DEECE66D
-_JAVA_MASK = (1 << 48) - 1
-
 
 def _default_close_cost(_session: int) -> int:
     return 1
@@ -196,17 +192,3 @@ def make_session_id(sid: int, now_ms: int) -> int:
 def server_of(session: int) -> int:
     """Return the id of the server that created a session."""
     return session >> 56 & 0xFF
-
-
-def password_of(session: int) -> bytes:
-    """Return a session's 16-byte password.
-
-    The bytes are the output of java.util.Random seeded with the id and a constant, so
-    every server of the ensemble can compute the password.
-    """
-    state = ((session ^ _PASSWORD_SECRET) ^ _JAVA_MULTIPLIER) & _JAVA_MASK
-    password = b""
-    for _ in range(4):
-        state = (state * _JAVA_MULTIPLIER + 0xB) & _JAVA_MASK
-        password += (state >> 16).to_bytes(4, "little")
-    return password

@@ -4,7 +4,6 @@ from itertools import product
 
 import pytest
 
-from node.clients.session import password_of
 from node.wire.client import (
     MULTI_END,
     MULTI_HEADER,
@@ -13,6 +12,7 @@ from node.wire.client import (
     unpack_connect_response,
 )
 from node.wire.jute import INT
+from node.wire.password import password_of
 from simulator.network import Channel, ConnectionClosed, FrameDecoder
 from simulator.world import Scenario
 from tests.simulator.fast_mode import FastHost, FastWorld

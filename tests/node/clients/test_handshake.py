@@ -6,7 +6,6 @@ import pytest
 
 from node.clients.connection import Connection
 from node.clients.handshake import FOUR_LETTER_WORDS
-from node.clients.session import password_of
 from node.config import read_config
 from node.events import ClientLost, SessionOpened, SessionRefused
 from node.settings import client_settings
@@ -18,6 +17,7 @@ from node.wire.client import (
     unpack_connect_response,
 )
 from node.wire.jute import INT, pack
+from node.wire.password import password_of
 from node.wire.txn import MultiTxn, SubTxn, TxnHeader, pack_entry
 from tools.harness.client_messages import read_connect_response, read_request
 from tools.harness.standalone import (

@@ -2,9 +2,10 @@
 
 import pytest
 
-from node.clients.session import SessionTracker, make_session_id, password_of
+from node.clients.session import SessionTracker, make_session_id
 from node.tree.znodes import is_session_owner
 from node.wire.client import Err
+from node.wire.password import password_of
 
 ANN_CONN, BOB_CONN = object(), object()
 
