@@ -16,7 +16,8 @@ from pathlib import Path
 from labctl.assignments.check import TRACKS
 from labctl.assignments.track import filename_of
 from labctl.commands import load as load_commands
-from labctl.execution.sandbox import Sandbox, environment
+from labctl.execution.sandbox import Sandbox
+from labctl.system.home import environment
 from node import rules
 from tools.harness.browser.site import open_reader, serve_site
 

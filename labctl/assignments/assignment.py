@@ -12,6 +12,7 @@ from labctl.assignments.check import TRACKS, check
 from labctl.assignments.recipes.constants import SETUP_COMMAND
 from labctl.assignments.report import Failure, Report, Status
 from labctl.assignments.track import filename_of
+from labctl.clients.stored_input import RENEWAL_MARKER
 from labctl.console.progress_bar import progress_bar
 from labctl.console.streams import redirected
 from labctl.errors import ASKED_FALSE, CONFLICT, DONE, USAGE, CodeTooLarge, LabError
@@ -159,8 +160,8 @@ def _open_lab(ctx: Context, path: Path, source: Source, failure: Failure) -> Non
             return
         commands.append(["down", "--yes"])
     caller = ctx.caller._replace(lab=name, mute=True, restoring=True)
-    if not failure.runs_on_servers:  # like kazoo, a recipe's client renews its session
-        caller = caller._replace(stored_input="")
+    if not failure.runs_on_servers:
+        caller = caller._replace(stored_input=RENEWAL_MARKER)
     with TemporaryDirectory() as temporary, redirected("", StringIO(), StringIO()):
         if failure.uses_rules:
             path = Path(temporary, source.filename)  # the lab keeps a copy of its own

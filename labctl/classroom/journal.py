@@ -110,6 +110,7 @@ class CodeChecked(NamedTuple):
     digest: str  # names the stored file; earlier releases stored none without a stage
     seal: str
     revision: int = 3  # of the check; releases up to 0.6.0 did not store one
+    release: str = ""  # of the labctl that ran the check; not stored up to 0.7.0
 
 
 class CodeAttached(NamedTuple):

@@ -94,16 +94,18 @@ def grade_all(paths: Sequence[Path], options: GradeOptions, console: Console) ->
         _write_report(graded, downloads, options, console)
     for message in unknown_copies.differences(graded, regrade=options.regrade):
         report(message)
-    for message in _unapplied_corrections(graded):
+    for message in _doubtful_scores(graded):
         report(message)
     return DONE if all_graded else INCONCLUSIVE
 
 
-def _unapplied_corrections(graded: Sequence[Graded]) -> Iterator[Text]:
-    """Warn of each exercise in which `--regrade` would change a score."""
+def _doubtful_scores(graded: Sequence[Graded]) -> Iterator[Text]:
+    """Warn of scores that `--regrade` would change, or `--run-code` must confirm."""
     counts = Counter(result.exercise for result in graded if result.correction)
     for name, count in sorted(counts.items()):
         yield Text("grade.correction", {"exercise": name, "count": count})
+    if files := tuple(result.file for result in graded if result.unconfirmed_stages):
+        yield Text("grade.code.kept.warning", {"files": files})
 
 
 def _grade(
@@ -336,7 +338,7 @@ def report_check(path: Path, name: str, options: GradeOptions, console: Console)
         raise LabError.of("grade.no-check", NO_MATCH, "grade.no-check.hint", **params)
     line = lines[name]
     show_marks([line], result.marks, result.evidence, console, result.moments)
-    for message in _unapplied_corrections([result]):
+    for message in _doubtful_scores([result]):
         console.remark(message)
     if line.passed is None:
         return INCONCLUSIVE

@@ -38,7 +38,7 @@ from labctl.clients.grammar import Command, as_lines, parse_command
 from labctl.clients.history import Event
 from labctl.clients.named_client import ClientSpec, Notice, request
 from labctl.clients.node_reads import read
-from labctl.clients.stored_input import Input
+from labctl.clients.stored_input import RENEWAL_MARKER, Input
 from labctl.clients.unawaited_write import WriteSpec, start_writer
 from labctl.clients.write_steps import showing_write_steps
 from labctl.console.console import Console
@@ -108,7 +108,7 @@ def do(lab: OpenLab, options: DoOptions) -> SessionReplies:
             lab.record_command("do", [line], sids if options.node else ())
     explains = not lab.console.prints_json and not has_planted_bug()
     views = lab.look() if explains and not lab.console.is_mute else []
-    work = partial(_run_commands, lab, commands, options.source, views)
+    work = partial(_run_commands, lab, commands, views)
     with _naming_code_failures(lab), showing_write_steps(lab) as results:
         replies = run_in_session(lab, sids, work, options.timeout_ms)
         results.extend(replies.results)
@@ -150,6 +150,8 @@ def do_as_named_client(lab: OpenLab, options: DoOptions, name: str) -> SessionRe
         trace_clients(lab)
     elif any(command.watch or command.kind == "watch" for command in commands):
         trace_watches(lab)
+    if options.source.renews_session:
+        options.source.record(RENEWAL_MARKER)
     notices = []
 
     def report(notice: Notice) -> None:
@@ -163,7 +165,6 @@ def do_as_named_client(lab: OpenLab, options: DoOptions, name: str) -> SessionRe
             _print_result(lab, result)
             results.append(result)
             if result.is_expired:
-                options.source.mark_expiry()
                 break
     return SessionReplies(results, notices)
 
@@ -171,7 +172,6 @@ def do_as_named_client(lab: OpenLab, options: DoOptions, name: str) -> SessionRe
 async def _run_commands(
     lab: OpenLab,
     commands: Sequence[Command],
-    source: Input,
     views: Sequence[NodeView],
     client: Client,
 ) -> SessionReplies:
@@ -184,7 +184,7 @@ async def _run_commands(
         lab.console.print(notices[-1].text("do"))
 
     client.on_event = report
-    client.reports_expiry = source.reports_expiry
+    client.reports_expiry = True
     for command in commands:
         result = await run_and_record(lab, client, command, "do")
         _print_result(lab, result)
@@ -192,7 +192,6 @@ async def _run_commands(
             _explain_write_path(lab, result, views)
         results.append(result)
         if result.is_expired:
-            source.mark_expiry()
             break
     return SessionReplies(results, notices)
 

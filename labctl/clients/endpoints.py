@@ -22,7 +22,6 @@ from labctl.runtimes import servers
 from labctl.runtimes.base import DOWN
 from labctl.runtimes.exits import exception_hint
 from labctl.system import clock
-from labctl.system.revision import Departure
 
 T = TypeVar("T")
 SESSION_MS = 10_000
@@ -36,7 +35,7 @@ def nodes_by_port(lab: OpenLab) -> dict[int, int]:
     for node in lab.topology.nodes:
         is_shared = node.client in nodes
         is_stopped = is_shared and node.client and lab.condition(node.sid) == DOWN
-        if not (is_stopped and Departure.FINDS_PORT_OWNER.applies()):
+        if not is_stopped:
             nodes[node.client] = node.sid
     return nodes
 

@@ -51,7 +51,7 @@ from labctl.lab.open_lab import OpenLab, open_lab
 from labctl.runtimes.base import wait_until
 from labctl.system import clock
 from labctl.system.processes.local import is_alive
-from labctl.system.revision import Departure
+from node.wire.password import password_of
 
 _POLL_S = 0.05
 _STAGE_IDLE = "idle"
@@ -66,6 +66,7 @@ class ClientSpec(NamedTuple):
     name: str
     sids: Sequence[int]  # where it opens its first session
     timeout_ms: int
+    session: int = 0  # that it continues
 
 
 class Notice(NamedTuple):
@@ -103,19 +104,14 @@ def request(
         raise LabError.of("data.client.name", USAGE, name=spec.name)
     path = status_path(lab.folder, NAMED_CLIENT, spec.name)
     if all(client.path != path for client in running(lab.folder)):
-        module = (__name__, json.dumps(spec))
-        start(_NamedClient(spec), module, Path(os.devnull), resumable=True)
+        start_client(spec)
     elif stage_of(path) == _STAGE_REQUESTED:
         raise LabError.of("data.client.busy", CONFLICT, name=spec.name)
     command = parse_command(line)
     _wait_until_idle(path, spec, writes=False)
-    reports_expiry = json.dumps(source.reports_expiry)
+    reports_expiry = json.dumps(not source.renews_session)
     set_stage(path, _STAGE_REQUESTED, line=line, reports_expiry=reports_expiry)
-    try:
-        _wait_until_idle(path, spec, writes=command.writes)
-    except LabError:
-        source.mark_expiry()  # the request stays with the client
-        raise
+    _wait_until_idle(path, spec, writes=command.writes)
     status = read_status(path)
     for notice in json.loads(status.get("notices", "[]")):
         on_notice(Notice(*notice))
@@ -132,6 +128,12 @@ def request(
     return CommandResult(command, call, node, took_ms)
 
 
+def start_client(spec: ClientSpec) -> None:
+    """Start a named client in the background."""
+    module = (__name__, json.dumps(spec))
+    start(_NamedClient(spec), module, Path(os.devnull), resumable=True)
+
+
 def crash_client(lab: OpenLab, target: str) -> None:
     """Kill a named client's process, which leaves its session open."""
     match = re.fullmatch(f"client:({CLIENT_NAME_PATTERN})", target)
@@ -142,7 +144,6 @@ def crash_client(lab: OpenLab, target: str) -> None:
     pids = {client.path: client.pid for client in running(lab.folder)}
     if path not in pids:
         raise LabError.of("client.no-name", NO_MATCH, target=target)
-    Departure.CRASHES_CLIENTS.applies()  # so that no earlier release tries to replay it
     lab.record_command("disconnect", [target, "--crash"], ())
     if simulated := clock.current_virtual():
         for process, work in simulated.machine.resumable.items():
@@ -223,6 +224,10 @@ class _NamedClient:
         self.notices = _collect_notices(self.client)
         self.path = create_status_file(lab.folder, NAMED_CLIENT, spec.name, spec.name)
         set_stage(self.path, _STAGE_IDLE)
+        if spec.session:
+            self.client.session = spec.session
+            self.client.password = password_of(spec.session)
+            set_stage(self.path, _STAGE_IDLE, session=session_name(spec.session))
 
     async def _step(self) -> None:
         client = self.client

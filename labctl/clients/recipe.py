@@ -20,7 +20,6 @@ from labctl.faults.client_faults import trace_watches
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
 from labctl.system import clock
-from labctl.system.revision import Departure
 from node.wire.client import Err
 
 _SESSION_MS = 20_000
@@ -116,8 +115,7 @@ class _LockRound:
 
 def lock(lab: OpenLab, count: int, *, use_queue: bool) -> "LockCost":
     """Run one round of a lock recipe, and measure its cost."""
-    if Departure.RECORDS_RECIPE_WATCHES.applies():
-        trace_watches(lab)
+    trace_watches(lab)
     work = _LockRound(lab, count).run(use_queue=use_queue)
     cost = clock.run(
         with_timeout(work, lab.topology.sids, 15 + count * 0.5, writes=True)

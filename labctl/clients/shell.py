@@ -41,7 +41,7 @@ def shell(lab: OpenLab, node: str | None, source: Input) -> int:
     with clock.current().runner() as run:
         client = run(connect(lab, sids, _SESSION_TIMEOUT_MS))
         client.on_event = lambda event: _print_event(lab, event)
-        client.reports_expiry = source.reports_expiry
+        client.reports_expiry = True
         client.on_expired = lambda session: _print_expiry(lab, session)
 
         def server() -> int:
@@ -62,10 +62,8 @@ def shell(lab: OpenLab, node: str | None, source: Input) -> int:
                         source.record(MARKER)
                     source.record(line)
                     errors.append(_run_line(lab, run, client, line))
-                    if errors[-1] == Err.SESSION_EXPIRED:
-                        source.mark_expiry()
-                        if is_piped:
-                            break
+                    if errors[-1] == Err.SESSION_EXPIRED and is_piped:
+                        break
         finally:
             run(client.close_session())
     return ASKED_FALSE if any(errors) else DONE

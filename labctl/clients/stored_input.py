@@ -1,11 +1,8 @@
-"""Repeat a stored `do` or `sh` as it ran, even if today it would run differently.
+"""The input that is stored with `do` and `sh`, to repeat them in a lab or a link.
 
-Simulated labs, links and attempts are rebuilt from everything that was typed into them.
-Where releases differ, a command's input is stored with a marker, and input without it
-gets the earlier behaviour:
-
-- Earlier releases refused `deleteall /a`; running it would delete the user's data.
-- They sent a request in a new session if the old one had expired; today it fails.
+A line of `sh` is stored even if it is refused. Earlier releases refused `deleteall /a`,
+and running it now would delete the user's data. So a line in the newer syntax is stored
+with a marker, and is not repeated without one.
 """
 
 import re
@@ -15,10 +12,11 @@ from typing import NamedTuple
 
 from labctl.clients.grammar import RECURSIVE, WITH_STAT, parse_command
 from labctl.errors import LabError
-from labctl.runtimes.sim_script import EXPIRY_MARKER
 from labctl.system import clock
 
 MARKER = "# syntax 2"  # typed comments are never stored
+# A recipe's named client opens a new session after an expiry, as kazoo does.
+RENEWAL_MARKER = "# renews its session"
 
 
 class Input(NamedTuple):
@@ -28,20 +26,15 @@ class Input(NamedTuple):
     on_line: Callable[[str], None] | None = None  # an attempt's journal
 
     @property
-    def reports_expiry(self) -> bool:
-        """Whether a request fails if its session has expired."""
-        return self.stored is None or EXPIRY_MARKER in self.stored.split("\n")
+    def renews_session(self) -> bool:
+        """Whether a request is sent in a new session if its own has expired."""
+        return RENEWAL_MARKER in (self.stored or "").split("\n")
 
     def record(self, line: str) -> None:
         """Store a line with the command, so that it can be repeated."""
         clock.current().record_input(line)
         if self.on_line:
             self.on_line(line)
-
-    def mark_expiry(self) -> None:
-        """Store that the command has met an expired session, or still may."""
-        if self.reports_expiry:
-            self.record(EXPIRY_MARKER)
 
 
 def is_newer_syntax(line: str) -> bool:

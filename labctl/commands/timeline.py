@@ -75,8 +75,10 @@ def undo(ctx: Context, count: Annotated[int, typer.Argument(min=1)] = 1) -> None
     with simulation.locked("undo"):
         script = read_script(folder)
         kept_commands = script.commands[:-count]
-        if not kept_commands:
-            raise LabError.of("undo.too-far", NO_MATCH, most=len(script.commands) - 1)
+        most = len(script.commands) - script.base - 1
+        if count > most:
+            key = "undo.upgraded" if script.base else "undo.too-far"
+            raise LabError.of(key, NO_MATCH, most=most)
         if has_started_exercise():
             from labctl.classroom.attempts.sim_time import rewind_journal
 

@@ -19,7 +19,6 @@ from labctl.config.server_config import (
 )
 from labctl.config.server_files import ServerFile, ServerFiles
 from labctl.system.atomic import write_atomically
-from labctl.system.revision import Departure
 from labctl.system.small_files import read_file
 
 _FILE = "started.json"
@@ -54,14 +53,8 @@ def started_configs(lab_folder: Path, sids: Iterable[int]) -> dict[int, ServerCo
     configs = {}
     for sid in sorted(sids):
         if config := _last_config(_read(lab_folder, f"n{sid}/{_FILE}")):
-            configs[sid] = _with_host_edits(config) if config.edited_hosts else config
+            configs[sid] = config
     return configs
-
-
-def _with_host_edits(config: ServerConfig) -> ServerConfig:
-    if Departure.COMPARES_EDITED_HOSTS.applies():
-        return config._replace(is_original=False)
-    return config._replace(edited_hosts=frozenset())
 
 
 def add_start(node_folder: Path, start: Start) -> None:
@@ -116,7 +109,6 @@ def _last_config(data: bytes) -> ServerConfig | None:
     first = starts[0].config
     if first is None or first is config:
         return config._replace(is_original=first is config)
-    return config._replace(
-        is_original=has_same_part(first, config),
-        edited_hosts=edited_hosts(first, config),
-    )
+    hosts = edited_hosts(first, config)
+    is_original = has_same_part(first, config) and not hosts
+    return config._replace(is_original=is_original, edited_hosts=hosts)

@@ -278,7 +278,8 @@ def _starts(record: Record, sid: int) -> bool:
     """Return whether the record is a command on this node, or an outside start."""
     if isinstance(record.event, lab_events.NodeStartedOutside):
         return record.event.sid == sid
-    return _is(record, lab_events.VerbGiven) and sid in record.event.nodes
+    is_command = _is(record, lab_events.VerbGiven, lab_events.LabUpgraded)
+    return is_command and sid in record.event.nodes
 
 
 def _sets_vote(record: Record) -> bool:

@@ -25,6 +25,13 @@ class LabOpened(NamedTuple):
     custom_settings: tuple[str, ...] = ()  # the keys of zoo.cfg with unusual values
 
 
+class LabUpgraded(NamedTuple):
+    """Another release took over a simulated lab, and restarts its running servers."""
+
+    release: str  # the earlier one
+    nodes: tuple[int, ...]
+
+
 class VerbGiven(NamedTuple):
     """The user ran a command that changes the lab."""
 

@@ -24,10 +24,6 @@ class Goal(NamedTuple):
     only_if_partial: bool = False  # else there is nothing left to wait for
     stable_s: float = 0.0  # how long it must stay settled
     extra_s: float = 0.0  # added to the time limit
-    # Only `labctl.faults.earlier_waits` reads the rest.
-    fault: str = ""  # the command's own
-    for_ms: int = 0
-    once_ignored_cuts: bool = False
 
     @property
     def is_start(self) -> bool:

@@ -14,7 +14,6 @@ from labctl.execution.declaration import Access
 from labctl.execution.language import usable_language
 from labctl.execution.parser import Invocation, parse, tokenize
 from labctl.i18n.text import Text
-from labctl.system import clock, revision
 from labctl.system.home import home
 from node import VERSION
 
@@ -34,6 +33,7 @@ def execute(invocation: Invocation, caller: Caller) -> Outcome:
         from labctl.execution.debugging import take_breakpoints
 
         take_breakpoints(ctx)
+    _upgrade_simulated_lab(ctx)  # before an attempt records the command
     run = partial(_run_on_runtime, ctx)
     if ctx.command.changes_lab and not (caller.replaying or caller.restoring):
         for hook in CHANGE_HOOKS:
@@ -47,6 +47,19 @@ def execute(invocation: Invocation, caller: Caller) -> Outcome:
             ctx.console.document(_default_document(ctx))
         _warn_of_format_as_file(ctx)
     return Outcome(code, result=ctx.result)
+
+
+def _upgrade_simulated_lab(ctx: Context) -> None:
+    from labctl.runtimes.sim_script import simulated
+
+    command = ctx.command
+    needs_servers = command.scriptable or command.access is Access.REWIND
+    if not needs_servers or command.removes_lab or ctx.caller.replaying:
+        return
+    if simulated(home() / "labs" / ctx.lab):
+        from labctl.execution.simulated import upgrade_lab
+
+        upgrade_lab(ctx)
 
 
 def _default_document(ctx: Context) -> dict[str, object]:
@@ -84,17 +97,7 @@ def _run_on_runtime(ctx: Context) -> int:
         from labctl.execution.simulated import run_simulated
 
         run = partial(run_simulated, ctx, run)
-    if ctx.caller.replaying:  # the simulation keeps track of the revision
-        return run()
-    with revision.running(ctx.caller.stored_input, partial(_store_line, ctx)):
-        return run()
-
-
-def _store_line(ctx: Context, line: str) -> None:
-    """Store a line with the command, in a simulated lab and in an attempt."""
-    clock.current().record_input(line)
-    if ctx.on_line:
-        ctx.on_line(line)
+    return run()
 
 
 def _call_handler(ctx: Context) -> int:

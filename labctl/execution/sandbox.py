@@ -6,7 +6,6 @@ with Sandbox(seed=7) as box:
 """
 
 import io
-import os
 import shlex
 import shutil
 from collections.abc import Iterator, Sequence
@@ -36,6 +35,7 @@ from labctl.runtimes.sim_script import (
 )
 from labctl.simlab.resident import ResidentLabs
 from labctl.system import clock
+from labctl.system.home import environment
 from labctl.system.small_files import read_file
 from node.events import Record
 
@@ -174,16 +174,3 @@ class Sandbox(ResidentLabs):
     def _environment(self) -> AbstractContextManager[None]:
         home = str(self.home)
         return environment(LABCTL_HOME=home, LABCTL_RUNTIME="sim", LABCTL_LAB="")
-
-
-@contextmanager
-def environment(**values: str) -> Iterator[None]:
-    """Set environment variables temporarily."""
-    before = {name: os.environ[name] for name in values if name in os.environ}
-    os.environ.update(values)
-    try:
-        yield
-    finally:
-        for name in values:
-            os.environ.pop(name, None)
-        os.environ.update(before)

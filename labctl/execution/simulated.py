@@ -13,9 +13,11 @@ from labctl.execution.declaration import Access
 from labctl.execution.language import usable_language
 from labctl.i18n.text import Text
 from labctl.runtimes.sim_script import (
+    UPGRADE,
     CachedClock,
     Script,
     is_cached_status_stale,
+    needs_upgrade,
 )
 from labctl.system import clock
 from labctl.system.server_source import SourceError
@@ -64,9 +66,10 @@ def run_simulated(ctx: Context, action: Action) -> int:
     if command.access is not Access.STATUS or not ctx.has_lab:
         return action()
     if ctx.caller.sandbox is None:
-        if is_cached_status_stale(ctx.folder):
+        if is_cached_status_stale(ctx.folder) or needs_upgrade(ctx.folder):
             _replay_with_current_source(ctx)
         return _run_read_only(ctx, action)
+    upgrade_lab(ctx)
     with clock.use_clock(_NonBlockingClock(ctx.folder)), suppress(_WouldBlock):
         return action()
     ctx.console.print(Text("sim.watch"))
@@ -76,12 +79,25 @@ def run_simulated(ctx: Context, action: Action) -> int:
 def _replay_with_current_source(ctx: Context) -> None:
     """Bring the lab to the state that the next command would find."""
     try:
+        upgrade_lab(ctx)
         run_in_virtual_time(ctx, lambda: DONE)
     except PermissionError:
         pass  # somebody else's lab: no command of ours can change it
     except LabError as error:
         if error.code != CONFLICT:  # else a command is running, and will cache it
             raise
+
+
+def upgrade_lab(ctx: Context) -> None:
+    """Take over the command's lab, if another release has left it."""
+    sandbox = ctx.caller.sandbox
+    is_loaded = sandbox and sandbox.machine(ctx.folder)
+    if not is_loaded and ctx.has_lab and needs_upgrade(ctx.folder):
+        from labctl.operations.upgrade import upgrade
+
+        simulation = simulation_of(ctx)
+        with simulation.locked(ctx.command.name):
+            upgrade(simulation, Console(usable_language(ctx.options.lang)))
 
 
 def _run_read_only(ctx: Context, action: Action) -> int:
@@ -141,9 +157,14 @@ def simulation_of(ctx: Context) -> "Simulation":
     from labctl.simlab.simulation import Simulation  # it imports the whole server
 
     caller = Caller(ctx.lab, mute=True, replaying=True)
-    run_nested = ctx.run_nested
+    name, run_nested = ctx.lab, ctx.run_nested
 
     def replay(args: Sequence[str], stdin: str) -> int:
+        if args[0] == UPGRADE:
+            from labctl.operations.upgrade_restart import restart_from_disks
+
+            restart_from_disks(name, *args[1:])
+            return DONE
         code, error, _ = run_nested(args, caller._replace(stored_input=stdin))
         cause = error.__cause__ if error else None
         if isinstance(cause, OSError) and cause.errno in NO_SPACE_ERRNOS:

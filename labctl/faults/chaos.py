@@ -189,7 +189,7 @@ def run(lab: OpenLab, steps: Sequence[ChaosStep], for_ms: int) -> None:
             _heal_all(lab, monitor)
         what = Text("long-wait.start", {"nodes": lab.topology.sids})
         monitor.until(partial(_all_voting, monitor), SETTLE_TIMEOUT_S, what=what)
-        settle(lab, monitor, Goal(stable_s=CLOSE_GRACE_S, once_ignored_cuts=True))
+        settle(lab, monitor, Goal(stable_s=CLOSE_GRACE_S))
         params = {"n": len(steps), "leaderless": f"{timer.leaderless_max_s:.1f}"}
         lab.console.print(Text("chaos.over", {**params, "votes": monitor.elections}))
     lab.conclude()

@@ -31,7 +31,6 @@ from labctl.runtimes.together import batches, for_each_node
 from labctl.shipped import python
 from labctl.system import clock
 from labctl.system.processes.spawn import spawn
-from labctl.system.revision import Departure
 
 BodiesByNode = Mapping[int, list[dict[str, Any]]]  # the commands for each node
 _LINK_DEFAULTS = {"from_type": "", "delay_ms": 0, "jitter_ms": 0, "times": 1}
@@ -184,8 +183,7 @@ def _address_by_id(lab: OpenLab, bodies: BodiesByNode) -> None:
         peer = configs.get(command["to"])
         if peer is None or peer.own_line is None or peer.server_id == command["to"]:
             continue
-        if Departure.TRANSLATES_IDS.applies():
-            command["to"] = peer.server_id
+        command["to"] = peer.server_id
 
 
 def adapt_to_java(lab: OpenLab, spec: LinkFaultSpec) -> LinkFaultSpec:

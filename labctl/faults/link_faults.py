@@ -47,7 +47,6 @@ from labctl.lab.monitor import EventMonitor
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.status import candidates, verdict
 from labctl.runtimes.base import DOWN, UP
-from labctl.system.revision import Departure
 
 MESSAGE_TYPES = (
     "NOTIFICATION FOLLOWERINFO OBSERVERINFO LEADERINFO ACKEPOCH DIFF TRUNC SNAP"
@@ -148,8 +147,7 @@ def heal_faults(lab: OpenLab, target: str) -> None:
     active = faults(lab)
     names = [fault.id for fault in active]
     spent = {loss.fault for _, loss in _losses(lab)} - {*names}
-    if spent and Departure.HEALS_LOST_MESSAGES.applies():
-        names += sorted(spent)
+    names += sorted(spent)
     if not names:
         lab.console.print(Text("heal.nothing"))
         return
@@ -209,7 +207,7 @@ def _disrupt(lab: OpenLab, spec: LinkFaultSpec, what: Text, why: Text) -> None:
         fault = _inject(lab, monitor, spec, what, why)
         lab.unlock()
         if not skips_settling(lab, monitor):
-            settle(lab, monitor, Goal(fault=fault, for_ms=spec.for_ms))
+            settle(lab, monitor)
             print_detections(lab, monitor)
             if not monitor.losses:
                 lab.console.print(Text("noticed.nobody"))
@@ -323,8 +321,7 @@ def _reset_damaged_connections(lab: OpenLab) -> None:
         entry = Ledger(lab.folder).get(loss.fault)
         if entry and not entry.has_expired and (sid, loss.to) in entry.links(()):
             continue
-        if Departure.HEALS_LOST_MESSAGES.applies():
-            lab.admin.send(sid, LINK_FAULTS, {"reset": loss.fault})
+        lab.admin.send(sid, LINK_FAULTS, {"reset": loss.fault})
 
 
 def _group_names(groups: Sequence[Sequence[int]]) -> str:

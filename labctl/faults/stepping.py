@@ -22,7 +22,6 @@ from labctl.lab.open_lab import OpenLab
 from labctl.narration.peer_message import Message, content
 from labctl.runtimes.base import UP
 from labctl.system import clock
-from labctl.system.revision import Departure
 from node.events import Record
 from node.fault_events import MessageDelivered
 
@@ -120,8 +119,6 @@ def leave_step_mode(lab: OpenLab) -> None:
             lab.console.print(Text("step.not"))
             return
         lab.console.print(Text("step.gone", {"waiting": len(messages.waiting)}))
-        if monitor.cluster.server_ids:  # earlier releases never saw those settle
-            Departure.WAITS_BY_VERDICT.applies()
         monitor.until(
             settled,
             RESUME_TIMEOUT_S,

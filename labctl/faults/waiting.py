@@ -24,7 +24,6 @@ from labctl.events.settled import (
     settled,
 )
 from labctl.events.verdict import Verdict
-from labctl.faults import earlier_waits
 from labctl.faults.resuming import refresh_resumed_nodes
 from labctl.faults.stuck_code import stuck_code_error
 from labctl.i18n.text import Text
@@ -32,7 +31,6 @@ from labctl.lab.monitor import EventMonitor
 from labctl.lab.open_lab import OpenLab
 from labctl.runtimes.exits import exception_hint
 from labctl.system import clock
-from labctl.system.revision import Departure
 
 SETTLE_TIMEOUT_S = 40.0  # initLimit is 20 s; a busy machine may need two tries
 CLOSE_GRACE_S = 1.5  # lets connections that were abandoned during a fault close
@@ -47,7 +45,7 @@ def settle(lab: OpenLab, monitor: EventMonitor, goal: Goal | None = None) -> End
     """
     goal = goal or Goal()
     began_s = clock.monotonic()
-    ending = earlier_waits.run(lab, monitor, goal, _Wait(lab, monitor, goal).run)
+    ending = _Wait(lab, monitor, goal).run()
     waited_s = int(clock.monotonic() - began_s)
     if ending is Ending.AWAITS_TIMEOUT and not goal.is_start:
         lab.console.print(Text("settle.patient", {"limit": f"{lab.sync_limit_s:g}"}))
@@ -118,8 +116,6 @@ class _Wait:
 
     def _observe(self, cluster: ClusterState) -> None:
         self.cluster, self.verdict = cluster, None
-        if cluster.has_proposals:
-            Departure.COUNTS_PROPOSED.applies()
         blocked = blocked_links(cluster)
         has_sides = connected_groups(cluster, blocked) is not None
         self.is_partial = not (has_sides or self.goal.is_start)

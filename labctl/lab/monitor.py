@@ -58,7 +58,6 @@ from labctl.runtimes.base import DOWN, PAUSED, UP, Runtime
 from labctl.runtimes.exits import exit_cause
 from labctl.runtimes.record_tails import RecordTail, node_tail
 from labctl.system import clock
-from labctl.system.revision import Departure
 from node.events import (
     ElectionStarted,
     LeaderLost,
@@ -184,7 +183,6 @@ class EventMonitor:
             is_paused = sid in self.expected and self.cluster.peers[sid].paused
             is_due = is_paused and pause not in entries
             if is_due and self.runtime.process_state(sid).condition == UP:
-                Departure.WAITS_BY_VERDICT.applies()
                 self.set_paused(sid, paused=False)
                 self.ended_pauses[sid] = pause
 

@@ -50,7 +50,6 @@ from labctl.system import clock
 from labctl.system.home import default_runtime, lab_folder
 from labctl.system.lock import is_being_started, locked
 from labctl.system.ownership import remove_lab_folder
-from labctl.system.revision import Departure
 
 if TYPE_CHECKING:  # read-only commands need no narrator, which saves 60 modules
     from labctl.events.cluster_state import NodeState
@@ -102,15 +101,8 @@ class OpenLab:
         """Record what has happened without labctl, and name any silent host."""
         self.detector.check()
         self._follow_ports()
-        if self.topology.dynamic and clock.current_virtual():
-            self._mark_unplanned_roles()
         with suppress(LabError):  # the command reports a missing engine
             self.name_silent_hosts()
-
-    def _mark_unplanned_roles(self) -> None:
-        """Store the revision here, since a replay omits the looks that only report."""
-        if any(v.node.role != self.topology.node(v.node.sid).role for v in self.look()):
-            Departure.ASKS_FOR_MEMBERS.applies()
 
     def name_silent_hosts(self) -> None:
         """Say which hosts do not answer, once for each command."""
@@ -260,7 +252,7 @@ class OpenLab:
         self, start: "StartPoint", hooks: "Hooks", *, brief: bool
     ) -> "EventMonitor":
         """Create an event monitor; `brief` omits Java's routine log lines."""
-        from labctl.lab.earlier_monitor import monitor_class
+        from labctl.lab.monitor import EventMonitor
         from labctl.lab.wire_tap import Wiretap
         from labctl.narration.narrator.java import java_log
 
@@ -273,7 +265,7 @@ class OpenLab:
             java=java_log(self.console.release, brief=brief),
             tap=Wiretap(self.admin, self.runtime) if taps_wire else None,
         )
-        return monitor_class()(self.topology.lab, self.runtime, start, hooks)
+        return EventMonitor(self.topology.lab, self.runtime, start, hooks)
 
     def _is_gone(self) -> bool:
         """Return whether another command has taken the lab down."""

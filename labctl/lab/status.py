@@ -35,7 +35,6 @@ from labctl.lab.admin import TIMEOUT_S, transport_of
 from labctl.lab.spent_faults import used_up_client_faults
 from labctl.runtimes.base import DOWN, PAUSED, UP, NodeRun, Runtime
 from labctl.system.ports import LOOPBACK, is_port_in_use
-from labctl.system.revision import Departure
 from node.groups import parse_groups
 from node.members import OBSERVER, PARTICIPANT
 from node.zxid import show
@@ -114,7 +113,7 @@ def look(topology: Topology, runtime: Runtime) -> list[NodeView]:
     if not has(topology.runtime, VirtualTime):
         views = [_with_recorded_state(view, runtime) for view in views]
         views = [_with_recorded_progress(view, runtime) for view in views]
-    if topology.dynamic and not Departure.ASKS_FOR_MEMBERS.is_withheld():
+    if topology.dynamic:
         views = _with_proposals(_with_reported_roles(views))
     ledger = Ledger(runtime.folder)
     running = {view.node.sid for view in views if view.up}
@@ -257,8 +256,7 @@ def _with_proposals(views: list[NodeView]) -> list[NodeView]:
     for view in views:
         proposal = view.answer.proposal if view.answer else Proposal()
         is_pending = proposal.version > in_force and proposal.voters != voters
-        counts = is_pending and Departure.COUNTS_PROPOSED.applies()
-        updated.append(view._replace(proposal=proposal) if counts else view)
+        updated.append(view._replace(proposal=proposal) if is_pending else view)
     return updated
 
 

@@ -54,9 +54,9 @@ def record_verdicts(machine: "VirtualMachine", folder: Path) -> None:
     if machine.monitor is None:
         return
     machine.monitor.inspect()
-    verdict_count = len(recorded_verdicts(folder))
-    new = list(machine.monitor.verdicts.values())[verdict_count:]
+    known = [event.kind for event in recorded_verdicts(folder)]
+    new = [item for kind, item in machine.monitor.verdicts.items() if kind not in known]
     recorder = Recorder(folder.name, folder, _VERDICT_BOOT_ID)
-    for number, (after_ms, verdict) in enumerate(new, start=verdict_count + 1):
+    for number, (after_ms, verdict) in enumerate(new, start=len(known) + 1):
         at_ms = machine.origin_ms + after_ms + _VERDICT_DELAY_MS
         recorder.append(GuaranteeBroken(*verdict), number, at_ms, _VERDICT_SOURCE)

@@ -24,7 +24,6 @@ from labctl.operations.config_problems import (
 from labctl.runtimes import servers
 from labctl.runtimes.base import DOWN
 from labctl.system.atomic import write_atomically
-from labctl.system.revision import Departure
 
 _LAB_KEYS = ("quorumlab.lab", "quorumlab.events")  # the lab hears a server by them
 _CHANGES_MAX = 20  # lines that a start shows of one file
@@ -161,5 +160,5 @@ def _lost_lab_lines(lab: OpenLab, sid: int, files: ServerFiles) -> Iterator[Text
         params = {"sid": sid, "line": f"{key}={escape(before[key])}"}
         if value is None:
             yield Text("edit.lab-line", params)
-        elif (is_local or value != "stderr") and Departure.GUARDS_LAB_LINES.applies():
+        elif is_local or value != "stderr":
             yield Text("edit.lab-line.changed", params)

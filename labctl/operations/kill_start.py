@@ -26,13 +26,12 @@ from labctl.lab.open_lab import OpenLab
 from labctl.lab.status import NodeView, select_sids
 from labctl.operations.edits import review_edits
 from labctl.operations.moving import leave_silent_hosts
-from labctl.operations.rolling import replayable_order, require_spare
+from labctl.operations.rolling import require_spare, restart_order
 from labctl.operations.start import start_nodes
 from labctl.runtimes import servers
 from labctl.runtimes.base import DOWN, PAUSED, UP
 from labctl.runtimes.together import batches
 from labctl.system import clock
-from labctl.system.revision import Departure
 
 STOP_LIMIT_S = 10.0  # then SIGTERM becomes SIGKILL
 
@@ -131,7 +130,7 @@ def restart(lab: OpenLab, targets: Sequence[str], *, rolling: bool = False) -> N
         if rolling:
             sids = lab.select(targets, monitor.before)
             sids = _reachable(sids, monitor.before)
-            order = replayable_order(sids, monitor.before)
+            order = restart_order(sids, monitor.before)
             batches = [[str(sid)] for sid in order]
         for args in batches:
             if rolling:
@@ -154,7 +153,7 @@ def stop_for_restart(lab: OpenLab, monitor: EventMonitor, sids: Sequence[int]) -
     try:
         settle(lab, monitor)
     except LabError as error:
-        if error.code != TIMED_OUT or not Departure.RESTARTS_UNSETTLED.applies():
+        if error.code != TIMED_OUT:
             raise
         lab.console.print(Text("restart.unsettled", {"nodes": tuple(sids)}))
 
@@ -257,7 +256,7 @@ def _settle_and_report(
     lab.unlock()
     if skips_settling(lab, monitor):
         return
-    settle(lab, monitor, Goal(stable_s=stable_s, fault=pause.id if pause else ""))
+    settle(lab, monitor, Goal(stable_s=stable_s))
     print_detections(lab, monitor)
     if remark:
         lab.console.print(remark)

@@ -153,7 +153,7 @@ def _reconfigure(lab: OpenLab, monitor: EventMonitor, target: Topology) -> None:
         reconfig.LIMIT_S,
         what=Text("long-wait.config"),
     )
-    settle(lab, monitor, Goal(stable_s=0.3, once_ignored_cuts=True))
+    settle(lab, monitor, Goal(stable_s=0.3))
     print_outcome(lab, monitor)
 
 

@@ -13,7 +13,6 @@ from labctl.operations.progress import waiting_for_engine
 from labctl.runtimes.base import DOWN, wait_until
 from labctl.system.home import home
 from labctl.system.ownership import has_server_data, remove_files
-from labctl.system.revision import Departure
 
 _KILL_TIMEOUT_S = 30  # how long a killed process may take to disappear
 
@@ -33,11 +32,7 @@ def rolled_back_on_failure(
         yield
     except BaseException as error:
         is_outcome = isinstance(error, NotSettled | StartFailed)
-        if (
-            is_outcome
-            and (lab.topology.code_paths or not fresh)
-            and Departure.KEEPS_FAILED_UP.applies()
-        ):
+        if is_outcome and (lab.topology.code_paths or not fresh):
             raise
         with _ignoring_ctrl_c():
             _roll_back(lab, sids, fresh=is_new)

@@ -5,7 +5,6 @@ from collections.abc import Sequence
 from labctl.errors import CONFLICT, LabError
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.status import NodeView, verdict
-from labctl.system.revision import Departure
 
 
 def restart_order(sids: Sequence[int], views: Sequence[NodeView]) -> list[int]:
@@ -20,31 +19,16 @@ def restart_order(sids: Sequence[int], views: Sequence[NodeView]) -> list[int]:
     return sorted(sids, key=lambda sid: (sid == status.leader, sid not in absent))
 
 
-def replayable_order(sids: Sequence[int], views: Sequence[NodeView]) -> list[int]:
-    """Return `restart_order`, or the order of a stored command that predates it."""
-    order = restart_order(sids, views)
-    leader = verdict(views).leader
-    by_id = sorted(sids, key=lambda sid: sid == leader)
-    if order == by_id or Departure.RESTARTS_ABSENT_FIRST.applies():
-        return order
-    return by_id
-
-
 def require_spare(lab: OpenLab, sid: int) -> None:
     """Raise LabError if the quorum needs this server only because others are absent."""
     views = lab.look()
     status = verdict(views)
     quorum = status.by
     ids = {view.node.sid: view.server_id for view in views}
-    if (
-        any(node != ids[node] for node in ids)
-        and not Departure.TRANSLATES_IDS.applies()
-    ):
-        ids = {node: node for node in ids}
     if not status.can_commit or not quorum.agree({*status.voters} - {ids[sid]}):
         return  # there is nothing to lose, or no way to keep it
     is_essential = not quorum.agree(ids[s] for s in status.in_contact if s != sid)
-    if is_essential and Departure.KEEPS_QUORUM_IN_RESTART.applies():
+    if is_essential:
         nodes = {server_id: node for node, server_id in ids.items()}
         voters = (nodes.get(server_id, server_id) for server_id in status.voters)
         absent = tuple(node for node in voters if node not in status.in_contact)

@@ -32,7 +32,6 @@ from labctl.operations.progress import waiting_for_engine
 from labctl.runtimes.exits import exit_cause
 from labctl.runtimes.together import for_each_node
 from labctl.system import clock
-from labctl.system.revision import Departure
 
 
 def start_nodes(
@@ -74,8 +73,6 @@ def start_nodes(
         exits += [_exit_error(lab, sid) for sid in batch if sid not in monitor.expected]
         error = timeout or next(iter(exits), None)
         if error and (is_last or fails_fast):
-            raise error
-        if error and not Departure.STARTS_REMAINING_NODES.applies():
             raise error
     if ending is Ending.AWAITS_EDIT:
         _require_joined(lab, monitor.cluster, order)

@@ -23,7 +23,6 @@ from labctl.operations.start import start_nodes
 from labctl.runtimes.base import DOWN, UP
 from labctl.system.home import lab_folder
 from labctl.system.lock import locked
-from labctl.system.revision import Departure
 
 
 def up(
@@ -108,7 +107,7 @@ def start_servers(
     with lab.monitor() as monitor:
         start_nodes(lab, monitor, sids, together=together, fails_fast=is_undone)
         # In step mode, no election ends by itself.
-        if is_step_mode(lab) and Departure.UP_RETURNS_IN_STEP_MODE.applies():
+        if is_step_mode(lab):
             lab.console.print(Text("step.stands", {"lab": lab.suffix}))
             return lab.look()
     views = lab.look()

@@ -3,6 +3,7 @@
 labs/NAME/sim/script.json   seed, planted bug and commands: all else follows from these
 labs/NAME/sim/still.json    the servers' cached status, for read-only commands
 labs/NAME/sim/N.snapshot    the checkpoint after N commands
+labs/NAME/sim/N.zip         the files after N commands that no longer replay
 """
 
 import json
@@ -15,24 +16,17 @@ from typing import Any, NamedTuple
 
 from labctl.errors import ENVIRONMENT, LabError, newer_format_error
 from labctl.shipped import SHIPPED
-from labctl.system import revision
 from labctl.system.atomic import write_atomically
 from labctl.system.clock import Clock
-from node.usercode.parts import ELECTION, PARTS, REPLICATION
+from node import VERSION
+from node.usercode.parts import PARTS
 
 SCRIPT_FILE = "sim/script.json"
 CACHED_STATUS_FILE = "sim/still.json"
 BUSY_MARKER = "sim/busy"  # the folder is ahead of the script
-# In the input of a command that fails if its session has expired.
-EXPIRY_MARKER = "# fails on expiry"
-# The format that each marker needs.
-_MARKER_VERSIONS = {
-    EXPIRY_MARKER: 2,
-    **{marker: number + 1 for number, marker in revision.MARKERS.items()},
-}
-_CODE_VERSIONS = {ELECTION: 4, REPLICATION: 5}
-_OMITTED_SETTINGS_VERSION = 4
-FORMAT_VERSION = max(_MARKER_VERSIONS.values())
+FORMAT_VERSION = 6
+# The first argument of the entry that restarts the servers; no command has this name.
+UPGRADE = "(upgrade)"
 _RELEASES_WITHOUT_SETTINGS = ("0.1.", "0.2.", "0.3.", "0.4.")
 _EVENTS_SETTING = re.compile(
     r"^quorumlab\.events=(.+)[/\\]n\d+[/\\]events\.jsonl", re.MULTILINE
@@ -48,6 +42,15 @@ class ScriptEntry(NamedTuple):
     digest: str = ""  # of the events that it led to
     at_ms: float = 0.0  # when it was over
 
+    @property
+    def is_upgrade(self) -> bool:
+        """Whether this is no command, but the servers' restart after an upgrade."""
+        return self.args[:1] == (UPGRADE,)
+
+    def ran_like(self, other: "ScriptEntry") -> bool:
+        """Return whether two runs of a command had the same events and end time."""
+        return (self.digest, self.at_ms) == (other.digest, other.at_ms)
+
 
 class Script(NamedTuple):
     """Everything needed to reproduce a simulated lab."""
@@ -61,6 +64,17 @@ class Script(NamedTuple):
     # Its first run recorded no `LabOpened.custom_settings`. A replay must not add them,
     # or an exercise would reject the lab that it had accepted.
     omits_settings: bool = False
+
+    @property
+    def base(self) -> int:
+        """The number of commands before the last restart; they are never replayed."""
+        restarts = (n for n, entry in enumerate(self.commands) if entry.is_upgrade)
+        return max(restarts, default=0)
+
+    @property
+    def awaits_restart(self) -> bool:
+        """Whether an upgrade has stored the files, and has yet to start the servers."""
+        return bool(self.base) and not self.commands[self.base].digest
 
     @property
     def my_ids(self) -> dict[str, str]:
@@ -129,25 +143,21 @@ def read_script(folder: Path) -> Script:
         ) from error
 
 
+def needs_upgrade(folder: Path) -> bool:
+    """Return whether this is a simulated lab that another release has left."""
+    try:
+        script = read_script(folder)
+    except LabError:  # a command that needs the script reports that
+        return False
+    return script.version != VERSION or script.awaits_restart
+
+
 def write_script(folder: Path, script: Script) -> None:
     """Write the lab's script."""
-    versions = [
-        version
-        for marker, version in _MARKER_VERSIONS.items()
-        if any(marker in entry.stdin for entry in script.commands)
-    ]
-    for part, version in _CODE_VERSIONS.items():
-        if script.code_references([part]):
-            versions.append(version)
-    if script.omits_settings:
-        versions.append(_OMITTED_SETTINGS_VERSION)
-    document: dict[str, Any] = {"v": max(versions, default=1), **script._asdict()}
+    document: dict[str, Any] = {"v": FORMAT_VERSION, **script._asdict()}
     document["verbs"] = [entry._asdict() for entry in document.pop("commands")]
     for entry in document["verbs"]:
         entry["words"] = entry.pop("args")
-    for field in ("rules", "omits_settings"):
-        if not document[field]:
-            del document[field]  # earlier releases can then read the script
     write_atomically(folder / SCRIPT_FILE, json.dumps(document).encode())
 
 

@@ -25,6 +25,7 @@ from simulator.lab.machine import Events, VirtualMachine
 
 DISK_CHECKPOINTS_MAX = 4  # the newest ones, so that `undo` is quick too
 MEMORY_CHECKPOINTS_MAX = 12  # the same in memory, where they cost less
+BACKUP_FOLDER = "sim/backup"  # has the lab's files during a replay
 Files = dict[str, bytes]  # by their paths in the lab
 # What commands and servers write into a lab's folder.
 _STATE_PATTERN = re.compile(
@@ -171,7 +172,7 @@ def keeping_files(folder: Path) -> Iterator[None]:
     moving them back needs no space.
     """
     was_busy = (folder / BUSY_MARKER).exists()
-    backup = folder / "sim/backup"
+    backup = folder / BACKUP_FOLDER
     files = read_files(folder)
     copies = {name: backup / str(number) for number, name in enumerate(files)}
     try:
@@ -191,7 +192,7 @@ def keeping_files(folder: Path) -> Iterator[None]:
                 (folder / BUSY_MARKER).unlink(missing_ok=True)
             raise
     finally:
-        remove_files(folder, only="sim/backup")
+        remove_files(folder, only=BACKUP_FOLDER)
 
 
 def restore_files(folder: Path, files: Files) -> None:

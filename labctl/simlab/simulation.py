@@ -15,6 +15,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import (
     AbstractContextManager,
     ExitStack,
+    closing,
     contextmanager,
     nullcontext,
     suppress,
@@ -54,15 +55,13 @@ from labctl.runtimes.sim_script import (
     relocated,
     write_script,
 )
-from labctl.simlab import checkpoint
+from labctl.simlab import base_files, checkpoint
 from labctl.simlab.digest import digest_of
-from labctl.simlab.server_departures import server_departures
 from labctl.simlab.student_code import STORED_LOADERS
-from labctl.system import clock, revision
+from labctl.system import clock
 from labctl.system.atomic import replacing_file, write_atomically
 from labctl.system.lock import locked
 from labctl.system.ownership import remove_files, remove_if_empty
-from labctl.system.revision import Departure
 from labctl.system.server_source import SourceError, source_error
 from labctl.system.small_files import node_files, read_file
 from labctl.usercode.rules import StudentRules
@@ -227,6 +226,18 @@ class Simulation:
             self._restore(script, console)
             self._save(self.script)
 
+    def reproduces(self, script: Script) -> bool:
+        """Replay a script in this spare folder; return whether it runs as it did."""
+        with self._patched_servers(script), closing(self):
+            start = self._beginning(script)
+            self.machine, self.script = start.machine, script
+            checkpoint.restore_files(self.folder, start.files)
+            entries = script.commands[start.commands :]
+            try:
+                return all(self._replay(entry).ran_like(entry) for entry in entries)
+            except (SourceError, CodeError):
+                return False
+
     def cache_checkpoint(self) -> bool:
         """Cache a checkpoint in memory; False if that fails, or files were edited."""
         if self.machine is None or not self.script.commands:
@@ -249,17 +260,16 @@ class Simulation:
     @contextmanager
     def _patched_servers(self, script: Script) -> Iterator[None]:
         """Patch the servers with the script's planted bug, or a student's rules."""
-        departures = server_departures(has_student_rules=bool(script.rules))
         if not script.rules:
-            with departures, with_planted_bug(script.bug or None):
+            with with_planted_bug(script.bug or None):
                 yield
         elif self.rules_override is not None:  # its owner handles a CodeError
-            with departures, self.rules_override.installed():
+            with self.rules_override.installed():
                 yield
         else:
             source = stored_source(script.rules)
             try:
-                with departures, StudentRules.load(source).installed():
+                with StudentRules.load(source).installed():
                     yield
             except CodeError as error:
                 raise error.as_lab_error(source.filename) from None
@@ -322,8 +332,6 @@ class Simulation:
         machine.deadline_s = began_s + self.limit_s
         virtual_clock = clock.VirtualClock(machine, is_replay=is_replay)
         virtual_clock.omits_settings = self.script.omits_settings
-        has_tape = self.code_loaders != STORED_LOADERS
-        virtual_clock.checks_code = has_tape or self.rules_override is not None
         outcome: int | LabError
         with clock.use_clock(virtual_clock):
             try:
@@ -358,7 +366,7 @@ class Simulation:
             start = self.cache.load(script)
         else:
             start = checkpoint.load(self.folder, script)
-        start = start or checkpoint.Checkpoint(0, self._new_machine(script), {})
+        start = start or self._beginning(script)
         self.machine = start.machine
         self.script = script._replace(version=VERSION)
         if not script.commands:
@@ -377,16 +385,22 @@ class Simulation:
                 self.close()  # it is half replayed, and closing may write
                 raise
         self.script = self.script._replace(commands=commands)
-        if self.script.commands != script.commands:
+        if not script.awaits_restart:
             self._report_difference(script, recorded, console)
         if start.commands < len(commands):
             self._save(self.script)
         self._mark_saved()
 
+    def _beginning(self, script: Script) -> checkpoint.Checkpoint:
+        """Return the state in which a replay begins, with no server running."""
+        files = base_files.load(self.folder, script.base) if script.base else {}
+        return checkpoint.Checkpoint(script.base, self._new_machine(script), files)
+
     def _new_machine(self, script: Script) -> VirtualMachine:
         machine = VirtualMachine(script.seed, script.origin_ms)
+        if script.base:
+            machine.skip_to(script.commands[script.base - 1].at_ms)
         machine.writes_logs = not self.is_trial
-        machine.may_hasten_syncs = Departure.HEALS_RUNNING_SYNCS.applies
         machine.code_loaders = dict(self.code_loaders)
         if script.bug or script.rules:
             machine.start_monitor(strict=bool(script.rules))
@@ -409,7 +423,6 @@ class Simulation:
         is_limited = self._checks_source and self.machine.now_s == 0
         with (
             redirected(entry.stdin, io.StringIO(), io.StringIO()),
-            revision.running(entry.stdin, _record_input),
             self._on_source_error(errors.append),
             self._work_budget() if is_limited else nullcontext(),
         ):
@@ -417,26 +430,26 @@ class Simulation:
                 finished_entry, outcome = self._run(entry, action, is_replay=True)
             except WorkLimitExceeded:
                 _abort(LabError.of("source.endless", TIMED_OUT))
-        if errors and finished_entry != entry:  # else the recorded run had them too
+        replayed = finished_entry or entry._replace(digest="")
+        if errors and not replayed.ran_like(entry):  # else the stored run had them too
             _abort(errors[0])
         if is_limited and outcome == TIMED_OUT:
             _abort(LabError.of("source.endless", TIMED_OUT))
-        return finished_entry or entry._replace(digest="")
+        return replayed
 
     def _report_difference(
         self, script: Script, recorded: bytes, console: Console
     ) -> None:
-        """Report where the replay diverged, and save the old run as a recording."""
+        """If edited source has changed the run, say where, and save the old run."""
         pairs = zip(script.commands, self.script.commands, strict=True)
-        index = next(n for n, (old, new) in enumerate(pairs) if old != new)
+        differing = [n for n, (old, new) in enumerate(pairs) if not new.ran_like(old)]
+        if not differing:
+            return
+        index = differing[0]
         lines = recorded.decode("utf-8", "replace").splitlines()
-        why = Text("sim.differs.code")
-        if script.version != VERSION:
-            why = Text("sim.differs.version", {"old": script.version, "new": VERSION})
         params = {
             "number": index + 1,
             "verb": shlex.join(script.commands[index].args),
-            "why": why,
             "id": runs.run_id(runs.archive(parse(self.folder.name, lines))),
         }
         console.remark(Text("sim.differs", params))
@@ -487,10 +500,6 @@ class Simulation:
         for name in filter(_CONFIG_FILE_PATTERN.fullmatch, files):
             (self.folder / name).parent.mkdir(parents=True, exist_ok=True)
             write_atomically(self.folder / name, files[name].encode())
-
-
-def _record_input(line: str) -> None:
-    clock.current().record_input(line)
 
 
 def _abort(error: LabError) -> NoReturn:

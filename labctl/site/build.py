@@ -21,7 +21,6 @@ from labctl.classroom.exercises.exercise import Exercise
 from labctl.classroom.exercises.folders import is_bundled
 from labctl.console.console import Console
 from labctl.errors import CONFLICT, NO_MATCH, USAGE, LabError
-from labctl.execution.sandbox import environment
 from labctl.glossary import answers
 from labctl.i18n.text import ENGLISH, LANGUAGES, Text, text
 from labctl.pictures.page import FRONTEND_DIR, page, read
@@ -35,6 +34,7 @@ from labctl.site.levels import level_map
 from labctl.site.recorder import Recorder
 from labctl.site.tour import STORIES, preview_scenes, recorded
 from labctl.system.atomic import write_output
+from labctl.system.home import environment
 from labctl.system.yaml_lines import YamlError, check_without_libyaml
 
 _LIBRARIES = {  # module: distribution

@@ -6,10 +6,11 @@ from typing import Self
 from labctl.console.spans import Span, SpanStream
 from labctl.events.cluster_state import initial_state
 from labctl.events.lab_events import LabOpened
-from labctl.execution.sandbox import Sandbox, environment
+from labctl.execution.sandbox import Sandbox
 from labctl.i18n.text import ENGLISH
 from labctl.pictures.entries import Entries, Entry
 from labctl.site import terminal
+from labctl.system.home import environment
 
 _COLUMNS = 62  # of a step's output beside the picture, on a small laptop
 _TAB_HOME = "/lab/home"

@@ -22,7 +22,7 @@ from labctl.errors import DONE, NO_MATCH, USAGE, LabError
 from labctl.events.recording import parse
 from labctl.events.signatures import signed_lines
 from labctl.execution import parser
-from labctl.execution.sandbox import Sandbox, environment
+from labctl.execution.sandbox import Sandbox
 from labctl.faults import stepping
 from labctl.i18n.quoting import join_command
 from labctl.i18n.text import ENGLISH, Text, text
@@ -33,6 +33,7 @@ from labctl.live.guard import split_target
 from labctl.live.refusals import refusal_receipt
 from labctl.runtimes.sim_script import (
     Script,
+    needs_upgrade,
     read_cached_status,
     read_script,
     simulated,
@@ -43,6 +44,7 @@ from labctl.site import link, terminal
 from labctl.site.link import Command, Link
 from labctl.site.terminal import Keyboard
 from labctl.system.atomic import write_output
+from labctl.system.home import environment
 
 if TYPE_CHECKING:
     from labctl.site.levels import Game
@@ -151,13 +153,11 @@ class Tab:
         mtimes = self._file_mtimes()
         display = SpanStream()
         keyboard = Keyboard(lines, display)
-        previous_script = self._stored_script()
         self.box.hidden_keys = terminal.hidden_keys(on_card=request.get("forCard"))
         result = self.box.run(args, stdin=keyboard, out=display)
         code = result.code
         written_paths = sorted(path for path, _ in self._file_mtimes() - mtimes)
         return _output_response(display, code, keyboard.prompt_offset) | {
-            "differs": _replays_differently(previous_script, self._stored_script()),
             "refusal": refusal_receipt(args, code),
             "error": text(result.error.message, self.lang) if result.error else "",
             "narration": is_narration(args),
@@ -263,11 +263,16 @@ class Tab:
 
     def _current_link(self) -> Link:
         script = self.script
-        commands = (Command(command.args, command.stdin) for command in script.commands)
-        return Link(script.seed, tuple(commands), script.origin_ms)
+        typed = (entry for entry in script.commands if not entry.is_upgrade)
+        commands = tuple(Command(entry.args, entry.stdin) for entry in typed)
+        # Whoever copies the address of a restarted lab is told that the run differs.
+        digest = self._events_digest() if script.base else ""
+        return Link(script.seed, commands, script.origin_ms, digest)
 
     def _shareable_link(self, _request: Json) -> Json:
         """Return a link to this run; LabError if a link cannot reproduce it."""
+        if self._stored_script().base:
+            raise LabError.of("site.link.upgraded", USAGE)
         shared_link = self._current_link()._replace(events_digest=self._events_digest())
         fragment = str(link.parse(str(shared_link)))
         if self._needs_own_files():
@@ -290,10 +295,7 @@ class Tab:
         return False
 
     def _open_link(self, request: Json) -> Json:
-        """Open a shared link: run its commands in a new lab.
-
-        They behave as in the release that made it, or with `asTyped` as they do today.
-        """
+        """Run a shared link's commands in a new lab, and say if the run differs."""
         from labctl.clients.stored_input import without_refused_lines
 
         self._reset(link.SEED, {})
@@ -305,7 +307,7 @@ class Tab:
             # A few commands replay quickly.
             if index >= max(DISK_CHECKPOINTS_MAX, len(commands) - DISK_CHECKPOINTS_MAX):
                 self.box.checkpoint(self.box.folder)
-            stored = None if request.get("asTyped") else without_refused_lines(stdin)
+            stored = without_refused_lines(stdin)
             result = self.box.run(args, mute=True, stored_input=stored)
             lines.append(f"$ labctl {join_command(args)}\n{result.err}")
         events_differ = events_digest not in ("", self._events_digest())
@@ -324,7 +326,9 @@ class Tab:
         stored = request["files"].items()
         files = {name: zlib.decompress(base64.b64decode(data)) for name, data in stored}
         self._reset(int(request["seed"]), files)
-        return _text_response("")
+        # Now, so that the picture shows the lab on which the next command will act.
+        notice = self.box.run("status").err if needs_upgrade(self.box.folder) else ""
+        return _text_response(notice) | {"notice": " ".join(notice.split())}
 
     def _reset(self, seed: int, files: Files) -> None:
         """Replace all files; the next command rebuilds the lab from them."""
@@ -403,18 +407,6 @@ def _warm_up_steps() -> Iterator[str]:
 
     for name in folders.ids():
         yield library.find(name).id
-
-
-def _replays_differently(old: Script, new: Script) -> bool:
-    """Return whether replaying the same commands produced different events."""
-    if (old.seed, old.origin_ms, old.rules) != (new.seed, new.origin_ms, new.rules):
-        return False
-    for before, after in zip(old.commands, new.commands, strict=False):
-        if before.args != after.args:
-            return False
-        if before.digest != after.digest:
-            return True
-    return False
 
 
 def _read_files(root: Path) -> Files:

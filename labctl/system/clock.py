@@ -82,7 +82,6 @@ class VirtualClock(Clock):
         self.machine = machine
         self.is_replay = is_replay
         self.omits_settings = False  # see `Script.omits_settings`
-        self.checks_code = False  # the command belongs to a run of `code check`
         self.input_lines: list[str] = []
         self.files: dict[str, str] = {}
 

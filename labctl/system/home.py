@@ -23,6 +23,8 @@ The user's own files may be anywhere among these; `ownership.py` tells them apar
 import os
 import re
 import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 
 from labctl.errors import USAGE, LabError
@@ -71,3 +73,16 @@ def lab_names() -> list[str]:
     """Return the names of the labs that exist in the state folder."""
     names = (path.parent.name for path in home().glob("labs/*/lab.json"))
     return sorted(filter(_LAB_NAME_PATTERN.fullmatch, names))
+
+
+@contextmanager
+def environment(**values: str) -> Iterator[None]:
+    """Set environment variables temporarily."""
+    before = {name: os.environ[name] for name in values if name in os.environ}
+    os.environ.update(values)
+    try:
+        yield
+    finally:
+        for name in values:
+            os.environ.pop(name, None)
+        os.environ.update(before)

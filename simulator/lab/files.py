@@ -4,7 +4,7 @@ Only a sync is simulated.  It takes virtual time, and no file stays open.
 """
 
 import errno
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 from random import Random
@@ -95,7 +95,8 @@ class SimFolder(RealFiles):
 
     def rename(self, old: str, new: str) -> None:
         """Rename a file."""
-        (self.directory / old).replace(self.directory / new)
+        with self._noting_failure():
+            (self.directory / old).replace(self.directory / new)
 
     def truncate(self, name: str, size: int) -> None:
         """Truncate a file."""
@@ -133,17 +134,13 @@ class _Timing(NamedTuple):
 class Worker:
     """A simulated I/O thread: a job writes at once, and its syncs take virtual time."""
 
-    def __init__(
-        self, loop: Loop, disk: Disk, rng: Random, may_hasten: Callable[[], bool]
-    ) -> None:
-        """`may_hasten` says whether a repair shortens a sync that has begun."""
+    def __init__(self, loop: Loop, disk: Disk, rng: Random) -> None:
         self.loop = loop
         self.disk = disk
         self.rng = rng
         self.job_number = 0  # only the current job may call `done`
         self.unsynced_names: list[str] = []
         self.error: OSError | None = None
-        self.may_hasten = may_hasten
         self.timing: _Timing | None = None  # of the current job
         disk.faults.on_change.append(self._hasten)
 
@@ -171,7 +168,7 @@ class Worker:
         delay_ms = self.disk.faults.fsync_delay_ms
         if not (self.timing and self.unsynced_names):
             return
-        if delay_ms < self.timing.delay_ms and self.may_hasten():
+        if delay_ms < self.timing.delay_ms:
             self._schedule(self.timing._replace(delay_ms=delay_ms))
 
     def enqueue(self, job: Job, done: DoneCallback) -> None:

@@ -57,8 +57,6 @@ class VirtualMachine:
         self.lab_checker: LabChecker | None = None
         self.monitor: Monitor | None = None
         self.code_loaders: Mapping[str, CodeLoader] = {}  # by part
-        # Whether a repair shortens a sync in progress; a stored run may predate that.
-        self.may_hasten_syncs: Callable[[], bool] = lambda: True
 
     @property
     def now_s(self) -> float:
@@ -69,6 +67,11 @@ class VirtualMachine:
     def now_ms(self) -> float:
         """The current time in ms since 1970, as events record it."""
         return self.origin_ms + self.scheduler.now_us / 1000
+
+    def skip_to(self, at_ms: float) -> None:
+        """Set the clock of a new machine that continues another machine's run."""
+        self.scheduler.now_us = round((at_ms - self.origin_ms) * 1000)
+        self.network.connections = int(at_ms - EPOCH_MS) // 10
 
     def stamp_s(self) -> float:
         """Return the timestamp for a new event, in seconds."""
@@ -96,7 +99,6 @@ class VirtualMachine:
         variables = {**variables, "QUORUMLAB_BOOT": self.token(4)}
         output = ServerOutput(folder, self.events[sid], writes_logs=self.writes_logs)
         self.servers[sid] = self.process(self.network, output, variables, self.stamp_s)
-        self.servers[sid].may_hasten_syncs = self.may_hasten_syncs
         self.servers[sid].code_loaders = self.code_loaders
         if self.monitor is not None:
             self.servers[sid].on_node = self.monitor.attach

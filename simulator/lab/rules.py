@@ -5,7 +5,6 @@ from contextlib import AbstractContextManager
 from typing import Any
 
 from node import rules
-from node.election.machine import Election
 from node.shell.server import Node
 from simulator.bugs.bug import Patch, patched
 
@@ -17,8 +16,6 @@ def replaced_rules(
 ) -> AbstractContextManager[None]:
     """Replace these functions of `node.rules` temporarily."""
     patches: list[Patch] = [(rules, name, rule) for name, rule in functions.items()]
-    # Submissions of earlier releases lack the answers that this count would need.
-    patches.append((Election, "has_new_quorum", lambda _election: False))
     if "newleader_steps" in functions:
         patches.append((Node, "send", _send_at_once))
     return patched(patches)

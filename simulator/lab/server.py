@@ -64,7 +64,6 @@ class ServerProcess(Process, SystemServices):
         self.node: Node | None = None
         self.start_error: Exception | None = None  # until `perform` reports it
         self.on_node: Callable[[Node], None] | None = None  # before the node starts
-        self.may_hasten_syncs: Callable[[], bool] = lambda: True
         self.code_loaders: Mapping[str, CodeLoader] = {}  # by part
         self.call_later(self.rng.randint(*self.start_us) / US_PER_S, self._begin)
 
@@ -199,8 +198,8 @@ class ServerProcess(Process, SystemServices):
         environment = StoreEnvironment(
             snap_disk=snapshots,
             log_disk=log,
-            sync_worker=Worker(self, log, self.rng, self.may_hasten_syncs),
-            snapshot_worker=Worker(self, snapshots, self.rng, self.may_hasten_syncs),
+            sync_worker=Worker(self, log, self.rng),
+            snapshot_worker=Worker(self, snapshots, self.rng),
             publish=owner.publish,
             fail=owner.disk_failed,
             logged=owner.logged,

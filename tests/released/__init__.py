@@ -18,6 +18,10 @@ COMMIT/classwork.tar.gz   a LABCTL_HOME with attempts and submissions: an exerci
 COMMIT/grades.json        the marks that the release gave those submissions
 COMMIT/storage.json.gz    Chromium's IndexedDB and localStorage after using the site
 
+For the commits in `old_labs.DIFFERING` also:
+
+COMMIT/differing.tar.gz   a LABCTL_HOME for each simulated lab that no longer replays
+
 These files are written by that commit's own code: `python -m tests.released COMMIT`.
 Before changing a format, generate them for the last commit with the old format, and add
 that commit to `RELEASED`.

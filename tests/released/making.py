@@ -5,11 +5,13 @@ import shutil
 import subprocess
 import sys
 from pathlib import Path
+from tempfile import TemporaryDirectory
 
 from tests.released import znodes
 from tests.released.classwork import record_classwork
 from tests.released.documents import COMMANDS_AFTER_DOWN, LIVE_COMMANDS, fields
 from tests.released.json_types import record_types
+from tests.released.old_labs import DIFFERING, make_lab
 from tests.released.trees import OldCli
 from tools.harness.kazoos import connected
 
@@ -52,6 +54,8 @@ def make_entry(commit: str) -> Path:
             _run_python(cli, "-c", code, str(home / "submissions"))
         if _find_module(cli, _LINK_FILE):
             _record_simulation(cli, entry)
+        if commit in DIFFERING:
+            record_differing_labs(commit)
         if (cli.tree / "conf/exercises/code").exists():
             _record_classwork(cli, entry)
             script = HERE / "browser_storage.py"
@@ -122,6 +126,16 @@ def _record_simulation(cli: OldCli, entry: Path) -> None:
         *SIMULATED_COMMANDS,
     )
     (entry / "link.txt").write_text(link, encoding="utf-8")
+
+
+def record_differing_labs(commit: str) -> None:
+    """Leave each lab that no longer replays in a home of its own."""
+    with TemporaryDirectory(prefix="quorumlab-") as folder:
+        for name, steps in DIFFERING[commit].items():
+            make_lab(commit, Path(folder, name), steps)
+        for checkpoint in Path(folder).rglob("*.snapshot"):  # large, and only a cache
+            checkpoint.unlink()
+        _pack(Path(folder), HERE / commit / "differing.tar.gz")
 
 
 def _record_classwork(cli: OldCli, entry: Path) -> None:

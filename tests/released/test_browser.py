@@ -12,11 +12,11 @@ from operator import itemgetter
 
 import pytest
 
-from labctl.runtimes.sim_script import read_script, write_script
 from labctl.site.tab import Tab
 from node.events import LeaderEstablished
 from tests.browser.storage import restore
 from tests.released.entries import HERE, entries_with
+from tests.support.next_release import NOTICE, next_release
 
 STORED_RECORD_JSON = gzip.decompress(
     (HERE / "7d925a5f/browser.json.gz").read_bytes()
@@ -90,44 +90,16 @@ def test_saved_code_exercise_keeps_its_score(tab, entry):
 
 
 @pytest.mark.system(in_quick=["b47ec624"])
-@pytest.mark.parametrize("lab", SAVED_LABS.values(), ids=SAVED_LABS)
-def test_link_reproduces_the_events_the_release_recorded(tab, lab):
-    restore(tab, lab["state"])
-    digests = [command.digest for command in tab.box.commands]
-    ask(tab, "follow", link=lab["link"])
-    assert [command.digest for command in tab.box.commands] == digests
-
-
-@pytest.mark.parametrize("changed", [False, True])
-def test_browser_lab_reports_whether_a_saved_lab_replays_differently(tab, changed):
-    restore(tab, json.loads(STORED_RECORD_JSON)["state"])
-    if changed:
-        script = read_script(tab.box.folder)
-        commands = (script.commands[0]._replace(digest="0" * 16), *script.commands[1:])
-        write_script(tab.box.folder, script._replace(commands=commands))
-    assert ask(tab, "do", line="kill 1")["differs"] is changed
-
-
-# The earliest links have no digest of their events, so the page cannot notice a change.
-# These are the digests that the release computed, command by command.
-RELEASED_DIGESTS = {
-    "up": "bdbdce12a9f3f503",
-    'do "create /a 1"': "a2e8399454cec70b",
-    "kill leader": "f179679c7c897126",
-    'do "set /a 2"': "d5f9e71e49a965cd",
-    "start down": "40d7adddb993bcf4",
-    "pause leader": "11f578e68ef13c20",
-    "resume all": "ba1cb62d9d632bfd",
-    "cut 1-2": "ba82ec85f2f7626a",
-    "heal --all": "17890aa53fdf5c86",
-    "kill all": "9186d94d935f2cff",
-    "wipe 1": "938160864f76289c",
-    "start all": "997453dea27185c2",
-}
-
-
-@pytest.mark.system
-def test_shared_link_gives_the_same_events_as_in_the_last_release(tab):
-    ask(tab, "follow", link="&".join(f"do={line}" for line in RELEASED_DIGESTS))
-    digests = [command.digest for command in tab.box.commands]
-    assert digests == list(RELEASED_DIGESTS.values())
+@pytest.mark.parametrize("entry", STORAGE)
+def test_saved_lab_that_runs_differently_is_restarted_and_gives_no_link(tab, entry):
+    lab = SAVED_LABS[entry]
+    with next_release():
+        assert NOTICE in ask(tab, "restore", **lab["state"])["notice"]
+        card = ask(tab, "exercise")
+        assert card["score"] == card["most"] / 2
+        assert ask(tab, "restore", **ask(tab, "save"))["notice"] == ""
+        assert "fig = 1" in tab.box.run("tree").out
+        assert "Export" in ask(tab, "link")["error"]
+        address = ask(tab, "events")["link"]
+        assert address.startswith(lab["link"])
+        assert "the events differ" in ask(tab, "follow", link=address)["notice"]

@@ -1,4 +1,4 @@
-"""A release sent a write in a new session after an expiry; its stored runs still do."""
+"""A release sent a write in a new session after an expiry; today that write fails."""
 
 import json
 import shutil
@@ -12,6 +12,7 @@ from labctl.site.link import Command, Link
 from labctl.site.tab import Tab
 from tests.labctl.site.test_tab import ask, run_command
 from tests.released.trees import OldCli
+from tests.support.next_release import NOTICE
 
 pytestmark = pytest.mark.slow
 
@@ -58,23 +59,23 @@ def released_home(tmp_path_factory):
 def test_lab_keeps_the_write_and_refuses_the_next_late_one(home):
     with Sandbox(home=home) as box:
         result = box.run('do "get /x"')
-        assert (result.err, result.out.split()[:3]) == ("", ["/x", "=", "late"])
+        assert NOTICE in result.err
+        assert result.out.split()[:3] == ["/x", "=", "late"]
         box.run("expire client:A")
         assert "SESSION_EXPIRED" in box.run('do --client A "set /x later"').out
 
 
-def test_link_keeps_the_write(home, tmp_path_factory):
+def test_link_runs_as_today(home, tmp_path_factory):
     script = read_script(home / "labs" / "default")
     commands = tuple(Command(entry.args, entry.stdin) for entry in script.commands)
     with closing(Tab(tmp_path_factory.mktemp("tab"))) as tab:
         ask(tab, "follow", link=str(Link(script.seed, commands)))
-        assert "/x = late" in run_command(tab, 'do "get /x"')
+        assert "/x = old" in run_command(tab, 'do "get /x"')
 
 
-def test_submission_keeps_its_score_when_it_is_run_again(home, monkeypatch):
+def test_submission_keeps_its_score(home, monkeypatch):
     monkeypatch.setenv("LABCTL_EXERCISES", str(home))
-    options = ["--rerun", "-f", "json"]
     with Sandbox() as box:
-        report = box.run(["grade", str(home / "work.sub.gz"), *options])
+        report = box.run(["grade", str(home / "work.sub.gz"), "--json"])
     (work,) = json.loads(report.out)["submissions"]
     assert work["score"] == work["max_score"] > 0

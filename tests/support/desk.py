@@ -8,7 +8,8 @@ from pathlib import Path
 from labctl.console.streams import redirected
 from labctl.execution.context import Caller
 from labctl.execution.execute import run_command_line
-from labctl.execution.sandbox import Captured, CaptureStream, environment
+from labctl.execution.sandbox import Captured, CaptureStream
+from labctl.system.home import environment
 
 
 class Desk:

@@ -20,6 +20,7 @@ from labctl.errors import LabError
 from labctl.i18n.text import LANGUAGES, Text, text
 from labctl.system import revision
 from labctl.usercode.source import CodeError, Source
+from node import VERSION
 
 
 def record_check(source: Source, report: Report) -> Attempt | None:
@@ -37,7 +38,13 @@ def record_check(source: Source, report: Report) -> Attempt | None:
         printed = _printed_report(report, Source(source.text, filename_of(track)))
         digest = store(active.folder, CheckedFile(source.text, answers, printed))
         event = CodeChecked(
-            track, report.status.value, report.stages, digest, "", revision.LATEST
+            track,
+            report.status.value,
+            report.stages,
+            digest,
+            "",
+            revision.LATEST,
+            VERSION,
         )
         attempt.note(active, event)
         return active

@@ -14,6 +14,7 @@ from labctl.events.lab_events import (
     LAB_EVENTS,
     ClientDid,
     LabOpened,
+    LabUpgraded,
     VerbGiven,
     is_outside,
     subject_of,
@@ -67,7 +68,7 @@ def commands_by_id(records: Sequence[Record]) -> dict[str, RecordedCommand]:
             if event.line:
                 last.lines.append(event.line)
             same_session = True
-        elif isinstance(event, AttemptPaused):
+        elif isinstance(event, AttemptPaused | LabUpgraded):
             last = None
         elif is_journal_record(record):
             same_session = False

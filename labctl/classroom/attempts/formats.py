@@ -9,14 +9,12 @@ nothing new keeps a low number, and an earlier release can grade it.
 """
 
 from collections.abc import Callable, Iterable, Iterator
-from functools import partial
 from pathlib import Path
 from typing import Any
 
 from labctl.classroom.exercises.origin import Origin
 from labctl.classroom.journal import KNOWN_EVENTS, CodeChecked, CommandGiven
 from labctl.events.lab_events import is_outside
-from labctl.runtimes.sim_script import EXPIRY_MARKER
 from labctl.system import revision
 from node.events import EVENTS, Record, SyncPlanned
 
@@ -31,29 +29,25 @@ _DRAWN_ONLY = {
 }
 
 
-def _has_input(line: str, event: object) -> bool:
-    return isinstance(event, CommandGiven) and event.line == line
+def _is_command(event: object) -> bool:
+    """Graders up to format 7 rerun a command with the first release's behaviour."""
+    return isinstance(event, CommandGiven)
 
 
 def _is_sync_for_promotion(event: object) -> bool:
     return isinstance(event, SyncPlanned) and event.because == "promoted"
 
 
-def _uses_revision(number: int, event: object) -> bool:
-    if isinstance(event, CodeChecked) and "revision" in _used_fields(event):
-        return event.revision == number
-    return _has_input(revision.MARKERS[number], event)
+def _is_latest_check(event: object) -> bool:
+    return isinstance(event, CodeChecked) and event.revision == revision.LATEST
 
 
 # New meanings of old fields, which no list of fields can notice.
 _MEANINGS: dict[str, Callable[[object], bool]] = {
     "OutsideAction": is_outside,
     "SyncForPromotion": _is_sync_for_promotion,
-    "ExpiryMarker": partial(_has_input, EXPIRY_MARKER),
-    **{
-        f"Revision{number}Marker": partial(_uses_revision, number)
-        for number in revision.MARKERS
-    },
+    "UnmarkedCommand": _is_command,
+    f"Revision{revision.LATEST}Marker": _is_latest_check,
 }
 
 

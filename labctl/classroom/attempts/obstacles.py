@@ -134,6 +134,8 @@ class _Diagnosis:
 
     def obstacle(self) -> Obstacle:
         """Return what only a retry mends, or else the way on."""
+        if self.scenario.was_upgraded:
+            return Obstacle(Text("blocked.upgraded"))
         if self.scenario.is_lab_foreign:
             return Obstacle(Text("blocked.foreign-lab"))
         effects = self.scenario.side_effects

@@ -133,7 +133,7 @@ class ScriptedLab(AbstractContextManager["ScriptedLab"]):
     def try_run(self, args: Sequence[str], stdin: str | None = None) -> Captured:
         """Run a command that may fail; LabError only if it is invalid.
 
-        Only a recorded command has `stdin`, and is repeated as it ran then.
+        Only a recorded command has `stdin`.
         """
         command = parse_untrusted(args).command
         if command and not command.unattended:

@@ -3,6 +3,9 @@
 By default no submitted code runs: each check is replayed from the code's recorded
 return values. That proves that those values pass, not that the source returns them.
 Either way, a file is judged by the revision of the check that the student ran.
+
+A fix of the server or of a command can change which values a run asks for. So if the
+values of another release's check do not replay, its stages count, but as unconfirmed.
 """
 
 import json
@@ -21,6 +24,7 @@ from labctl.errors import LabError
 from labctl.i18n.text import Text
 from labctl.system.revision import LATEST, limited_to
 from labctl.usercode.source import CodeError
+from node import VERSION
 from node.events import Record
 from node.usercode.runner import printable
 
@@ -31,7 +35,7 @@ class SubmittedFile(NamedTuple):
     """A student's source file, attached for the teacher to read."""
 
     track: str
-    stages: tuple[str, ...]  # those that were confirmed
+    stages: tuple[str, ...]  # those that count
     source: str
 
 
@@ -41,6 +45,7 @@ class VerifiedRecords(NamedTuple):
     records: list[Record]
     remarks: tuple[Text, ...]
     files: tuple[SubmittedFile, ...]
+    unconfirmed: tuple[str, ...]  # the stages that count only as they were recorded
 
 
 def verify_code_checks(
@@ -51,19 +56,32 @@ def verify_code_checks(
     checks_max = sum(len(TRACKS[track].stages) for track in exercise.tracks)
     files = []
     remarks = []
+    unconfirmed: list[str] = []
     for check in checks[:checks_max]:
         file, problem = _replay_check(check, records, run_code=run_code)
+        name = filename_of(check.track)
+        if problem and file.source and check.release != VERSION and not run_code:
+            recorded = tuple(s for s in TRACKS[check.track].stages if s in check.stages)
+            kept_stages = tuple(s for s in recorded if s not in file.stages)
+            unconfirmed += kept_stages
+            file = file._replace(stages=recorded)
+            remarks.append(
+                Text("grade.code.kept", {"file": name, "stages": kept_stages})
+            )
+        elif problem:
+            remarks.append(
+                Text("grade.code.unconfirmed", {"file": name, "why": problem})
+            )
         files.append(file)
-        if problem is not None:
-            params = {"file": filename_of(check.track), "why": problem}
-            remarks.append(Text("grade.code.unconfirmed", params))
     if any(check.revision < LATEST for check in checks):
         remarks.append(Text("grade.code.earlier"))
-    if files:
+    if files and not unconfirmed:
         remarks.append(Text("grade.code.ran" if run_code else "grade.code.replayed"))
     kept = [record for record in records if not isinstance(record.event, CodeAttached)]
     checked_records = [_keep_confirmed_stages(record, files) for record in kept]
-    return VerifiedRecords(checked_records, tuple(remarks), tuple(files))
+    return VerifiedRecords(
+        checked_records, tuple(remarks), tuple(files), tuple(unconfirmed)
+    )
 
 
 def _replay_check(

@@ -77,6 +77,7 @@ class Graded(NamedTuple):
     origin: Origin = Origin()
     code: tuple[SubmittedFile, ...] = ()
     code_remarks: tuple[Text, ...] = ()  # how the code was verified
+    unconfirmed_stages: tuple[str, ...] = ()  # of code; they count as recorded
     forked: bool = False  # two of the student's commands overlapped
     partners: tuple[str, ...] = ()
     scale_remark: Text | None = None  # a new attempt would be marked otherwise
@@ -223,7 +224,10 @@ def _grade_once(
             assert result.marks is not None
             reasons = code_reasons(result.marks, submission.records)
         return result._replace(
-            code=code.files, code_remarks=code.remarks, code_reasons=reasons
+            code=code.files,
+            code_remarks=code.remarks,
+            unconfirmed_stages=code.unconfirmed,
+            code_reasons=reasons,
         )
     except Declined as declined:
         reason, unknown_copy = declined.why, declined.copy

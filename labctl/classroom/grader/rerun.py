@@ -35,7 +35,6 @@ from labctl.execution.declaration import all_commands
 from labctl.execution.params import Param
 from labctl.execution.recorded import shell_invocation
 from labctl.i18n.text import Text
-from labctl.runtimes.sim_script import EXPIRY_MARKER
 from labctl.simlab.simulation import TYPING_S
 from labctl.system.durations import parse_duration_ms
 from node.events import NodeStarted, Record
@@ -179,9 +178,7 @@ def commands_in(records: Sequence[Record]) -> Iterator[ReplayEntry]:
             if isinstance(record.event, LabOpened):
                 yield empty_entry._replace(words=("down",))
             for args in decoder.decode(record, cluster):
-                has_expired = getattr(record.event, "result", "") == "SESSION_EXPIRED"
-                stdin = EXPIRY_MARKER if has_expired else None
-                yield empty_entry._replace(words=args, stdin=stdin)
+                yield empty_entry._replace(words=args)
 
 
 def _rebuild_event_ids(records: Sequence[Record]) -> set[str]:

@@ -58,7 +58,7 @@ def _lines(window: Window, records: Sequence[Record]) -> Iterator[Text]:
 def _line(command: RecordedCommand, *, was_serving: bool) -> Text:
     line = join_command(("labctl", *command.words))
     for typed in command.lines:
-        if not typed.startswith("#"):  # such as a revision's marker
+        if not typed.startswith("#"):  # a marker, which nobody typed
             line += f"\n> {typed}"
     errors = tuple(
         f"{reply.op} {reply.path}: {reply.result}"

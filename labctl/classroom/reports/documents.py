@@ -53,6 +53,7 @@ def _submission_entry(result: Graded, lang: str) -> dict[str, Any]:
         head["with_regrade"] = result.correction._asdict()
     if exercise.tracks:
         head["code"] = [file._asdict() for file in result.code]
+        head["unconfirmed_stages"] = result.unconfirmed_stages
         head["code_remarks"] = [text(remark, lang) for remark in result.code_remarks]
     return {**head, "results": lines}
 

@@ -42,6 +42,7 @@ FAILED_WRITE = "failed-write"
 READ = "read"  # or a recipe: neither changes the exercise's znodes
 BACKGROUND = "background"  # `do --async`
 CLIENT_FAULT = "client-fault"
+UPGRADE = "upgrade"  # of labctl, which has restarted the servers
 REQUESTS = (WRITE, FAILED_WRITE, READ, BACKGROUND)
 
 FAULT_COMMANDS = ("partition", "cut", "hold", "delay")
@@ -170,7 +171,7 @@ def recorded_changes(
         elif isinstance(event, lab.VerbGiven):
             given, given_index, given_state = event, index, before
             announced = [*announced, event] if _announces_request(event) else []
-        elif lab.is_outside(event):
+        elif lab.is_outside(event) or isinstance(event, lab.LabUpgraded):
             given = _NO_COMMAND
         change = _server_change(record, given, before, cluster)
         if change and change.kind == "start" and record.node not in started:
@@ -365,6 +366,8 @@ def _other_change(
             voters = len(cluster.voters)
             observers = len(cluster.peers) - voters
             return up_change(voters, observers, together="--together" in words)
+        case lab.LabUpgraded():
+            return Change(UPGRADE)
         case lab.VerbGiven():
             return _commanded_change(event, cluster)
         case lab.FaultSet() if given.verb in FAULT_COMMANDS or lab.is_outside(event):

@@ -19,6 +19,7 @@ from labctl.classroom.exercises.exercise import (
 from labctl.classroom.journal import (
     AttemptPaused,
     AttemptResumed,
+    CommandGiven,
     HintTaken,
     PredictionLocked,
     SolutionShown,
@@ -44,7 +45,7 @@ from labctl.classroom.scoring.verdicts import (
     judge,
 )
 from labctl.events.cluster_state import ClusterState
-from labctl.events.lab_events import LabOpened, VerbGiven, is_outside
+from labctl.events.lab_events import LabOpened, LabUpgraded, VerbGiven, is_outside
 from labctl.i18n.text import Text
 from node.events import Record
 
@@ -97,7 +98,7 @@ class Marks(NamedTuple):
             Text("conduct.left-scenario", {"step": name, "command": left.command})
             for name, scenario in self.scenarios.items()
             if name in unfinished and (left := scenario.mismatch)
-            if not scenario.is_lab_foreign
+            if not (scenario.is_lab_foreign or scenario.was_upgraded)
         ]
 
     def is_done(self, step: Step) -> bool:
@@ -198,12 +199,14 @@ def split(exercise: Exercise, records: Sequence[Record]) -> dict[str, Window]:
     began_ms = 0.0
     is_exhibit = False
     build_window = partial(_build_window, has_setup=exercise.puzzle is not None)
-    foreign = _foreign_event_ids(records)
-    for before, record, cluster in replay_states(records):
+    restart_ids = set(_restart_event_ids(records))
+    foreign = _foreign_event_ids(records) | restart_ids
+    for _, record, after in replay_states(records):
         event = record.event
+        cluster = cluster if record.id in restart_ids else after
         if isinstance(event, StepBegan) and event.step in step_ids - {name, *windows}:
             if name:
-                windows[name] = build_window(step_records, before, lab_records)
+                windows[name] = build_window(step_records, cluster, lab_records)
             name = event.step
             step_records = []
             began_ms = record.at_ms
@@ -225,6 +228,19 @@ def split(exercise: Exercise, records: Sequence[Record]) -> dict[str, Window]:
     if name:
         windows[name] = build_window(step_records, cluster, lab_records)
     return windows
+
+
+def _restart_event_ids(records: Sequence[Record]) -> Iterator[str]:
+    """Yield the ids from an upgrade's restart until the student's next command.
+
+    These events neither earn points nor take any away.
+    """
+    is_restarting = False
+    for record in records:
+        if isinstance(record.event, LabUpgraded | CommandGiven | VerbGiven):
+            is_restarting = isinstance(record.event, LabUpgraded)
+        if is_restarting:
+            yield record.id
 
 
 def _foreign_event_ids(records: Sequence[Record]) -> set[str]:

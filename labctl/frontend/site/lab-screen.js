@@ -117,7 +117,7 @@ export class LabScreen {
     const link = address.replace(/&events=\w+$/, "");
     const shownHere = labs.filter(wasShownHere);
     const candidates = shownHere.length ? shownHere : labs;
-    return candidates.find((saved) => saved.link === link) ?? shownHere[0] ?? null;
+    return candidates.find((saved) => [link, address].includes(saved.link)) ?? shownHere[0] ?? null;
   }
 
   /** @param {{isOwn: boolean, from?: number}} options On a phone, somebody else's lab opens on its picture. */

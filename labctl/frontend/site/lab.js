@@ -262,7 +262,6 @@ export class Lab extends EventTarget {
     if (result.waits || (isText && !drawn && !options.quiet && !options.onText)) terminal.unfold();
     if (options.onText && isText) options.onText(result.spans);
     else if (result.error && !drawn && !terminal.element.open) stage.notify(result.error);
-    if (result.differs) stage.notify(t("differs"));
     if (result.waits) terminal.input.focus();
     if (result.clear) terminal.clear();
     if (result.edit) this.#edit(result.edit[0], result.edit[1]);
@@ -278,12 +277,26 @@ export class Lab extends EventTarget {
     this.#isLoaded = true;
     this.#waitFor(null); // Python can no longer go back to before that command
     if (this.saved) {
-      await job.request("restore", this.saved.state);
+      await this.#restore(job, this.saved);
     } else {
       await this.#followLink(job);
     }
     const line = takeUnsavedCommand();
     if (line) this.app.stage.notify(t("interrupted", { line }));
+  }
+
+  /**
+   * Python restarts the servers of another release's lab, if its commands no longer replay.
+   * @param {Job} job
+   * @param {SavedLab} saved
+   */
+  async #restore(job, saved) {
+    const { spans, notice } = await job.request("restore", saved.state);
+    if (!notice) return;
+    this.terminal.print(spans);
+    await this.show(job);
+    await this.save(job);
+    this.app.stage.notify(notice);
   }
 
   /** @param {Job} job */
@@ -292,7 +305,7 @@ export class Lab extends EventTarget {
     const { link } = this;
     this.link = ""; // if it is stopped, it is not tried again
     const limit = setTimeout(() => python.stop(t("link.slow")), this.linkLimitMs);
-    const following = job.request("follow", { link, asTyped: this.isExperiment });
+    const following = job.request("follow", { link });
     const { code, spans, notice = "" } = await following.finally(() => clearTimeout(limit));
     this.link ||= link;
     this.terminal.clear();

@@ -101,6 +101,7 @@ def _guarantee_broken(event: lab_events.GuaranteeBroken) -> Narration:
 
 NARRATORS: Narrators = {
     lab_events.LabOpened: _narrate_lab_opened,
+    lab_events.LabUpgraded: turning("LabUpgraded", "LabUpgraded.why"),
     lab_events.VerbGiven: _command,
     lab_events.NodeAdded: turning("NodeAdded", "NodeAdded.why"),
     lab_events.ConfigEdited: _config_edited,

@@ -15,6 +15,7 @@ from labctl.assignments.recipes.world import ACT, LAG
 from labctl.assignments.report import Status
 from labctl.assignments.track import no_progress
 from labctl.clients.execute import ERROR_NAMES
+from labctl.clients.stored_input import RENEWAL_MARKER
 from labctl.errors import TIMED_OUT
 from labctl.execution.sandbox import Sandbox
 from labctl.i18n.text import LANGUAGES, text
@@ -85,7 +86,7 @@ def test_simulated_lab_gives_the_replies_of_the_counterexample(name):
     with Sandbox() as box:
         for args in report_on(name).failure.lab_commands(""):
             if args[0] == "do":
-                results.append(box.run([*args, "--json"], stored_input=""))
+                results.append(box.run([*args, "--json"], stored_input=RENEWAL_MARKER))
             else:
                 assert box.run(args, mute=True).code == 0, shlex.join(args)
     for step, result in zip(requests, results[skipped:], strict=True):

@@ -9,8 +9,8 @@ import re
 from collections import Counter
 from random import Random
 
-from labctl.execution.sandbox import environment
 from labctl.site.card import card
+from labctl.system.home import environment
 
 _LISTED = """
 apiVersion: labctl/v3

@@ -52,12 +52,14 @@ def genuine_work(tmp_path_factory):
     return submission.read(folder / "ann.sub.gz")
 
 
-def forged_submission(genuine_work, folder, *, stages=None, **changes):
+def forged_submission(genuine_work, folder, *, stages=None, release=None, **changes):
     """Write the submission with a forged file or result, and valid checksums."""
     (event,) = code_files.decisive_checks(genuine_work.records)
     file = code_files.attached_file(genuine_work.records, event.digest)
     digest = code_files.store(folder, CheckedFile(**file._asdict() | changes))
     claim = event._replace(digest=digest, stages=stages or event.stages)
+    if release is not None:
+        claim = claim._replace(release=release)
     records = [
         record._replace(event=claim) if record.event == event else record
         for record in genuine_work.records
@@ -148,6 +150,27 @@ def test_coding_stage_scores_only_if_its_recorded_results_pass_a_replay(
     actual_score, notes = graded(forged_submission(genuine_work, tmp_path, **changes))
     assert actual_score == score
     assert note in notes
+
+
+@pytest.mark.parametrize("release", ["", "99.0"])
+def test_unusable_answers_of_another_release_count_as_unconfirmed(
+    genuine_work, sandbox, tmp_path, release
+):
+    path = forged_submission(genuine_work, tmp_path, release=release, answers={})
+    result = sandbox.run(["grade", str(path), "--json"])
+    (row,) = json.loads(result.out)["submissions"]
+    assert (row["score"], row["unconfirmed_stages"]) == (1, ["interleavings"])
+    assert "not confirmed, but counted: interleavings" in row["code_remarks"][0]
+    assert "forged.sub.gz" in result.err
+    assert "--run-code" in result.err
+
+
+@pytest.mark.slow
+def test_run_code_removes_a_false_claim_of_another_release(genuine_work, tmp_path):
+    stages = TRACKS["counter"].stages
+    path = forged_submission(genuine_work, tmp_path, release="", stages=stages)
+    assert graded(path)[0] == 3
+    assert graded(path, run_code=True)[0] == 1
 
 
 def test_check_is_stored_with_its_revision_which_older_graders_must_know(genuine_work):

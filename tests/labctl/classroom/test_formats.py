@@ -11,7 +11,6 @@ from labctl.classroom.attempts.submission import Submission
 from labctl.classroom.exercises.origin import Origin
 from labctl.classroom.journal import CommandGiven
 from labctl.events import lab_events as lab
-from labctl.runtimes.sim_script import EXPIRY_MARKER
 from node.events import Record
 
 NEXT = formats.LAST_RELEASED + 1
@@ -34,9 +33,8 @@ def header(content):
     ("event", "number"),
     [
         (lab.NodeEnded(1, "killed"), 2),
-        (CommandGiven(("sh",), "get /a"), 2),
+        (CommandGiven(("sh",), "get /a"), 8),
         (lab.NodeEnded(1, "killed", outside="killed"), 4),
-        (CommandGiven(("sh",), EXPIRY_MARKER), 4),
         (lab.NodeStartedOutside(1), 4),
         (lab.network_fault(1, (2, 3)), 4),
         (lab.FaultHealed("net-n1", "outside"), 4),

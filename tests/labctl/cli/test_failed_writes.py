@@ -173,6 +173,7 @@ IN_PLACE = {
     "execution/execute.py": "the last crash's traceback",
     "runtimes/docker/build_context.py": "a build context",
     "runtimes/process.py": "a process's output",
+    "simlab/base_files.py": "an archive in memory",
     "simlab/checkpoint.py": "logs, which the lab's script reproduces",
     "system/atomic.py": "it implements the safe writes",
     "system/folder_copy.py": "a temporary folder",

@@ -6,7 +6,6 @@ from contextlib import closing
 import pytest
 
 from labctl.execution.sandbox import Sandbox
-from labctl.runtimes.sim_script import SCRIPT_FILE
 from labctl.site.tab import Tab
 from tests.labctl.site.test_tab import ask, run_command
 
@@ -55,16 +54,6 @@ def test_expiry_behind_a_timeout_also_fails_the_next_command(lab):
     lab.run("wait 30s")
     assert "SESSION_EXPIRED" in lab.run(WRITES).out
     assert (rebuilt(lab), value(lab)) == ("", "old")
-
-
-def test_only_a_script_with_an_expiry_needs_the_newer_format(lab):
-    def version():
-        return json.loads((lab.folder / SCRIPT_FILE).read_bytes())["v"]
-
-    lab.run("expire client:A")
-    assert version() == 1
-    lab.run(WRITES)
-    assert version() == 2
 
 
 @pytest.mark.system

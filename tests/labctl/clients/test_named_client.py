@@ -5,7 +5,6 @@ import json
 import pytest
 
 from labctl.execution.sandbox import Sandbox
-from labctl.runtimes.sim_script import SCRIPT_FILE
 
 
 @pytest.fixture
@@ -70,10 +69,3 @@ def test_only_a_running_named_client_can_crash(lab):
     targets = ("clients", "client:B", "client:A", "client:A")
     codes = [lab.run(f"disconnect {target} --crash").code for target in targets]
     assert codes == [2, 4, 0, 4]
-
-
-@pytest.mark.parametrize(("option", "version"), [("", 1), ("--crash", 5)])
-def test_only_a_crash_closes_the_lab_to_earlier_releases(lab, option, version):
-    as_client(lab, "ls /")
-    assert lab.run(f"disconnect client:A {option}").code == 0
-    assert json.loads((lab.folder / SCRIPT_FILE).read_bytes())["v"] == version

@@ -4,7 +4,8 @@ import pytest
 from rich.cells import cell_len
 
 from labctl.console.spans import SpanStream
-from labctl.execution.sandbox import Sandbox, environment
+from labctl.execution.sandbox import Sandbox
+from labctl.system.home import environment
 
 
 @pytest.mark.parametrize("lang", ["en", "zh"])

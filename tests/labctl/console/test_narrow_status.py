@@ -3,7 +3,8 @@
 import pytest
 
 from labctl.console.spans import SpanStream
-from labctl.execution.sandbox import Sandbox, environment
+from labctl.execution.sandbox import Sandbox
+from labctl.system.home import environment
 
 
 @pytest.mark.system(in_quick=["en"])

@@ -4,10 +4,7 @@ import json
 
 import pytest
 
-from labctl.config.topology import PATIENT_SETTINGS
 from labctl.execution.sandbox import Sandbox
-from labctl.runtimes.sim_script import SCRIPT_FILE
-from labctl.system import revision
 
 WRITE = "do --node leader 'create -s /w 1'"
 NAMED_WRITE = "do --client A --session-timeout 40s 'create -s /w 1'"  # one transaction
@@ -132,25 +129,14 @@ def test_patient_lab_still_waits_for_a_short_pause_to_end(box):
     assert "quorum: yes (3/3" in run(box, "up --patient;pause leader --for 8s")
 
 
-@pytest.mark.system
-def test_stored_command_of_an_earlier_release_waits_as_it_did(monkeypatch):
-    # 400 s: still beyond the five minutes after which a new command gives up.
-    monkeypatch.setitem(PATIENT_SETTINGS, "syncLimit", "200")
-    with Sandbox(1) as box:
-        run(box, "up --patient")
-        assert box.run("pause leader", stored_input="").code == 0
-        assert status(box)["epoch"] == 2
-        assert json.loads((box.folder / SCRIPT_FILE).read_bytes())["v"] == 1
-
-
-def test_command_that_departs_from_earlier_releases_replays_as_it_ran(box):
-    run(box, "up --patient;pause leader")
-    commands = box.commands
-    assert [entry.stdin for entry in commands] == ["", f"{revision.MARKERS[4]}\n"]
-    assert json.loads((box.folder / SCRIPT_FILE).read_bytes())["v"] == 5
-    box.unload()
-    assert box.run("wait 1s").err == ""
-    assert box.commands[:2] == commands
+@pytest.mark.parametrize("stored_input", ["", "# revision 2\n"])
+def test_command_from_a_link_or_a_submission_runs_as_if_typed(box, stored_input):
+    lines = ("up", "kill 3", "restart all --rolling")
+    run(box, ";".join(lines))
+    with Sandbox(box.script.seed) as repeated:
+        for line in lines:
+            repeated.run(line, stored_input=stored_input)
+        assert repeated.commands[-1] == box.commands[-1]
 
 
 @pytest.mark.parametrize("fault", ["kill 3", "pause 3"])

@@ -4,7 +4,8 @@ import re
 from contextlib import contextmanager
 from itertools import takewhile
 
-from labctl.execution.sandbox import Sandbox, environment
+from labctl.execution.sandbox import Sandbox
+from labctl.system.home import environment
 from tests.labctl.forecasts.forecasts import CHECKS
 from tests.labctl.forecasts.labs import SimulatedLab
 from tests.labctl.forecasts.repairs import REPAIRS, follow_advice, next_advice

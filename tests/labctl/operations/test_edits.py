@@ -9,8 +9,6 @@ import pytest
 from labctl.errors import ASKED_FALSE, CONFLICT, TIMED_OUT, USAGE
 from labctl.events.lab_events import ConfigEdited, ConfigsCompared
 from labctl.execution.sandbox import Sandbox
-from labctl.runtimes.sim_script import SCRIPT_FILE
-from labctl.system import revision
 from node.events import NotificationReceived, UpToDate
 from tests.labctl.reports.test_verdict import last_scene
 from tests.support import config_edits as edits
@@ -277,16 +275,6 @@ def test_up_in_step_mode_leaves_its_servers_running(box):
     assert "DOWN" not in states(box)
 
 
-def test_command_of_an_earlier_release_replays_as_it_ran(box):
-    said(box, "kill 1,3")
-    edits.append(box.folder, 1, "initLimit=soon")
-    assert box.run("start 1,3", stored_input=revision.MARKERS[2]).code == ASKED_FALSE
-    assert states(box)[2] == "DOWN"
-    assert json.loads((box.folder / SCRIPT_FILE).read_text())["v"] < 4
-    said(box, "start 1,3", ASKED_FALSE)
-    assert json.loads((box.folder / SCRIPT_FILE).read_text())["v"] == 4
-
-
 def test_events_of_an_edit_do_not_change_the_digest_of_a_run():
     def digests():
         with Sandbox(1) as box:
@@ -325,19 +313,6 @@ def test_server_and_one_that_it_takes_for_an_observer_stop_answering_each_other(
     before = len(events(box, NotificationReceived))
     said(box, "wait 60s")
     assert 0 < len(events(box, NotificationReceived)) - before < 500
-
-
-def test_stored_command_answers_a_non_voter_without_the_limit():
-    def digest(stored_input):
-        with Sandbox(1) as box:
-            for line in ("up --observers 1", "kill 2,3", "restart 4"):
-                box.run(line, mute=True, stored_input=stored_input)
-            return box.commands[-1].digest
-
-    recorded = digest(revision.MARKERS[2])
-    with patch("node.election.machine.ANSWERS_MAX", 0):
-        assert digest(revision.MARKERS[2]) == recorded
-        assert digest(revision.MARKERS[3]) != recorded
 
 
 @pytest.mark.system(in_quick=["0"])

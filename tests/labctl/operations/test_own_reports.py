@@ -1,12 +1,10 @@
 """The lab goes by what its servers report: their ids, members, failures and data."""
 
-import json
 import re
 
 import pytest
 
 from labctl.errors import CONFLICT, TIMED_OUT, USAGE
-from labctl.system import revision
 from tests.labctl.forecasts import steps
 from tests.labctl.forecasts.search import simulated_lab
 from tests.support import config_edits as edits
@@ -144,11 +142,3 @@ def test_read_explains_our_refusal_of_an_older_epoch(lab):
     _, output = lab.run(f"read '{lab.folder}/n1/node.log'")
     assert "this server has accepted epoch 2" in output
     assert "port scan" not in output
-
-
-def test_stored_start_keeps_its_exit_code_and_an_ordinary_wait_needs_no_marker(lab):
-    said(lab, "up; clock 1 +1s; restart leader")
-    assert json.loads((lab.folder / "sim/script.json").read_text())["v"] == 1
-    edits.move_quorum_port(lab.folder, 1, member=3)
-    assert lab.box.run("restart 1", stored_input=revision.MARKERS[3]).code == 0
-    said(lab, "restart 1", TIMED_OUT)

@@ -137,8 +137,7 @@ def test_checkpoint_restores_the_students_objects(sandbox):
 def test_copied_lab_brings_no_code_and_needs_a_new_reader(sandbox):
     sandbox.run(UP)
     assert not list(sandbox.folder.rglob("*.py"))
-    for name in ("lab.json", "sim/script.json"):
-        assert json.loads((sandbox.folder / name).read_bytes())["v"] == 4
+    assert json.loads((sandbox.folder / "lab.json").read_bytes())["v"] == 4
     sandbox.unload()
     shutil.rmtree(sandbox.home / "rules")
     assert "not stored on this machine" in sandbox.run("kill 2").err
@@ -162,11 +161,10 @@ def test_exception_stops_the_server_and_names_the_line(sandbox):
 
 
 @pytest.mark.system
-@pytest.mark.parametrize(("stored_input", "code"), [(None, DONE), ("", TIMED_OUT)])
-def test_decision_counts_as_a_vote_except_in_an_old_run(sandbox, stored_input, code):
+def test_decision_counts_as_a_vote(sandbox):
     save(FOLLOWS_AT_ONCE)
     command = "up --nodes 2 --election 1=mine.py"
-    assert sandbox.run(command, stored_input=stored_input).code == code
+    assert sandbox.run(command).code == DONE
 
 
 def test_advice_names_the_file_with_its_folder(sandbox):

@@ -226,8 +226,7 @@ def test_only_the_named_nodes_run_the_file(sandbox):
     assert [r.node for r in records if type(r.event) is ReplicationCodeLoaded] == [1, 3]
     assert sandbox.run(UP).code == CONFLICT
     assert not list(sandbox.folder.rglob("*.py"))
-    for name in ("lab.json", "sim/script.json"):
-        assert json.loads((sandbox.folder / name).read_bytes())["v"] == 5
+    assert json.loads((sandbox.folder / "lab.json").read_bytes())["v"] == 5
 
 
 @pytest.mark.system

@@ -165,15 +165,14 @@ def test_down_that_cannot_save_the_recording_changes_nothing(folder):
 
 
 @pytest.mark.usefixtures("folder")
-def test_version_change_triggers_a_replay_and_reports_differences(monkeypatch, capsys):
+def test_source_edit_triggers_a_replay_and_reports_differences(monkeypatch, capsys):
     run_commands(UP_COMMAND, "do 'create /a 1'", "start 1")
-    monkeypatch.setattr("labctl.simlab.checkpoint.VERSION", "99")
-    monkeypatch.setattr("labctl.simlab.simulation.VERSION", "99")
+    monkeypatch.setattr("labctl.simlab.checkpoint.loaded_source_ns", lambda: 0)
     monkeypatch.setattr("labctl.clients.endpoints.record_result", lambda *_: None)
     run_commands("tree")
     remark = capsys.readouterr().err
     assert "command 2 (do 'create /a 1') plays out differently" in remark
-    assert "replayed by 99" in remark
+    assert "the code has changed" in remark
     run_commands(f"export {remark.split()[-1]} --format jsonl", "tree")
     stdout, stderr = capsys.readouterr()
     assert "ClientDid" in stdout

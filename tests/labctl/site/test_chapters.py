@@ -190,7 +190,7 @@ def test_pictures_show_the_run_that_prints_the_books_lines(name, recorder, tmp_p
                 check_output(block, recording["outputs"][block.key]["en"])
                 # An experiment starts from the link, and must find the recorded lab.
                 link = item.pictures[block.result].link
-                assert ask("follow", link=link, asTyped=True)["code"] == 0
+                assert ask("follow", link=link)["code"] == 0
                 lab, servers = recording["labs"][link], ask("events")
                 assert lab["voters"] == servers["voters"]
                 assert lab["observers"] == servers["observers"]

@@ -1,0 +1,86 @@
+"""Takes over a simulated lab that another release has left.
+
+If its commands replay as they ran, nothing changes. Otherwise the lab keeps its files,
+and its servers restart from their disks, as real servers do after an upgrade.
+
+The replay is tried on a copy, and the files are stored before the script refers to
+them. So an upgrade can be interrupted anywhere, and the next command finishes it.
+"""
+
+import shutil
+from tempfile import TemporaryDirectory
+
+from labctl.config.code_store import store_source, stored_source
+from labctl.config.fault_ledger import Ledger
+from labctl.console.console import Console
+from labctl.errors import DONE
+from labctl.i18n.text import Text
+from labctl.lab.open_lab import OpenLab, open_lab
+from labctl.lab.spent_faults import remove_used_up
+from labctl.runtimes.base import DOWN, PAUSED, UP
+from labctl.runtimes.sim_script import (
+    SCRIPT_FILE,
+    UPGRADE,
+    CachedClock,
+    Script,
+    ScriptEntry,
+    read_script,
+    write_script,
+)
+from labctl.simlab import base_files
+from labctl.simlab.checkpoint import BACKUP_FOLDER
+from labctl.simlab.simulation import Simulation
+from labctl.system import clock
+from labctl.system.home import environment, lab_folder
+from node import VERSION
+
+
+def upgrade(simulation: Simulation, console: Console) -> None:
+    """Make a locked lab this release's, and say so if that takes a restart."""
+    folder = simulation.folder
+    script = read_script(folder)
+    with clock.use_clock(CachedClock(folder)):
+        lab = open_lab(folder.name, console)
+        if not script.awaits_restart:
+            # A replay that was killed has left only the script intact.
+            has_files = not (folder / BACKUP_FOLDER).exists()
+            if has_files and not _replays_alike(simulation, script):
+                script = _with_restart(lab, script)
+            script = script._replace(version=VERSION)
+            write_script(folder, script)
+        if script.awaits_restart:
+            simulation.perform(script, (), lambda: DONE, console)  # runs the restart
+            _print_notice(lab, script.commands[-1])
+
+
+def _replays_alike(simulation: Simulation, script: Script) -> bool:
+    folder = simulation.folder
+    references = {script.rules, *script.code_references()} - {""}
+    sources = [stored_source(reference) for reference in references]
+    with TemporaryDirectory(prefix="labctl-") as home, environment(LABCTL_HOME=home):
+        copy = lab_folder(folder.name)
+        (copy / "sim").mkdir(parents=True)
+        shutil.copy(folder / SCRIPT_FILE, copy / "sim")
+        if script.base:
+            shutil.copy(base_files.path_of(folder, script.base), copy / "sim")
+        for source in sources:
+            store_source(source)
+        return Simulation(copy, simulation.replay).reproduces(read_script(copy))
+
+
+def _with_restart(lab: OpenLab, script: Script) -> Script:
+    """Store the lab's files, and return a script that goes on from them."""
+    remove_used_up(Ledger(lab.folder), lab.admin)  # a new server would repeat them
+    base_files.save(lab.folder, len(script.commands))
+    running = map(str, lab.nodes(UP, PAUSED))
+    restart = ScriptEntry((UPGRADE, script.version, *running))
+    return script._replace(commands=(*script.commands, restart))
+
+
+def _print_notice(lab: OpenLab, restart: ScriptEntry) -> None:
+    _, release, *running = restart.args
+    key = "sim.upgraded" if running else "sim.upgraded.stopped"
+    lab.console.remark(Text(key, {"release": release}))
+    for sid in lab.nodes(DOWN, among=map(int, running)):
+        params = {"sid": sid, "lab": lab.suffix}
+        lab.console.remark(Text("sim.upgraded.refused", params))

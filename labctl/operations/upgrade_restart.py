@@ -1,0 +1,83 @@
+"""Starts a simulated lab's servers and named clients again, after an upgrade."""
+
+from collections.abc import Sequence
+from contextlib import suppress
+
+from labctl.clients import background
+from labctl.clients.endpoints import SESSION_MS
+from labctl.clients.named_client import ClientSpec, start_client
+from labctl.config.fault_ledger import Ledger
+from labctl.console.console import MuteConsole
+from labctl.errors import LabError
+from labctl.events.lab_events import LabUpgraded, NodeEnded
+from labctl.events.settled import blocked_links, settled
+from labctl.faults.client_targets import NAMED_CLIENT
+from labctl.faults.inject import schedule_expiry
+from labctl.faults.signals import pause_processes
+from labctl.faults.waiting import SETTLE_TIMEOUT_S
+from labctl.i18n.text import ENGLISH
+from labctl.lab.open_lab import OpenLab, open_lab
+from labctl.lab.runs import current_recording
+from labctl.operations.start import start_nodes
+from labctl.runtimes.base import UP
+from labctl.system import clock
+from node.events import Record, SessionOpened
+
+_SHORT_WAIT_S = 1.0  # enough for an election, and it takes little from a timed fault
+
+
+def restart_from_disks(name: str, release: str, *running: str) -> None:
+    """Start the servers that were running in that release, with their faults."""
+    lab = open_lab(name, MuteConsole(ENGLISH))
+    lab.settles = False
+    sids = tuple(map(int, running))
+    records = current_recording(lab).records
+    # A command that was killed has left events beyond the script's end.
+    last_ms = max([clock.now_ms(), *(record.at_ms for record in records)])
+    clock.sleep((last_ms - clock.now_ms()) / 1000)
+    faults = Ledger(lab.folder).active()
+    lab.command_id = lab.recorder.record(LabUpgraded(release, sids))
+    for sid in sids:
+        lab.record_event(NodeEnded(sid, "terminated"))
+
+    # The paused servers first, so that the others elect a leader without them.
+    paused = [sid for sid in sids if any(sid in fault.paused for fault in faults)]
+    for sid in paused:
+        _start(lab, sid)
+        pause_processes(lab, lab.nodes(UP, among=[sid]))
+    for fault in faults:
+        if fault.paused and fault.until_ms:
+            schedule_expiry(lab, fault.id)
+    for sid in sids:
+        if sid not in paused:
+            _start(lab, sid)
+    _restart_clients(lab, records)
+    has_timed_fault = any(fault.until_ms for fault in faults)
+    with lab.monitor() as monitor:
+        monitor.until(
+            lambda cluster: settled(cluster, blocked_links(cluster)),
+            _SHORT_WAIT_S if has_timed_fault else SETTLE_TIMEOUT_S,
+        )
+
+
+def _start(lab: OpenLab, sid: int) -> None:
+    """Start a server; if it is refused, it stays down and the notice names it."""
+    with suppress(LabError), lab.monitor() as monitor:
+        start_nodes(lab, monitor, [sid], together=False)
+
+
+def _restart_clients(lab: OpenLab, records: Sequence[Record]) -> None:
+    """Let named clients keep their sessions and ephemeral znodes; others have ended."""
+    timeouts_ms = {
+        record.event.session: record.event.timeout_ms
+        for record in records
+        if isinstance(record.event, SessionOpened)
+    }
+    name, sids = lab.topology.lab, lab.topology.sids
+    for client in background.running(lab.folder):
+        status = background.read_status(client.path)
+        client.path.unlink()
+        if client.what == NAMED_CLIENT:
+            session = int(status.get("session", "0"), 16)
+            timeout_ms = timeouts_ms.get(session, SESSION_MS)
+            start_client(ClientSpec(name, client.detail, sids, timeout_ms, session))

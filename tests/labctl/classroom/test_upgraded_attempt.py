@@ -1,0 +1,78 @@
+"""The restart after an upgrade neither gives an attempt points nor takes any."""
+
+import json
+import shutil
+
+import pytest
+
+from labctl.classroom.attempts import attempt
+from labctl.classroom.exercises import folders
+from labctl.classroom.exercises.exercise import fill
+from labctl.console.console import Console
+from labctl.system.home import environment
+from tests.support.desk import Desk
+from tests.support.next_release import NOTICE, next_release
+
+
+@pytest.fixture
+def desk(tmp_path):
+    return Desk(tmp_path / "desk")
+
+
+def marks_of(desk):
+    with environment(LABCTL_HOME=str(desk.home)):
+        return attempt.marks(attempt.current(), Console("en"))[0]
+
+
+def results(desk):
+    return {mark.id: mark.score for mark in marks_of(desk).marks}
+
+
+def solution_of(desk, step):
+    return (fill(line, marks_of(desk).variables) for line in step.solution)
+
+
+def run(desk, line):
+    desk.run(f"--yes {line.removeprefix('labctl ')}")
+
+
+@pytest.mark.full(in_system=["two-of-three"])
+@pytest.mark.long(in_full=["kill-leader"])
+@pytest.mark.parametrize("name", folders.ids())
+def test_points_stay_after_each_command_of_a_solution(desk, tmp_path, name):
+    copy = Desk(tmp_path / "copy")
+    desk.ok(f"ex start {name}")
+    for step in marks_of(desk).exercise.steps:
+        for line in solution_of(desk, step) if step.needs_lab else ():
+            run(desk, line)
+            if (desk.home / "labs/default/sim").exists():
+                shutil.copytree(desk.home, copy.home)
+                with next_release():
+                    assert NOTICE in copy.run("status").err, line
+                    assert results(copy) == results(desk), line
+                shutil.rmtree(copy.home)
+        desk.run("ex next")
+
+
+@pytest.mark.slow
+def test_open_step_takes_a_prediction_and_is_finished_after_a_retry(desk):
+    desk.ok("ex start kill-leader", "ex predict 3")
+    first, second = marks_of(desk).exercise.steps
+    for line in solution_of(desk, first):
+        run(desk, line)
+    desk.ok("ex next")
+    with next_release():
+        assert NOTICE in desk.run("status").err
+        desk.ok("ex predict 1")
+        advice = desk.run("ex check").out
+        assert "when labctl was upgraded" in advice
+        assert "labctl ex retry" in advice
+        desk.ok("ex submit -o half.sub.gz", "ex retry --yes")
+        assert "left the situation" not in desk.ok("grade half.sub.gz")
+        for line in solution_of(desk, second):
+            run(desk, line)
+        desk.ok("ex submit -o all.sub.gz")
+        (row,) = json.loads(desk.ok("grade all.sub.gz --rerun --seed 1 --json"))[
+            "submissions"
+        ]
+    assert row["score"] == row["max_score"]
