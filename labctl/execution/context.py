@@ -17,7 +17,7 @@ if TYPE_CHECKING:  # help and completion need none of these
     from labctl.console.console import Console
     from labctl.console.results import Result
     from labctl.debugger.locations import Location
-    from labctl.lab.monitor import ShowLine
+    from labctl.lab.commentary import ShowLine
     from labctl.lab.open_lab import OpenLab
     from labctl.narration.timeline import Timeline
     from labctl.simlab.resident import ResidentLabs

@@ -191,13 +191,15 @@ def run(lab: OpenLab, steps: Sequence[ChaosStep], for_ms: int) -> None:
         monitor.until(partial(_all_voting, monitor), SETTLE_TIMEOUT_S, what=what)
         settle(lab, monitor, Goal(stable_s=CLOSE_GRACE_S))
         params = {"n": len(steps), "leaderless": f"{timer.leaderless_max_s:.1f}"}
-        lab.console.print(Text("chaos.over", {**params, "votes": monitor.elections}))
+        lab.console.print(
+            Text("chaos.over", {**params, "votes": monitor.commentary.elections})
+        )
     lab.conclude()
 
 
 def _all_voting(monitor: EventMonitor, cluster: ClusterState) -> bool:
     """Return whether every node that should be running has started to vote."""
-    return all(has_started_voting(cluster, sid) for sid in monitor.expected)
+    return all(has_started_voting(cluster, sid) for sid in monitor.liveness.expected)
 
 
 def _describe_targets(step: ChaosStep) -> str:
@@ -236,7 +238,7 @@ def _begin_step(lab: OpenLab, monitor: EventMonitor, step: ChaosStep) -> None:
     running_sids = lab.nodes(UP, among=step.nodes)
     if step.kind == "kill":
         for sid in running_sids:
-            monitor.expect_exit(sid)
+            monitor.liveness.expect_exit(sid)
             with monitor.noting(sid, Text("NodeEnded.killed"), action=Action.KILL):
                 end_processes(lab, [sid], graceful=False)
             _await_exit(lab, monitor, sid)
@@ -285,7 +287,7 @@ def _restart(lab: OpenLab, monitor: EventMonitor, sid: int) -> None:
     files = next_files(lab.runtime, sid, lab.runtime.server_files(sid))
     record_starts(monitor, {sid: files}, lab.command_id)
     lab.start_node(sid)
-    monitor.expect_running(sid)
+    monitor.liveness.expect_running(sid)
 
 
 def _heal_all(lab: OpenLab, monitor: EventMonitor) -> None:

@@ -209,7 +209,7 @@ def _disrupt(lab: OpenLab, spec: LinkFaultSpec, what: Text, why: Text) -> None:
         if not skips_settling(lab, monitor):
             settle(lab, monitor)
             print_detections(lab, monitor)
-            if not monitor.losses:
+            if not monitor.commentary.losses:
                 lab.console.print(Text("noticed.nobody"))
             print_outcome(lab, monitor, even_if_unchanged=False)
             print_sides(lab, monitor.cluster)

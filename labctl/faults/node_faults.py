@@ -69,7 +69,7 @@ def cut_power(
     leaders = {peer.sid for peer in monitor.cluster.leaders()}
     for batch in batches(lab.runtime, running):
         for sid in sorted(batch, key=lambda sid: sid in leaders):
-            monitor.expect_exit(sid)
+            monitor.liveness.expect_exit(sid)
             lab.admin.send(sid, "power", {"torn_tail": True} if torn else {})
             lab.recorder.record(NodeEnded(sid, "unsynced-lost"))
     return running

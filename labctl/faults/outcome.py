@@ -31,7 +31,7 @@ def print_detections(lab: OpenLab, monitor: EventMonitor) -> None:
     Closed connections are skipped: they are noticed at once, and already narrated.
     The summary names only the first node; its rows have the times of the others.
     """
-    losses = sorted(monitor.losses.values(), key=lambda loss: loss[0].at_ms)
+    losses = sorted(monitor.commentary.losses.values(), key=lambda loss: loss[0].at_ms)
     for record, before in losses:
         sid, is_silence = record.node, record.event.why == "silent"
         is_immediate = record.event.why in ("closed", "reset")
@@ -157,7 +157,7 @@ def print_outcome(
     elif not has_changed:
         params["out"] = out = _left_out(cluster, leader.sid)
         outcome = "same-without" if out else "same-joined"
-        if monitor.elections == 0:
+        if monitor.commentary.elections == 0:
             outcome = "same"
     elif not before.quorum:
         outcome = "first"
@@ -194,7 +194,7 @@ def _print_harm(lab: OpenLab, monitor: EventMonitor) -> None:
         from labctl.lab.code_alarms import harm_lines  # few labs need it
 
         lab.print_alarms(harm_lines(lab))
-    elif monitor.has_seen_truncation and not clock.current().monitor():
+    elif monitor.commentary.has_seen_truncation and not clock.current().monitor():
         _print_lost_writes(lab)  # with a planted bug, the simulation's monitor does
 
 

@@ -5,8 +5,9 @@ from collections.abc import Sequence
 from labctl.events.cluster_state import with_peer
 from labctl.events.states import LEADING
 from labctl.i18n.text import Text
-from labctl.lab.monitor import EventMonitor, state_from_views
+from labctl.lab.monitor import EventMonitor
 from labctl.lab.open_lab import OpenLab
+from labctl.lab.reported_state import state_from_views
 from labctl.system import clock
 
 

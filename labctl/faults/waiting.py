@@ -6,6 +6,7 @@ how long the servers can stay as they are and still move on by themselves.
 
 from collections.abc import Sequence
 from math import inf
+from typing import NamedTuple
 
 from labctl.console.line import Action
 from labctl.errors import TIMED_OUT, LabError, NotSettled, SlowStart
@@ -58,6 +59,13 @@ def settle(lab: OpenLab, monitor: EventMonitor, goal: Goal | None = None) -> End
     return ending
 
 
+class _Outlook(NamedTuple):
+    """What to expect of servers that have not settled, and whose roles stand still."""
+
+    wait_s: float  # how long they may stay so, and still move on by themselves
+    ending: Ending | None  # after that time; None: wait until the time limit
+
+
 class _Wait:
     """One wait; it begins anew when a cut or a pause ends."""
 
@@ -80,7 +88,7 @@ class _Wait:
         monitor, goal = self.monitor, self.goal
         monitor.follow_faults()
         self._narrate_resumes()
-        monitor.ended_cuts.clear()
+        monitor.faults.ended_cuts.clear()
         self._observe(monitor.cluster)
         if goal.only_if_partial and not self.is_partial:
             return Ending.DONE
@@ -92,8 +100,8 @@ class _Wait:
         is_over = monitor.until(self._is_over, min(limit_s, _WAIT_MAX_S), what=what)
         if not is_over and self.overtime_s:
             monitor.until(self._is_over, self.overtime_s, what=what)
-        if monitor.ended_cuts or monitor.ended_pauses:
-            for cut in monitor.ended_cuts:
+        if monitor.faults.has_endings:
+            for cut in monitor.faults.ended_cuts:
                 key = "fault.over" if cut.has_expired else "fault.healed-elsewhere"
                 over = Text(key, {"fault": cut.id})
                 monitor.note(None, over, action=Action.HEAL_FAULT)
@@ -102,7 +110,8 @@ class _Wait:
         return self.ending or (Ending.RESTLESS if self.is_partial else Ending.FAILED)
 
     def _narrate_resumes(self) -> None:
-        pauses, self.monitor.ended_pauses = self.monitor.ended_pauses, {}
+        faults = self.monitor.faults
+        pauses, faults.ended_pauses = faults.ended_pauses, {}
         for sid, pause in pauses.items():
             why = "NodeResumed.alone" if pause.has_expired else "NodeResumed.elsewhere"
             self.monitor.note(sid, Text("NodeResumed"), Text(why), Action.RESUME)
@@ -126,11 +135,19 @@ class _Wait:
             self.roles, self.quiet_since_s = roles(cluster), clock.monotonic()
 
     def _is_over(self, cluster: ClusterState) -> bool:
-        self.monitor.check_exceptions()
+        self.monitor.liveness.check_exceptions()
         if cluster is not self.cluster:  # most polls see the same state
             self._observe(cluster)
-        self.ending = self._ending(cluster)
-        return bool(self.ending or self.monitor.ended_cuts or self.monitor.ended_pauses)
+        starting, now_s = self.goal.starting or (), clock.monotonic()
+        self.ending = None
+        if not self.monitor.liveness.expected.issuperset(starting):
+            self.ending = Ending.DONE  # the caller reports the exit
+        elif all(has_started_voting(cluster, sid) for sid in starting):
+            if self._is_stable(cluster, now_s) or not self.goal.must_settle:
+                self.ending = Ending.DONE
+            elif now_s >= self.quiet_since_s + _QUIET_S:
+                self._judge_standstill(cluster, now_s)
+        return bool(self.ending) or self.monitor.faults.has_endings
 
     def _is_stable(self, cluster: ClusterState, now_s: float) -> bool:
         self.settled_since_s = min(self.settled_since_s, now_s)
@@ -141,31 +158,25 @@ class _Wait:
         stable_s = max(self.goal.stable_s, self._unchanged_s)
         return now_s - self.settled_since_s >= stable_s
 
-    def _ending(self, cluster: ClusterState) -> Ending | None:
-        starting, now_s = self.goal.starting or (), clock.monotonic()
-        if not self.monitor.expected.issuperset(starting):
-            return Ending.DONE  # the caller reports the exit
-        if not all(has_started_voting(cluster, sid) for sid in starting):
-            return None
-        if self._is_stable(cluster, now_s) or not self.goal.must_settle:
-            return Ending.DONE
-        if now_s < self.quiet_since_s + _QUIET_S:
-            return None
-        verdict = self.verdict = self.verdict or cluster.verdict()
-        if self.monitor.ends_within(verdict.faults, PATIENCE_S):
-            self.overtime_s = PATIENCE_S
-            return None
+    def _judge_standstill(self, cluster: ClusterState, now_s: float) -> None:
+        """Allow the time that the servers may still need, and end the wait after it."""
+        self.verdict = self.verdict or cluster.verdict()
+        outlook = self._outlook(cluster, self.verdict)
+        self.overtime_s = max(self.overtime_s, min(outlook.wait_s, PATIENCE_S))
+        if now_s >= self.quiet_since_s + outlook.wait_s:
+            self.ending = outlook.ending
+
+    def _outlook(self, cluster: ClusterState, verdict: Verdict) -> _Outlook:
+        if self.monitor.faults.ends_within(cluster, verdict.faults, PATIENCE_S):
+            return _Outlook(PATIENCE_S, None)
         if verdict.timeout_s > PATIENCE_S:
-            return Ending.AWAITS_TIMEOUT
+            return _Outlook(0.0, Ending.AWAITS_TIMEOUT)
         suspects_bug = self.has_planted_bug and not verdict.suspects_files
         if verdict.wait_s is None or suspects_bug:
-            return None
-        self.overtime_s = max(self.overtime_s, min(verdict.wait_s, PATIENCE_S))
-        if now_s < self.quiet_since_s + verdict.wait_s:
-            return None
+            return _Outlook(0.0, None)
         if verdict.suspects_files:
-            return Ending.AWAITS_EDIT
-        return None if self.is_partial else Ending.FAILED
+            return _Outlook(verdict.wait_s, Ending.AWAITS_EDIT)
+        return _Outlook(verdict.wait_s, None if self.is_partial else Ending.FAILED)
 
 
 def _unsettled_error(

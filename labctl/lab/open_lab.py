@@ -54,7 +54,9 @@ from labctl.system.ownership import remove_lab_folder
 if TYPE_CHECKING:  # read-only commands need no narrator, which saves 60 modules
     from labctl.events.cluster_state import NodeState
     from labctl.events.recorder import Recorder
-    from labctl.lab.monitor import EventMonitor, Hooks, ShowLine, StartPoint, Tails
+    from labctl.lab.commentary import ShowLine
+    from labctl.lab.event_streams import StartPoint, Tails
+    from labctl.lab.monitor import EventMonitor, Hooks
     from labctl.runtimes.record_tails import RecordTail
 
 LOG_FILE_BYTES = 64 << 20  # preAllocSize: what a new log file takes
@@ -276,12 +278,9 @@ class OpenLab:
     def monitor(self, show: "ShowLine | None" = None) -> "closing[EventMonitor]":
         """Query the nodes' state once, and monitor their events from then on."""
         from labctl.events.lab_events import NodeEnded
-        from labctl.lab.monitor import (
-            Hooks,
-            StartPoint,
-            eventless_peers,
-            state_from_views,
-        )
+        from labctl.lab.event_streams import StartPoint
+        from labctl.lab.monitor import Hooks
+        from labctl.lab.reported_state import eventless_peers, state_from_views
 
         tails = self.tails()  # before the look: nothing may fall between the two
         lab_tail = self.own_tail() if self.detector.is_active else None
@@ -311,7 +310,7 @@ class OpenLab:
         if show is None and self.console.summarizes:
             self._summarize(monitor)
         if self.console.on_event:
-            monitor.add_listener(self.console.on_event)
+            monitor.commentary.add_listener(self.console.on_event)
         self.console.narrate_pending = monitor.narrate_pending
         return closing(monitor)
 
@@ -322,10 +321,8 @@ class OpenLab:
         console, size = self.console, len(self.topology.sids)
         summary = Summary(lambda row: console.narrate_row(row.line, row.nodes, size))
         console.flush_rows = summary.flush
-        monitor.hooks = monitor.hooks._replace(
-            show=lambda line, _record: summary.add(line, monitor.cluster),
-            on_time=summary.advance,
-        )
+        monitor.commentary.show = lambda line, _: summary.add(line, monitor.cluster)
+        monitor.hooks = monitor.hooks._replace(on_time=summary.advance)
 
     def changed_rule(self) -> QuorumRuleChanged | None:
         """Return the servers' quorum rule, if a planted bug has changed it."""

@@ -283,7 +283,7 @@ def follow(
     lab: OpenLab, hooks: "Hooks", *, brief: bool
 ) -> tuple[Recording, "EventMonitor"]:
     """Return the recording so far, and a monitor of all later events."""
-    from labctl.lab.monitor import StartPoint
+    from labctl.lab.event_streams import StartPoint
     from labctl.narration.timeline import Timeline
 
     tails = lab.tails()

@@ -51,7 +51,9 @@ def inject(lab: OpenLab, targets: Sequence[str], fault: NodeFault, for_ms: int) 
                 lab.console.print(Text("fault.later", {"sid": view.node.sid}))
         monitor.until(lambda _state: True, _FAULT_DELAY_S, stable_s=_FAULT_DELAY_S / 3)
         up_sids = [view.node.sid for view in views if view.up and view.node.sid in sids]
-        exited_sids = tuple(sid for sid in up_sids if sid not in monitor.expected)
+        exited_sids = tuple(
+            sid for sid in up_sids if sid not in monitor.liveness.expected
+        )
         if exited_sids:  # they had to write at once
             if not skips_settling(lab, monitor):
                 settle(lab, monitor)

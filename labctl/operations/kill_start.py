@@ -216,7 +216,7 @@ def stop_nodes(
     what = Text("NodeEnded.terminating" if graceful else "NodeEnded.killed")
     action = Action.STOP if graceful else Action.KILL
     for sid in running:
-        monitor.expect_exit(sid)
+        monitor.liveness.expect_exit(sid)
     try:
         for batch in batches(lab.runtime, running):
             note = monitor.begin_note(what, action=action)

@@ -26,8 +26,9 @@ from labctl.events.settled import Goal
 from labctl.faults.outcome import print_outcome
 from labctl.faults.waiting import settle
 from labctl.i18n.text import Text
-from labctl.lab.monitor import EventMonitor, state_from_views
+from labctl.lab.monitor import EventMonitor
 from labctl.lab.open_lab import OpenLab
+from labctl.lab.reported_state import state_from_views
 from labctl.lab.status import NodeView, verdict
 from labctl.operations.kill_start import stop_nodes
 from labctl.operations.port_checks import check_ports_free

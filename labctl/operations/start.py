@@ -70,7 +70,11 @@ def start_nodes(
         except NotSettled as unsettled:
             if lab.topology.replication_file or not _stalled_by_bug():
                 timeout = timeout or unsettled
-        exits += [_exit_error(lab, sid) for sid in batch if sid not in monitor.expected]
+        exits += [
+            _exit_error(lab, sid)
+            for sid in batch
+            if sid not in monitor.liveness.expected
+        ]
         error = timeout or next(iter(exits), None)
         if error and (is_last or fails_fast):
             raise error
@@ -83,7 +87,7 @@ def _launch(lab: OpenLab, monitor: EventMonitor, sids: Sequence[int]) -> None:
     with waiting_for_engine(lab, message), starting_with_faults(lab.runtime, sids):
         for_each_node(lab.runtime, lab.start_node, sids)
     for sid in sids:
-        monitor.expect_running(sid)
+        monitor.liveness.expect_running(sid)
 
 
 def _stalled_by_bug() -> bool:

@@ -12,7 +12,9 @@ from labctl.errors import LabError
 from labctl.events.cluster_state import initial_state
 from labctl.events.settled import settled
 from labctl.i18n.text import ENGLISH, text
-from labctl.lab.monitor import EventMonitor, Hooks, ShowLine, StartPoint, Tails
+from labctl.lab.commentary import ShowLine
+from labctl.lab.event_streams import StartPoint, Tails
+from labctl.lab.monitor import EventMonitor, Hooks
 from labctl.lab.status import NodeView
 from labctl.runtimes.base import DOWN, UP, NodeRun
 from labctl.runtimes.record_tails import DecodingTail
@@ -76,7 +78,7 @@ def test_startup_is_narrated_in_time_order_until_it_settles() -> None:
     assert watch.until(lambda w: settled(w) and len(w.alive()) == 3, 60.0)
     times = [line.at_ms for line in lines]
     assert times == sorted(times)
-    assert watch.elections == 3
+    assert watch.commentary.elections == 3
     leader = watch.cluster.leader()
     assert leader is not None
     assert leader.sid == 2
@@ -104,9 +106,9 @@ def test_unexpected_exit_is_narrated_with_the_last_log_line() -> None:
     lines: list[Line] = []
     runtime = RecordedRuntime(EventStream())
     watch = monitor_of(runtime, lines.append)
-    watch.expect_running(2)
+    watch.liveness.expect_running(2)
     runtime.condition = DOWN
-    assert watch.until(lambda _cluster: 2 not in watch.expected, 60.0)
+    assert watch.until(lambda _cluster: 2 not in watch.liveness.expected, 60.0)
     (line,) = lines
     assert line.node == 2
     assert line.why is not None
@@ -117,8 +119,8 @@ def test_expected_exit_is_not_reported() -> None:
     lines: list[Line] = []
     runtime = RecordedRuntime(EventStream())
     watch = monitor_of(runtime, lines.append)
-    watch.expect_running(2)
-    watch.expect_exit(2)
+    watch.liveness.expect_running(2)
+    watch.liveness.expect_exit(2)
     runtime.condition = DOWN
     assert watch.until(lambda _cluster: True, 60.0, stable_s=0.3)
     assert lines == []
@@ -144,10 +146,10 @@ def test_exception_ends_a_wait_only_until_the_server_is_launched_again():
     stream = EventStream()
     stream.at(0, 1, ExceptionRaised("node/rules.py:68", "AssertionError"))
     watch = monitor_of(RecordedRuntime(stream), lambda _line: None)
-    watch.expect_running(1)
+    watch.liveness.expect_running(1)
     assert watch.until(lambda _cluster: 1 in watch.exceptions, 60.0)
     with pytest.raises(LabError):
-        watch.check_exceptions()
+        watch.liveness.check_exceptions()
     watch.mark_down(1)
-    watch.expect_running(1)  # the new process has not reported its start yet
-    watch.check_exceptions()
+    watch.liveness.expect_running(1)  # the new process has not reported its start yet
+    watch.liveness.check_exceptions()

@@ -13,7 +13,7 @@ import pytest
 from labctl.config.topology import VOTER, LabSpec, Node, plan
 from labctl.i18n.text import ENGLISH, text
 from labctl.lab import probe
-from labctl.lab.monitor import state_from_views
+from labctl.lab.reported_state import state_from_views
 from labctl.lab.status import (
     NodeView,
     look,
