@@ -3,6 +3,8 @@
 from contextlib import ExitStack, contextmanager
 from unittest.mock import patch
 
+from simulator.lab.server import ServerProcess
+
 NOTICE = "undo begins here"
 _MODULES = (
     "operations.upgrade",
@@ -14,11 +16,11 @@ _MODULES = (
 
 @contextmanager
 def next_release(number=1, *, changes_timing=True):
-    """With `changes_timing`, its fsync is slower, so that no stored lab replays."""
+    """With `changes_timing`, its servers start later, so no stored lab replays."""
     with ExitStack() as stack:
         for module in _MODULES:
             stack.enter_context(patch(f"labctl.{module}.VERSION", f"99.{number}"))
         if changes_timing:
-            fsync_us = (500 + 100 * number, 1500 + 100 * number)
-            stack.enter_context(patch("simulator.lab.files.FSYNC_RANGE_US", fsync_us))
+            start_us = (100_000 + 1000 * number, 160_000 + 1000 * number)
+            stack.enter_context(patch.object(ServerProcess, "start_us", start_us))
         yield

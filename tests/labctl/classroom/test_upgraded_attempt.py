@@ -12,6 +12,10 @@ from labctl.console.console import Console
 from labctl.system.home import environment
 from tests.support.desk import Desk
 from tests.support.next_release import NOTICE, next_release
+from tools.harness.forked import ROOT
+
+LEVELS = sorted(path.stem for path in ROOT.glob("conf/exercises/levels/*.yaml"))
+NAMES = [*folders.ids(), *LEVELS]
 
 
 @pytest.fixture
@@ -38,7 +42,7 @@ def run(desk, line):
 
 @pytest.mark.full(in_system=["two-of-three"])
 @pytest.mark.long(in_full=["kill-leader"])
-@pytest.mark.parametrize("name", folders.ids())
+@pytest.mark.parametrize("name", NAMES)
 def test_points_stay_after_each_command_of_a_solution(desk, tmp_path, name):
     copy = Desk(tmp_path / "copy")
     desk.ok(f"ex start {name}")
