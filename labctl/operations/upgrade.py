@@ -19,7 +19,6 @@ from labctl.lab.open_lab import OpenLab, open_lab
 from labctl.lab.spent_faults import remove_used_up
 from labctl.runtimes.base import DOWN, PAUSED, UP
 from labctl.runtimes.sim_script import (
-    SCRIPT_FILE,
     UPGRADE,
     CachedClock,
     Script,
@@ -32,6 +31,7 @@ from labctl.simlab.checkpoint import BACKUP_FOLDER
 from labctl.simlab.simulation import Simulation
 from labctl.system import clock
 from labctl.system.home import environment, lab_folder
+from labctl.system.ownership import contents
 from node import VERSION
 
 
@@ -59,10 +59,9 @@ def _replays_alike(simulation: Simulation, script: Script) -> bool:
     sources = [stored_source(reference) for reference in references]
     with TemporaryDirectory(prefix="labctl-") as home, environment(LABCTL_HOME=home):
         copy = lab_folder(folder.name)
-        (copy / "sim").mkdir(parents=True)
-        shutil.copy(folder / SCRIPT_FILE, copy / "sim")
-        if script.base:
-            shutil.copy(base_files.path_of(folder, script.base), copy / "sim")
+        for name in contents(folder).files:
+            (copy / name).parent.mkdir(parents=True, exist_ok=True)
+            shutil.copy(folder / name, copy / name)
         for source in sources:
             store_source(source)
         return Simulation(copy, simulation.replay).reproduces(read_script(copy))

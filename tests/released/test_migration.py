@@ -30,6 +30,10 @@ def settings(folder):
     return {(path, line) for path, line in lines if "/" not in line}
 
 
+def disk_of(folder, sid):
+    return {path: path.read_bytes() for path in folder.glob(f"n{sid}/data/version-2/*")}
+
+
 def lasting_faults(report):
     faults = report["status"]["faults"]
     return {(fault["id"], fault["kind"]) for fault in faults if not fault["left_ms"]}
@@ -41,15 +45,22 @@ def open_and_compare(desk):
     before = json.loads((desk.home / REPORT).read_text())
     events, configs = recorded_events(folder), settings(folder)
     commands = [entry.args for entry in read_script(folder).commands]
+    disks = {sid: disk_of(folder, sid) for sid in before["trees"]}
 
     notice = desk.run("status").err
     after = report_of(lambda line: desk.run(line).out)
-    assert events <= recorded_events(folder)
+    missing = {kind for _, kind in events - recorded_events(folder)}
+    # A replay compares the servers' files anew, and 0.6.0 misjudged some.
+    assert missing <= (set() if notice else {"ConfigsCompared"})
     assert settings(folder) == configs
     assert [e.args for e in read_script(folder).commands][: len(commands)] == commands
     assert lasting_faults(after) == lasting_faults(before)
     for sid, znodes in before["trees"].items():
-        assert znodes.items() <= after["trees"][sid].items(), f"n{sid}"
+        if f"n{sid} did not start" in notice:
+            assert disk_of(folder, sid) == disks[sid]
+            assert desk.run(f"start {sid}").error
+        else:
+            assert znodes.items() <= after["trees"][sid].items(), f"n{sid}"
     assert desk.run("wait 1s").err == ""
     return notice
 

@@ -8,6 +8,7 @@ import pytest
 
 from labctl.errors import ENVIRONMENT, NO_MATCH
 from tests.labctl.cli.test_failed_writes import distinct_writes
+from tests.labctl.simlab.test_simulation import COMMANDS
 from tests.support import config_edits as edits
 from tests.support.desk import Desk
 from tests.support.failing_disk import FailingDisk
@@ -36,6 +37,16 @@ def test_lab_that_replays_alike_is_not_restarted(desk):
         assert desk.run("status").err == ""
         assert status(desk)["epoch"] == 1
         assert "/a" not in desk.ok("undo", "tree")
+
+
+@pytest.mark.slow
+def test_lab_with_many_kinds_of_command_is_restarted_only_if_it_differs(desk):
+    desk.ok("down --yes", *COMMANDS)
+    with next_release(1, changes_timing=False):
+        assert desk.run("status").err == ""
+    with next_release(2):
+        assert NOTICE in desk.run("status").err
+        assert "/a = 1" in desk.ok("remove 4", "do 'get /a'")
 
 
 @pytest.mark.system(in_quick=["undo"])
