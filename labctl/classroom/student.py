@@ -287,7 +287,8 @@ def check(console: Console) -> int:
     active, step, marks, records = attempt.current_state(console)
     window = split(active.exercise, records)[step.id]
     blocker = None
-    if not step.puzzle and not marks.is_done(step):
+    is_playable_level = step.puzzle and not window.was_upgraded(step)
+    if not is_playable_level and not marks.is_done(step):
         has_lab = attempt.has_lab(active, console)
         blocker = find_obstacle(step, window, marks, has_lab=has_lab)
     if console.prints_json:
@@ -307,7 +308,7 @@ def check(console: Console) -> int:
     show_marks(step_marks, marks, evidence, console)
     if any(item.name.startswith("e") for item in evidence.values()):
         console.print(Text("ex.evidence.how", {"lab": lab_option(active.lab)}))
-    if step.puzzle and not marks.is_done(step):
+    if is_playable_level and not marks.is_done(step):
         for question in open_questions:
             show_question(step, question, marks.variables, console)
         console.print(Text("level.how"))

@@ -87,10 +87,15 @@ def _record_line(lab: str, args: Sequence[str], line: str) -> None:
 
 
 def run_silently(
-    ctx: Context, args: Sequence[str], stdin: str = "", *, restoring: bool = False
+    ctx: Context,
+    args: Sequence[str],
+    stdin: str = "",
+    *,
+    restoring: bool = False,
+    lab: str = "",
 ) -> None:
     """Run another command without output; it is recorded unless `restoring`."""
-    caller = Caller(ctx.lab, ctx.caller.sandbox, restoring=restoring)
+    caller = Caller(lab or ctx.lab, ctx.caller.sandbox, restoring=restoring)
     if restoring:
         caller = caller._replace(stored_input=stdin)
     errors = io.StringIO()

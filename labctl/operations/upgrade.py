@@ -49,8 +49,7 @@ def upgrade(simulation: Simulation, console: Console) -> None:
             script = script._replace(version=VERSION)
             write_script(folder, script)
         if script.awaits_restart:
-            simulation.perform(script, (), lambda: DONE, console)  # runs the restart
-            _print_notice(lab, script.commands[-1])
+            _restart(lab, simulation, script)
 
 
 def _replays_alike(simulation: Simulation, script: Script) -> bool:
@@ -76,10 +75,12 @@ def _with_restart(lab: OpenLab, script: Script) -> Script:
     return script._replace(commands=(*script.commands, restart))
 
 
-def _print_notice(lab: OpenLab, restart: ScriptEntry) -> None:
-    _, release, *running = restart.args
+def _restart(lab: OpenLab, simulation: Simulation, script: Script) -> None:
+    """Run the script's restart; the notice comes first, or a kill could lose it."""
+    _, release, *running = script.commands[-1].args
     key = "sim.upgraded" if running else "sim.upgraded.stopped"
     lab.console.remark(Text(key, {"release": release}))
+    simulation.perform(script, (), lambda: DONE, lab.console)
     for sid in lab.nodes(DOWN, among=map(int, running)):
         params = {"sid": sid, "lab": lab.suffix}
         lab.console.remark(Text("sim.upgraded.refused", params))

@@ -52,7 +52,7 @@ from labctl.classroom.journal import (
     read_records,
     with_seal,
 )
-from labctl.classroom.scoring.marking import Marks, mark
+from labctl.classroom.scoring.marking import Marks, mark, split
 from labctl.config.capabilities import VirtualTime, has
 from labctl.console.console import Console
 from labctl.errors import CONFLICT, NO_MATCH, LabError, UnknownExercise
@@ -555,6 +555,16 @@ def has_lab(attempt: Attempt, console: Console) -> bool:
         if script is not None:
             return bool(script)
     return attempt.lab_is_up
+
+
+def needs_retry_after_upgrade(attempt: Attempt, console: Console) -> bool:
+    """Return whether an upgrade has restarted the lab of an unsolved step."""
+    if not read_events(lab_folder(attempt.lab), "LabUpgraded"):  # saves the marking
+        return False
+    step = step_of(attempt)
+    scores, recording = marks(attempt, console)
+    window = split(attempt.exercise, recording)[step.id]
+    return window.was_upgraded(step) and not scores.is_done(step)
 
 
 def is_solved(attempt: Attempt, marks: Marks) -> bool:

@@ -9,6 +9,7 @@ from labctl.classroom.attempts.attempt import (
     has_lab,
     hints_taken,
     is_finished,
+    needs_retry_after_upgrade,
     unanswered,
 )
 from labctl.classroom.attempts.obstacles import Obstacle
@@ -87,6 +88,9 @@ def show_task(
         is_finished(attempt.journal) or has_lab(attempt, console)
     ):
         show_obstacle(attempt, Obstacle(Text("blocked.no-lab")), console)
+        return
+    if needs_retry_after_upgrade(attempt, console):
+        show_obstacle(attempt, Obstacle(Text("blocked.upgraded")), console)
         return
     if step.limit:
         print_text(console, step.limit, variables, "ex.limit")

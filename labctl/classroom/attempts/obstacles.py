@@ -68,6 +68,8 @@ def find_obstacle(
         return _on_track(commands)
     if window.rebuilding:
         return Obstacle(Text("blocked.interrupted"))
+    if window.was_upgraded(step):
+        return Obstacle(Text("blocked.upgraded"))
     if step.is_goal:
         return _before_goal(step, window, has_lab=has_lab)
     if step.starts_lab and not events_of(LabOpened, window.records):
@@ -134,8 +136,6 @@ class _Diagnosis:
 
     def obstacle(self) -> Obstacle:
         """Return what only a retry mends, or else the way on."""
-        if self.scenario.was_upgraded:
-            return Obstacle(Text("blocked.upgraded"))
         if self.scenario.is_lab_foreign:
             return Obstacle(Text("blocked.foreign-lab"))
         effects = self.scenario.side_effects

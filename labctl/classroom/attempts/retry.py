@@ -8,7 +8,6 @@ from labctl.classroom.attempts.earned import reporting_loss
 from labctl.classroom.attempts.feedback import show_step
 from labctl.classroom.exercises.exercise import split_commands
 from labctl.classroom.journal import StepRetried
-from labctl.classroom.scoring.plan import Command
 from labctl.console.console import Console
 from labctl.errors import CONFLICT, LabError
 from labctl.events.lab_events import LabOpened
@@ -20,7 +19,7 @@ from node.events import NodeStarted, Record
 _DEFAULT_BASE_PORT = 2181  # of a lab without --base-port
 
 
-def retry(perform: Callable[[Command], None], console: Console, *, sure: bool) -> None:
+def retry(perform: Callable[..., None], console: Console, *, sure: bool) -> None:
     """Remove the lab, repeat the earlier steps in a new one, and show the step."""
     active, step, marks, records = attempt.current_state(console)
     if attempt.is_finished(active.journal):
@@ -40,7 +39,7 @@ def retry(perform: Callable[[Command], None], console: Console, *, sure: bool) -
         attempt.note(active, StepRetried(step.id, ready=False, seal=""))
         for command in commands:
             console.print(Text("ex.retry.runs", {"command": join_command(command)}))
-            perform([*command[1:], "--lab", active.lab])
+            perform(command[1:], lab=active.lab)
         attempt.note(active, StepRetried(step.id, ready=True, seal=""))
     show_step(active, step, marks.variables, console)
 

@@ -96,6 +96,8 @@ def require_move(active: Attempt, args: Sequence[str], console: Console) -> None
     (window,) = split(active.exercise, attempt.records(active, console)).values()
     if window.rebuilding or not events_of(StepRetried, active.journal):
         return  # the level is being set up
+    if attempt.needs_retry_after_upgrade(active, console):
+        raise LabError.of("blocked.upgraded", CONFLICT)
     available = available_moves(puzzle, played_moves(window.records))
     if move_name(args) not in available:
         message = Text("level.no-move", {"id": active.exercise.id})

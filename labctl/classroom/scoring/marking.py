@@ -32,6 +32,7 @@ from labctl.classroom.journal import (
 )
 from labctl.classroom.levels.marks import level_marks
 from labctl.classroom.scoring import answers
+from labctl.classroom.scoring.changes import UPGRADE
 from labctl.classroom.scoring.mark import Mark
 from labctl.classroom.scoring.matching import UnresolvedVariable, field, matching
 from labctl.classroom.scoring.scenario import Scenario, explain_side_effects, follow
@@ -98,7 +99,7 @@ class Marks(NamedTuple):
             Text("conduct.left-scenario", {"step": name, "command": left.command})
             for name, scenario in self.scenarios.items()
             if name in unfinished and (left := scenario.mismatch)
-            if not (scenario.is_lab_foreign or scenario.was_upgraded)
+            if not scenario.is_lab_foreign and left.change.kind != UPGRADE
         ]
 
     def is_done(self, step: Step) -> bool:
@@ -123,6 +124,13 @@ class Window(NamedTuple):
     tries: tuple[Record, ...]  # of all tries: predictions and hints outlast a retry
     lab_records: tuple[Record, ...]  # of its last lab, from the beginning
     rebuilding: bool  # a retry has not finished
+
+    def was_upgraded(self, step: Step) -> bool:
+        """Return whether an upgrade has restarted the lab that the step builds on."""
+        has_own_lab = step.puzzle or events_of(LabOpened, self.records)
+        if not step.needs_lab or (step.starts_lab and not has_own_lab):
+            return False
+        return bool(events_of(LabUpgraded, self.lab_records))
 
 
 def mark(

@@ -24,7 +24,7 @@ from labctl.classroom.journal import (
     is_journal_record,
 )
 from labctl.classroom.scoring.batches import Batch
-from labctl.classroom.scoring.changes import UPGRADE, RecordedChange, recorded_changes
+from labctl.classroom.scoring.changes import RecordedChange, recorded_changes
 from labctl.classroom.scoring.comparison import (
     Comparison,
     Mismatch,
@@ -54,11 +54,6 @@ class Scenario(NamedTuple):
         """The change that ended the scenario."""
         mismatch = self.comparison.mismatch if self.comparison else None
         return mismatch.made if mismatch else None
-
-    @property
-    def was_upgraded(self) -> bool:
-        """Whether an upgrade's restart ended the scenario, and not the student."""
-        return self.mismatch is not None and self.mismatch.change.kind == UPGRADE
 
     @property
     def is_complete(self) -> bool:

@@ -67,7 +67,7 @@ def test_open_step_takes_a_prediction_and_is_finished_after_a_retry(desk):
     desk.ok("ex next")
     with next_release():
         assert NOTICE in desk.run("status").err
-        desk.ok("ex predict 1")
+        assert "labctl ex retry" in desk.ok("ex predict 1")
         advice = desk.run("ex check").out
         assert "when labctl was upgraded" in advice
         assert "labctl ex retry" in advice
@@ -80,3 +80,17 @@ def test_open_step_takes_a_prediction_and_is_finished_after_a_retry(desk):
             "submissions"
         ]
     assert row["score"] == row["max_score"]
+
+
+@pytest.mark.slow
+def test_restarted_level_takes_no_move_until_it_is_set_up_again(desk):
+    desk.ok("ex start in-limbo")
+    (step,) = marks_of(desk).exercise.steps
+    with next_release():
+        assert "labctl ex retry" in desk.run("hold 2-1").err
+        assert "labctl ex retry" in desk.run("ex show").out
+        assert "labctl ex retry" in desk.run("ex check").out
+        assert "upgraded" not in desk.ok("ex retry --yes")
+        for line in solution_of(desk, step):
+            run(desk, line)
+        assert "5 of 5" in desk.ok("ex submit -o w.sub.gz", "grade w.sub.gz --rerun")

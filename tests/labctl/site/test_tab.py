@@ -350,3 +350,11 @@ def test_write_committed_under_a_changed_quorum_rule_is_drawn_as_safe(tab):
     assert (scene["quorum"], scene["leader"]) == (True, 4)
     newest = scene["blocks"][3][-1]
     assert (newest["label"], newest["safe"]) == ("x=B", True)
+
+
+@pytest.mark.system
+def test_lab_of_a_retried_step_has_a_link(tab):
+    for line in ("ex start two-of-three", "ex retry --yes"):
+        run_command(tab, line)
+    ask(tab, "events")
+    assert "do=up" in ask(tab, "link")["link"]
