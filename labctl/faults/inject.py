@@ -181,9 +181,8 @@ def _address_by_id(lab: OpenLab, bodies: BodiesByNode) -> None:
     configs = started_configs(lab.folder, lab.topology.sids)
     for command in chain(*bodies.values()):
         peer = configs.get(command["to"])
-        if peer is None or peer.own_line is None or peer.server_id == command["to"]:
-            continue
-        command["to"] = peer.server_id
+        if peer is not None and peer.own_line is not None:
+            command["to"] = peer.server_id
 
 
 def adapt_to_java(lab: OpenLab, spec: LinkFaultSpec) -> LinkFaultSpec:

@@ -144,11 +144,11 @@ def _obstacle(active: Attempt, marks: Marks, records: list[Record], lang: str) -
     cause = obstacle.cause
     if obstacle.left_with:
         cause = Text("ex.left-scenario", mismatch_params(obstacle))
-    has_acted = any(map(is_action, window.records))
+    has_changed = any(map(is_action, window.records)) or window.was_upgraded(step)
     return {
         "why": text(cause, lang).strip(),
         "repair": repair_commands(active, obstacle) if obstacle.repair else [],
-        "isOffTrack": has_acted and not obstacle.is_on_track,
+        "isOffTrack": has_changed and not obstacle.is_on_track,
     }
 
 

@@ -328,7 +328,7 @@ class Tab:
         self._reset(int(request["seed"]), files)
         # Now, so that the picture shows the lab on which the next command will act.
         notice = self.box.run("status").err if needs_upgrade(self.box.folder) else ""
-        return _text_response(notice) | {"notice": " ".join(notice.split())}
+        return _text_response("") | {"notice": notice.strip()}
 
     def _reset(self, seed: int, files: Files) -> None:
         """Replace all files; the next command rebuilds the lab from them."""

@@ -99,6 +99,8 @@ def test_saved_lab_that_runs_differently_is_restarted_and_gives_no_link(tab, ent
         assert card["score"] == card["most"] / 2
         assert ask(tab, "restore", **ask(tab, "save"))["notice"] == ""
         assert "fig = 1" in tab.box.run("tree").out
+        ask(tab, "do", line="ex next")
+        assert ask(tab, "exercise")["obstacle"]["isOffTrack"]
         assert "Export" in ask(tab, "link")["error"]
         address = ask(tab, "events")["link"]
         assert address.startswith(lab["link"])

@@ -73,6 +73,8 @@ def _next_action(active: Attempt, console: Console) -> tuple[str, Text | None]:
     blocker = find_obstacle(step, window, marks, has_lab=has_lab)
     if not has_lab and not (blocker.repair or blocker.is_on_track):
         return _CHECK, Text("ex.leave.offer", {"id": active.exercise.public_name})
+    if window.was_upgraded(step):
+        return "labctl ex retry", Text("ex.note", {"cause": blocker.cause})
     if blocker.left_with:
         return _CHECK, Text("ex.left-scenario.note", mismatch_params(blocker))
     if not blocker.is_on_track:

@@ -291,9 +291,8 @@ export class Lab extends EventTarget {
    * @param {SavedLab} saved
    */
   async #restore(job, saved) {
-    const { spans, notice } = await job.request("restore", saved.state);
+    const { notice } = await job.request("restore", saved.state);
     if (!notice) return;
-    this.terminal.print(spans);
     await this.show(job);
     await this.save(job);
     this.app.stage.notify(notice);

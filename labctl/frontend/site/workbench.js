@@ -110,7 +110,7 @@ export class Workbench {
   #copyLink() {
     const { lab } = this;
     lab.queue(async (job) => {
-      const { link, spans } = await job.request("link");
+      const { link, spans } = await job.request("link", { columns: lab.terminal.columnsIn() });
       if (link) {
         await shareLink(link, t("copy.why"));
       } else {

@@ -68,6 +68,7 @@ def test_open_step_takes_a_prediction_and_is_finished_after_a_retry(desk):
     with next_release():
         assert NOTICE in desk.run("status").err
         assert "labctl ex retry" in desk.ok("ex predict 1")
+        assert "labctl ex retry" in desk.ok("start down")
         advice = desk.run("ex check").out
         assert "when labctl was upgraded" in advice
         assert "labctl ex retry" in advice
