@@ -51,7 +51,7 @@ from labctl.lab.open_lab import OpenLab, open_lab
 from labctl.runtimes.base import wait_until
 from labctl.system import clock
 from labctl.system.processes.local import is_alive
-from node.wire.password import password_of
+from node.wire.client import password_of
 
 _POLL_S = 0.05
 _STAGE_IDLE = "idle"

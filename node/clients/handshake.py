@@ -18,10 +18,10 @@ from node.wire.client import (
     Op,
     frame,
     pack_connect_response,
+    password_of,
     unpack_connect_request,
 )
 from node.wire.jute import INT, LONG, MalformedRecord, ustring_bytes
-from node.wire.password import password_of
 
 FOUR_LETTER_WORDS = frozenset(
     b"conf cons crst dirs dump envi gtmk hash isro mntr ruok srst srvr stat stmk "

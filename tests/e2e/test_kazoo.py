@@ -19,7 +19,7 @@ from kazoo.exceptions import (
 )
 from kazoo.protocol.states import EventType
 
-from node.wire.password import password_of
+from node.wire.client import password_of
 from tests.vectors.client import CREATE, Client, create
 from tools.harness.ensemble import LONG_TIMEOUT_MS, LOOPBACK, Ensemble, Server, ours
 from tools.harness.kazoos import BackgroundWriter, connected, written_numbers

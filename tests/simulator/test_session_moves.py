@@ -9,10 +9,10 @@ from node.wire.client import (
     MULTI_HEADER,
     Err,
     Op,
+    password_of,
     unpack_connect_response,
 )
 from node.wire.jute import INT
-from node.wire.password import password_of
 from simulator.network import Channel, ConnectionClosed, FrameDecoder
 from simulator.world import Scenario
 from tests.simulator.fast_mode import FastHost, FastWorld

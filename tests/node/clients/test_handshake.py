@@ -14,10 +14,10 @@ from node.wire.client import (
     Err,
     Op,
     Xid,
+    password_of,
     unpack_connect_response,
 )
 from node.wire.jute import INT, pack
-from node.wire.password import password_of
 from node.wire.txn import MultiTxn, SubTxn, TxnHeader, pack_entry
 from tools.harness.client_messages import read_connect_response, read_request
 from tools.harness.standalone import (

@@ -5,8 +5,7 @@ import pytest
 from node.clients.connection import OPEN, Connection
 from node.clients.state import REFUSED_IF_READ_ONLY
 from node.events import SessionClosed, SessionExpired, SessionRefused
-from node.wire.client import Err, Op, unpack_connect_response
-from node.wire.password import password_of
+from node.wire.client import Err, Op, password_of, unpack_connect_response
 from tools.harness.client_messages import (
     create,
     read_connect_response,

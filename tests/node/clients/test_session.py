@@ -4,8 +4,7 @@ import pytest
 
 from node.clients.session import SessionTracker, make_session_id
 from node.tree.znodes import is_session_owner
-from node.wire.client import Err
-from node.wire.password import password_of
+from node.wire.client import Err, password_of
 
 ANN_CONN, BOB_CONN = object(), object()
 
