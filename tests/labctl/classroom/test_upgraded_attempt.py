@@ -70,7 +70,7 @@ def test_open_step_takes_a_prediction_and_is_finished_after_a_retry(desk):
         assert "labctl ex retry" in desk.ok("ex predict 1")
         assert "labctl ex retry" in desk.ok("start down")
         advice = desk.run("ex check").out
-        assert "when labctl was upgraded" in advice
+        assert "an upgrade has restarted" in advice
         assert "labctl ex retry" in advice
         desk.ok("ex submit -o half.sub.gz", "ex retry --yes")
         assert "left the situation" not in desk.ok("grade half.sub.gz")
@@ -91,7 +91,7 @@ def test_restarted_level_takes_no_move_until_it_is_set_up_again(desk):
         assert "labctl ex retry" in desk.run("hold 2-1").err
         assert "labctl ex retry" in desk.run("ex show").out
         assert "labctl ex retry" in desk.run("ex check").out
-        assert "upgraded" not in desk.ok("ex retry --yes")
+        assert "an upgrade" not in desk.ok("ex retry --yes")
         for line in solution_of(desk, step):
             run(desk, line)
         assert "5 of 5" in desk.ok("ex submit -o w.sub.gz", "grade w.sub.gz --rerun")

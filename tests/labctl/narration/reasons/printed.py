@@ -6,7 +6,7 @@ from unittest.mock import patch
 
 from labctl.console.console import Console
 from labctl.i18n.text import text
-from labctl.lab import monitor
+from labctl.lab import commentary
 from labctl.narration.narrator.narrate import narrate
 from labctl.system import clock
 from tests.labctl.narration.reasons.closing_claims import CLOSING_KEYS
@@ -45,7 +45,7 @@ class Printed:
                 self.closing_lines.append(line)
 
         with (
-            patch.object(monitor, "narrate", narrate_and_keep),
+            patch.object(commentary, "narrate", narrate_and_keep),
             patch.object(Console, "print", keep),
             patch.object(Console, "narrate", lambda *_args, **_options: None),
             patch.object(Console, "narrate_row", lambda *_args: None),
