@@ -64,12 +64,15 @@ class RecordedRuntime:
         return f"n{sid} cannot bind"
 
 
-def monitor_of(runtime: RecordedRuntime, show: Callable[[Line], None]) -> EventMonitor:
+def monitor_of(
+    runtime: RecordedRuntime, show: Callable[[Line], None], views=()
+) -> EventMonitor:
     state = initial_state((1, 2, 3), ())
     recorded: Any = runtime  # it does what a watch asks of a runtime
     tails: Tails = {sid: DecodingTail(recorded.events(sid)) for sid in state.peers}
     show_line: ShowLine = lambda line, _record: show(line)  # noqa: E731
-    return EventMonitor("default", recorded, StartPoint(tails, state), Hooks(show_line))
+    start = StartPoint(tails, state, views)
+    return EventMonitor("default", recorded, start, Hooks(show_line))
 
 
 def test_startup_is_narrated_in_time_order_until_it_settles() -> None:
@@ -129,14 +132,13 @@ def test_expected_exit_is_not_reported() -> None:
 def test_events_already_reflected_in_the_state_are_not_narrated_again() -> None:
     """Tailing starts before the nodes are probed, so some events are seen twice."""
     lines: list[Line] = []
-    watch = monitor_of(RecordedRuntime(first_quorum()), lines.append)
     views = [
         NodeView(
             SimpleNamespace(sid=sid), NodeRun(UP, boot), SimpleNamespace(seq=10**6)
         )
         for sid, boot in ((1, "b1"), (2, "an earlier run"))
     ]
-    watch.start = watch.start._replace(views=views)
+    watch = monitor_of(RecordedRuntime(first_quorum()), lines.append, views)
     watch.until(lambda _cluster: False, 0.2)
     assert {line.node for line in lines} == {2, 3}
     assert not watch.cluster.peers[1].up
@@ -147,9 +149,8 @@ def test_exception_ends_a_wait_only_until_the_server_is_launched_again():
     stream.at(0, 1, ExceptionRaised("node/rules.py:68", "AssertionError"))
     watch = monitor_of(RecordedRuntime(stream), lambda _line: None)
     watch.liveness.expect_running(1)
-    assert watch.until(lambda _cluster: 1 in watch.exceptions, 60.0)
-    with pytest.raises(LabError):
-        watch.liveness.check_exceptions()
+    with pytest.raises(LabError, match="AssertionError"):
+        watch.until(lambda _cluster: watch.liveness.check_exceptions(), 60.0)
     watch.mark_down(1)
     watch.liveness.expect_running(1)  # the new process has not reported its start yet
     watch.liveness.check_exceptions()
