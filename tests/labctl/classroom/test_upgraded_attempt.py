@@ -1,12 +1,14 @@
 """The restart after an upgrade neither gives an attempt points nor takes any."""
 
 import json
+import shlex
 import shutil
+import subprocess
 
 import pytest
 
 from labctl.classroom.attempts import attempt
-from labctl.classroom.exercises import folders
+from labctl.classroom.exercises import folders, library
 from labctl.classroom.exercises.exercise import fill
 from labctl.console.console import Console
 from labctl.system.home import environment
@@ -15,7 +17,11 @@ from tests.support.next_release import NOTICE, next_release
 from tools.harness.forked import ROOT
 
 LEVELS = sorted(path.stem for path in ROOT.glob("conf/exercises/levels/*.yaml"))
-NAMES = [*folders.ids(), *LEVELS]
+NAMES = [
+    name
+    for name in (*folders.ids(), *LEVELS)
+    if any(step.needs_lab and step.solution for step in library.find(name).steps)
+]
 
 
 @pytest.fixture
@@ -37,7 +43,11 @@ def solution_of(desk, step):
 
 
 def run(desk, line):
-    desk.run(f"--yes {line.removeprefix('labctl ')}")
+    program, _, args = line.partition(" ")
+    if program == "labctl":
+        desk.run(f"--yes {args}")
+    else:  # a solution may edit the exercise's files
+        subprocess.run(shlex.split(line), check=True)
 
 
 @pytest.mark.full(in_system=["two-of-three"])
@@ -46,6 +56,7 @@ def run(desk, line):
 def test_points_stay_after_each_command_of_a_solution(desk, tmp_path, name):
     copy = Desk(tmp_path / "copy")
     desk.ok(f"ex start {name}")
+    comparisons = 0
     for step in marks_of(desk).exercise.steps:
         for line in solution_of(desk, step) if step.needs_lab else ():
             run(desk, line)
@@ -55,7 +66,9 @@ def test_points_stay_after_each_command_of_a_solution(desk, tmp_path, name):
                     assert NOTICE in copy.run("status").err, line
                     assert results(copy) == results(desk), line
                 shutil.rmtree(copy.home)
-        desk.run("ex next")
+                comparisons += 1
+        desk.ok("ex next")
+    assert comparisons
 
 
 @pytest.mark.slow
