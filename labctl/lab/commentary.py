@@ -3,9 +3,7 @@
 from collections.abc import Callable
 
 from labctl.console.line import Line
-from labctl.events.cluster_state import (
-    ClusterState,
-)
+from labctl.events.cluster_state import ClusterState
 from labctl.narration.narrator.java import JavaLog
 from labctl.narration.narrator.narrate import narrate
 from node.events import (

@@ -11,29 +11,15 @@ from math import inf
 from typing import NamedTuple
 
 from labctl.errors import LabError
-from labctl.events.cluster_state import (
-    ClusterState,
-    advance,
-)
-from labctl.events.lab_events import (
-    NodeAdded,
-    NodeWiped,
-    is_lab_event,
-    is_outside,
-)
+from labctl.events.cluster_state import ClusterState, advance
+from labctl.events.lab_events import NodeAdded, NodeWiped, is_lab_event, is_outside
 from labctl.events.order import ReorderBuffer, causal_order
 from labctl.lab.change_detector import ChangeDetector
 from labctl.lab.status import NodeView
 from labctl.runtimes.base import Runtime
 from labctl.runtimes.record_tails import RecordTail, node_tail
 from labctl.system import clock
-from node.events import (
-    NodeStarted,
-    NodeStopped,
-    PeerLost,
-    Record,
-    TxnsCommitted,
-)
+from node.events import NodeStarted, NodeStopped, PeerLost, Record, TxnsCommitted
 
 REORDER_WINDOW_MS = 60.0  # a slower stream may still deliver earlier events
 _CAUSE_WAIT_MS = 3000.0  # an engine reports an exit later than the peers do

@@ -4,10 +4,7 @@ from collections.abc import Collection
 from math import inf
 
 from labctl.config.fault_ledger import Entry, Ledger
-from labctl.events.cluster_state import (
-    ClusterState,
-    with_pause,
-)
+from labctl.events.cluster_state import ClusterState, with_pause
 from labctl.lab.liveness import Liveness
 from labctl.runtimes.base import UP, Runtime
 

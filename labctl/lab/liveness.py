@@ -3,16 +3,11 @@
 from collections.abc import Iterable
 
 from labctl.errors import TIMED_OUT, LabError, StartFailed
-from labctl.events.lab_events import (
-    NodeEnded,
-)
+from labctl.events.lab_events import NodeEnded
 from labctl.i18n.text import Text
 from labctl.narration.student_election import stop_text
 from labctl.runtimes.base import DOWN, Runtime
-from node.events import (
-    NodeStarted,
-    Record,
-)
+from node.events import NodeStarted, Record
 from node.service_events import CodeFailed, ExceptionRaised
 
 

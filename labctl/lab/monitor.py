@@ -26,10 +26,7 @@ from labctl.events.cluster_state import (
     with_pause,
     without_fault,
 )
-from labctl.events.lab_events import (
-    NodeEnded,
-    network_fault,
-)
+from labctl.events.lab_events import NodeEnded, network_fault
 from labctl.i18n.text import Text
 from labctl.lab.change_detector import ChangeDetector
 from labctl.lab.commentary import Commentary, ShowLine
@@ -43,9 +40,7 @@ from labctl.narration.narrator.java import JavaLog
 from labctl.runtimes.base import Runtime
 from labctl.runtimes.exits import exit_cause
 from labctl.system import clock
-from node.events import (
-    Record,
-)
+from node.events import Record
 
 _POLL_S = 0.02
 _LONG_WAIT_S = 4.0  # then a wait says what it is for

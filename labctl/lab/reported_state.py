@@ -5,14 +5,8 @@ from collections.abc import Sequence
 from labctl.config.server_config import STANDALONE_ROLE
 from labctl.config.topology import Topology
 from labctl.events.ballots import Ballots
-from labctl.events.cluster_state import (
-    ClusterState,
-    NodeState,
-    initial_state,
-)
-from labctl.events.lab_events import (
-    network_fault,
-)
+from labctl.events.cluster_state import ClusterState, NodeState, initial_state
+from labctl.events.lab_events import network_fault
 from labctl.events.states import LEADING, LOOKING
 from labctl.lab.status import NodeView, faults_in_force, shared_quorum
 from labctl.runtimes.base import PAUSED
