@@ -68,6 +68,7 @@ class SessionList(Result):
 
     sessions: list[SessionInfo]
     faults: Sequence[Fault]
+    is_known: bool = True  # False: no node is serving, so none tells its sessions
 
     def is_isolated(self, info: SessionInfo) -> bool:
         """Return whether a fault fully cuts this client off from the servers."""
@@ -78,7 +79,8 @@ class SessionList(Result):
     def show(self, console: Console) -> None:
         """Print one row for each session."""
         if not self.sessions:
-            console.print(Text("data.sessions.none"))
+            key = "data.sessions.none" if self.is_known else "data.sessions.unknown"
+            console.print(Text(key))
             return
         table = console.table(
             "session", "timeout", "node", "ephemerals", overflow="fold"

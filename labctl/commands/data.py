@@ -132,7 +132,8 @@ def sessions(ctx: Context) -> Result:
     from labctl.faults.active import faults
 
     lab = ctx.open_lab()
-    return SessionList(sessions(lab), faults(lab))
+    is_known = any(lab.admin.fetch_json(sid, "dump") for sid in lab.topology.sids)
+    return SessionList(sessions(lab), faults(lab), is_known)
 
 
 @client("labctl watches", access=Access.QUERY)
