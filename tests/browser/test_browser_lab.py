@@ -588,9 +588,10 @@ def test_the_page_says_when_a_link_or_a_saved_lab_replays_differently(url, tmp_p
         save = f"(it) => it.saveLab({json.dumps(record)}, null)"
         reader.page.evaluate(f"{import_storage_js}.then({save})")
         reader.visit(f"{url}#lab")
-        assert "restarted from their disks" in reader.texts("#notice")[0]
+        assert "restarted from their disks" in reader.texts("dialog[open]")[0]
         reader.visit(f"{url}#lab")
-        assert not any(reader.texts("#notice"))
+        assert not reader.texts("dialog[open]")
+        assert "restarted from their disks" in reader.texts("#terminal")[0]
         assert "/pear = 1" in reader.type('do "get /pear"')
 
 
