@@ -53,8 +53,8 @@ def _upgrade_simulated_lab(ctx: Context) -> None:
     from labctl.runtimes.sim_script import simulated
 
     command = ctx.command
-    needs_servers = command.scriptable or command.access is Access.REWIND
-    if not needs_servers or command.removes_lab or ctx.caller.replaying:
+    uses_lab = command.access is not Access.NONE or command.locks_attempt
+    if not uses_lab or command.removes_lab or ctx.caller.replaying:
         return
     if simulated(home() / "labs" / ctx.lab):
         from labctl.execution.simulated import upgrade_lab

@@ -59,7 +59,7 @@ def start_nodes(
     ending = Ending.DONE
     for batch in batches:
         is_last = batch is batches[-1]
-        _launch(lab, monitor, batch)
+        launch(lab, monitor, batch)
         # After a timeout, only the last start is worth another wait.
         is_worth_waiting = is_last or timeout is None
         must_settle = is_worth_waiting and lab.settles and not is_step_mode(lab)
@@ -82,7 +82,8 @@ def start_nodes(
         _require_joined(lab, monitor.cluster, order)
 
 
-def _launch(lab: OpenLab, monitor: EventMonitor, sids: Sequence[int]) -> None:
+def launch(lab: OpenLab, monitor: EventMonitor, sids: Sequence[int]) -> None:
+    """Start the nodes' processes with their faults, and do not wait for them."""
     message = Text("start.waiting", {"nodes": tuple(sids)})
     with waiting_for_engine(lab, message), starting_with_faults(lab.runtime, sids):
         for_each_node(lab.runtime, lab.start_node, sids)

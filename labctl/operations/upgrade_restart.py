@@ -10,15 +10,16 @@ from labctl.config.fault_ledger import Ledger
 from labctl.console.console import MuteConsole
 from labctl.errors import LabError
 from labctl.events.lab_events import LabUpgraded, NodeEnded
-from labctl.events.settled import blocked_links, settled
+from labctl.events.settled import Goal, blocked_links, settled
 from labctl.faults.client_targets import NAMED_CLIENT
 from labctl.faults.inject import schedule_expiry
 from labctl.faults.signals import pause_processes
-from labctl.faults.waiting import SETTLE_TIMEOUT_S
+from labctl.faults.waiting import SETTLE_TIMEOUT_S, settle
 from labctl.i18n.text import ENGLISH
 from labctl.lab.open_lab import OpenLab, open_lab
 from labctl.lab.runs import current_recording
-from labctl.operations.start import start_nodes
+from labctl.operations.edits import announce_starts, replace_deleted_configs
+from labctl.operations.start import launch
 from labctl.runtimes.base import UP
 from labctl.system import clock
 from node.events import Record, SessionOpened
@@ -29,7 +30,6 @@ _SHORT_WAIT_S = 1.0  # enough for an election, and it takes little from a timed 
 def restart_from_disks(name: str, release: str, *running: str) -> None:
     """Start the servers that were running in that release, with their faults."""
     lab = open_lab(name, MuteConsole(ENGLISH))
-    lab.settles = False
     sids = tuple(map(int, running))
     records = current_recording(lab).records
     # A command that was killed has left events beyond the script's end.
@@ -42,15 +42,12 @@ def restart_from_disks(name: str, release: str, *running: str) -> None:
 
     # The paused servers first, so that the others elect a leader without them.
     paused = [sid for sid in sids if any(sid in fault.paused for fault in faults)]
-    for sid in paused:
-        _start(lab, sid)
-        pause_processes(lab, lab.nodes(UP, among=[sid]))
+    _start(lab, paused)
+    pause_processes(lab, lab.nodes(UP, among=paused))
     for fault in faults:
         if fault.paused and fault.until_ms:
             schedule_expiry(lab, fault.id)
-    for sid in sids:
-        if sid not in paused:
-            _start(lab, sid)
+    _start(lab, [sid for sid in sids if sid not in paused])
     _restart_clients(lab, records)
     has_timed_fault = any(fault.until_ms for fault in faults)
     with lab.monitor() as monitor:
@@ -60,10 +57,19 @@ def restart_from_disks(name: str, release: str, *running: str) -> None:
         )
 
 
-def _start(lab: OpenLab, sid: int) -> None:
-    """Start a server; if it is refused, it stays down and the notice names it."""
+def _start(lab: OpenLab, sids: Sequence[int]) -> None:
+    """Start servers together; a refused one stays down, and the notice names it.
+
+    One by one, the first majority would decide just as a better vote arrives.
+    """
     with suppress(LabError), lab.monitor() as monitor:
-        start_nodes(lab, monitor, [sid], together=False)
+        for sid in sids:
+            with suppress(LabError):
+                replace_deleted_configs(lab, [sid])
+                announce_starts(lab, monitor, [sid])
+                launch(lab, monitor, [sid])
+        if started := monitor.liveness.expected.intersection(sids):
+            settle(lab, monitor, Goal(tuple(sorted(started)), must_settle=False))
 
 
 def _restart_clients(lab: OpenLab, records: Sequence[Record]) -> None:

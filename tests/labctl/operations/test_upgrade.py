@@ -50,16 +50,16 @@ def test_lab_with_many_kinds_of_command_is_restarted_only_if_it_differs(desk):
 
 
 @pytest.mark.system(in_quick=["undo"])
-@pytest.mark.parametrize("line", ["status", "tree", "undo", "up", "why"])
+@pytest.mark.parametrize("line", ["status", "tree", "undo", "up", "why", "votes"])
 def test_first_command_gives_one_notice_and_undo_begins_there(desk, line):
     with next_release():
-        errors = desk.run(line).err + desk.run("do 'set /a 2'").err
-        assert errors.count(NOTICE) == 1
+        assert desk.run(line).err.count(NOTICE) == 1
+        assert desk.run("do 'set /a 2'").err == ""
         assert "a = 1" in desk.ok("undo", "tree")
         assert status(desk)["epoch"] == 2
         refusal = desk.run("undo")
         assert refusal.code == NO_MATCH
-        assert "past the upgrade" in refusal.err
+        assert "before labctl was upgraded" in refusal.err
 
 
 def test_refused_server_stays_down_with_its_edit_and_the_others_start(desk):
@@ -71,9 +71,19 @@ def test_refused_server_stays_down_with_its_edit_and_the_others_start(desk):
 
 
 @pytest.mark.system
+def test_servers_start_together_so_that_an_early_majority_does_not_split_the_vote(desk):
+    desk.ok("down --yes", "up --nodes 5 --seed 1")
+    desk.ok("delay 2->4 100ms", "cut 1-2", "pause 5")
+    with next_release():
+        assert "labctl why" not in desk.run("status").err
+        assert (status(desk)["leader"], status(desk)["epoch"]) == (4, 2)
+
+
+@pytest.mark.system
 def test_stopped_and_paused_servers_stay_so_until_the_pause_ends(desk):
     desk.ok("kill 1", "pause 3 --for 100s")
     with next_release():
+        assert "labctl why" in desk.run("status").err
         assert states(desk) == ["DOWN", "LOOKING", "PAUSED"]
         assert "/a = 1" in desk.ok("wait 100s", "do 'get /a'")
 
@@ -91,6 +101,9 @@ def test_named_client_keeps_its_session_and_ephemeral_znode(desk):
     desk.ok("do --client A 'create -e /lock A'")
     with next_release():
         assert "lock = A" in desk.ok("wait 60s", "tree")
+        desk.ok("kill 1,2")
+        assert "cannot be listed" in desk.ok("sessions")
+        assert "/lock" in desk.ok("start 1,2", "sessions")
         assert "lock" not in desk.ok("expire client:A", "tree")
 
 
