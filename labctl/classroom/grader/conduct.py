@@ -1,5 +1,6 @@
 """Reports hints, restarts and copied work, which the score does not show."""
 
+from collections.abc import Sequence
 from hashlib import sha256
 from typing import NamedTuple
 
@@ -13,9 +14,9 @@ from labctl.classroom.journal import (
     events_of,
 )
 from labctl.config.capabilities import VirtualTime, has
-from labctl.events.lab_events import LabOpened
+from labctl.events.lab_events import LabOpened, LabUpgraded
 from labctl.i18n.text import Text
-from node.events import encode
+from node.events import Record, encode
 
 
 class Conduct(NamedTuple):
@@ -43,9 +44,20 @@ def conduct_of(submission: Submission) -> Conduct:
         restarts=origin.restarts,
         hints=origin.earlier_hints + len(events_of(HintTaken, records)),
         solutions=origin.earlier_solutions + len(events_of(SolutionShown, records)),
-        retries=sum(not event.ready for event in events_of(StepRetried, records)),
+        retries=_voluntary_retries(records),
         undone=sum(event.commands for event in events_of(CommandsUndone, records)),
     )
+
+
+def _voluntary_retries(records: Sequence[Record]) -> int:
+    """Count the retries, except those that an upgrade has made necessary."""
+    count, is_lab_upgraded = 0, False
+    for event in (record.event for record in records):
+        if isinstance(event, LabUpgraded | LabOpened):
+            is_lab_upgraded = isinstance(event, LabUpgraded)
+        elif isinstance(event, StepRetried) and not (event.ready or is_lab_upgraded):
+            count += 1
+    return count
 
 
 def fingerprints(submission: Submission) -> frozenset[str]:

@@ -225,7 +225,7 @@ def test_submission_without_a_copy_says_that_it_cannot_be_verified(box):
 
 def test_another_release_is_remarked_on(box):
     rewrite(release="9.1")
-    assert "done with release 9.1" in ok(box, "grade", WORK)
+    assert "begun with release 9.1" in ok(box, "grade", WORK)
 
 
 def test_older_grader_refuses_a_submission_with_a_copy(content):

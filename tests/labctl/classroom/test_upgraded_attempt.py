@@ -50,7 +50,7 @@ def run(desk, line):
         subprocess.run(shlex.split(line), check=True)
 
 
-@pytest.mark.full(in_system=["two-of-three"])
+@pytest.mark.full(in_system=["dark-horse"])
 @pytest.mark.long(in_full=["kill-leader"])
 @pytest.mark.parametrize("name", NAMES)
 def test_points_stay_after_each_command_of_a_solution(desk, tmp_path, name):
@@ -77,9 +77,10 @@ def test_open_step_takes_a_prediction_and_is_finished_after_a_retry(desk):
     first, second = marks_of(desk).exercise.steps
     for line in solution_of(desk, first):
         run(desk, line)
-    desk.ok("ex next")
     with next_release():
-        assert NOTICE in desk.run("status").err
+        next_step = desk.run("ex next")
+        assert NOTICE in next_step.err
+        assert "labctl ex retry" in next_step.out
         assert "labctl ex retry" in desk.ok("ex predict 1")
         assert "labctl ex retry" in desk.ok("start down")
         advice = desk.run("ex check").out
@@ -89,7 +90,7 @@ def test_open_step_takes_a_prediction_and_is_finished_after_a_retry(desk):
         assert "left the situation" not in desk.ok("grade half.sub.gz")
         for line in solution_of(desk, second):
             run(desk, line)
-        desk.ok("ex submit -o all.sub.gz")
+        assert "retried" not in desk.ok("ex submit -o all.sub.gz", "grade all.sub.gz")
         (row,) = json.loads(desk.ok("grade all.sub.gz --rerun --seed 1 --json"))[
             "submissions"
         ]
