@@ -589,9 +589,9 @@ def test_the_page_says_when_a_link_or_a_saved_lab_replays_differently(url, tmp_p
         reader.page.evaluate(f"{import_storage_js}.then({save})")
         reader.visit(f"{url}#lab")
         assert "restarted from their disks" in reader.texts("dialog[open]")[0]
-        reader.visit(f"{url}#lab")
+        reader.visit(f"{url}#{record['link']}")  # a bookmark from before the upgrade
         assert not reader.texts("dialog[open]")
-        assert "restarted from their disks" in reader.texts("#terminal")[0]
+        assert "before labctl was upgraded" in reader.type("undo")
         assert "/pear = 1" in reader.type('do "get /pear"')
 
 

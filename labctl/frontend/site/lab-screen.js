@@ -114,10 +114,11 @@ export class LabScreen {
     /** @param {SavedLab} saved */
     const wasShownHere = (saved) => keyOf(saved) === history.state?.lab;
     if (this.lab.saved && wasShownHere(this.lab.saved)) return this.lab.saved;
-    const link = address.replace(/&events=\w+$/, "");
+    /** @param {string} link */
+    const withoutDigest = (link) => link.replace(/&events=\w+$/, "");
     const shownHere = labs.filter(wasShownHere);
     const candidates = shownHere.length ? shownHere : labs;
-    return candidates.find((saved) => [link, address].includes(saved.link)) ?? shownHere[0] ?? null;
+    return candidates.find((saved) => withoutDigest(saved.link) === withoutDigest(address)) ?? shownHere[0] ?? null;
   }
 
   /** @param {{isOwn: boolean, from?: number}} options On a phone, somebody else's lab opens on its picture. */

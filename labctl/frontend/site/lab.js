@@ -293,7 +293,6 @@ export class Lab extends EventTarget {
   async #restore(job, saved) {
     const { notice } = await job.request("restore", saved.state);
     if (!notice) return;
-    this.terminal.print([[`${notice}\n`, ""]]);
     await this.show(job);
     await this.save(job);
     openDialog(t("upgraded"), ...notice.split("\n").map((/** @type {string} */ line) => el("p", {}, line)));
