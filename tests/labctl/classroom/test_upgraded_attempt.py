@@ -102,8 +102,8 @@ def test_restarted_level_takes_no_move_until_it_is_set_up_again(desk):
     desk.ok("ex start in-limbo")
     (step,) = marks_of(desk).exercise.steps
     with next_release():
-        assert "labctl ex retry" in desk.run("hold 2-1").err
         assert "labctl ex retry" in desk.run("ex show").out
+        assert "labctl ex retry" in desk.run("hold 2-1").err
         assert "labctl ex retry" in desk.run("ex check").out
         assert "an upgrade" not in desk.ok("ex retry --yes")
         for line in solution_of(desk, step):
