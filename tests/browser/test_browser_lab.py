@@ -591,7 +591,7 @@ def test_the_page_says_when_a_link_or_a_saved_lab_replays_differently(url, tmp_p
         assert "restarted from their disks" in reader.texts("dialog[open]")[0]
         reader.visit(f"{url}#{record['link']}")  # a bookmark from before the upgrade
         assert not reader.texts("dialog[open]")
-        assert "before labctl was upgraded" in reader.type("undo")
+        assert "before the upgrade" in reader.type("undo")
         assert "/pear = 1" in reader.type('do "get /pear"')
 
 

@@ -59,7 +59,7 @@ def test_first_command_gives_one_notice_and_undo_begins_there(desk, line):
         assert status(desk)["epoch"] == 2
         refusal = desk.run("undo")
         assert refusal.code == NO_MATCH
-        assert "before labctl was upgraded" in refusal.err
+        assert "before the upgrade" in refusal.err
 
 
 def test_refused_server_stays_down_with_its_edit_and_the_others_start(desk):
