@@ -77,10 +77,10 @@ def ex_show(
 ) -> None:
     """Show an exercise, or the current step."""
     from labctl.classroom import student
-    from labctl.execution.simulated import upgrade_lab
+    from labctl.execution.simulated import try_upgrade_lab
 
     if not name:  # the step's commands depend on the lab
-        upgrade_lab(ctx)
+        try_upgrade_lab(ctx)
     student.show(name, variant, ctx.console)
 
 

@@ -53,13 +53,17 @@ def _upgrade_simulated_lab(ctx: Context) -> None:
     from labctl.runtimes.sim_script import simulated
 
     command = ctx.command
-    uses_lab = command.access is not Access.NONE or command.locks_attempt
-    if not uses_lab or command.removes_lab or ctx.caller.replaying:
+    needs_servers = command.scriptable or command.access is Access.REWIND
+    reads_recording = command.access is Access.RECORDING or command.locks_attempt
+    if command.removes_lab or ctx.caller.replaying:
         return
-    if simulated(home() / "labs" / ctx.lab):
-        from labctl.execution.simulated import upgrade_lab
+    if (needs_servers or reads_recording) and simulated(home() / "labs" / ctx.lab):
+        from labctl.execution.simulated import try_upgrade_lab, upgrade_lab
 
-        upgrade_lab(ctx)
+        if needs_servers:
+            upgrade_lab(ctx)
+        else:
+            try_upgrade_lab(ctx)
 
 
 def _default_document(ctx: Context) -> dict[str, object]:

@@ -66,21 +66,21 @@ def run_simulated(ctx: Context, action: Action) -> int:
     if command.access is not Access.STATUS or not ctx.has_lab:
         return action()
     if ctx.caller.sandbox is None:
-        if is_cached_status_stale(ctx.folder):
-            with _if_lab_is_available():  # show the state that the next command finds
-                run_in_virtual_time(ctx, lambda: DONE)
+        if is_cached_status_stale(ctx.folder) or needs_upgrade(ctx.folder):
+            _replay_with_current_source(ctx)
         return _run_read_only(ctx, action)
+    upgrade_lab(ctx)
     with clock.use_clock(_NonBlockingClock(ctx.folder)), suppress(_WouldBlock):
         return action()
     ctx.console.print(Text("sim.watch"))
     return DONE
 
 
-@contextmanager
-def _if_lab_is_available() -> Iterator[None]:
-    """Skip an update of the lab for a command that only reads it."""
+def _replay_with_current_source(ctx: Context) -> None:
+    """Bring the lab to the state that the next command would find."""
     try:
-        yield
+        upgrade_lab(ctx)
+        run_in_virtual_time(ctx, lambda: DONE)
     except PermissionError:
         pass  # somebody else's lab: no command of ours can change it
     except LabError as error:
@@ -96,12 +96,14 @@ def upgrade_lab(ctx: Context) -> None:
         from labctl.operations.upgrade import upgrade
 
         simulation = simulation_of(ctx)
-        is_required = ctx.command.scriptable or ctx.command.access is Access.REWIND
-        with (
-            nullcontext() if is_required else _if_lab_is_available(),
-            simulation.locked(ctx.command.name),
-        ):
+        with simulation.locked(ctx.command.name):
             upgrade(simulation, Console(usable_language(ctx.options.lang)))
+
+
+def try_upgrade_lab(ctx: Context) -> None:
+    """Upgrade for a command that can read the lab's recording even if that fails."""
+    with suppress(LabError, OSError):  # a command that needs the servers reports it
+        upgrade_lab(ctx)
 
 
 def _run_read_only(ctx: Context, action: Action) -> int:

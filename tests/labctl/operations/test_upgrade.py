@@ -132,6 +132,17 @@ def test_restarted_lab_can_be_moved_upgraded_again_and_removed(desk):
 
 
 @pytest.mark.system
+def test_work_can_be_read_and_handed_in_if_the_upgrade_fails(desk):
+    desk.ok("down --yes", "code new rules", "ex start kill-leader")
+    desk.ok("up --rules rules.py")
+    shutil.rmtree(desk.home / "rules")
+    with next_release():
+        assert "rules.py" in desk.run("tree").err
+        for line in ("why", "export --format jsonl", "ex show", "ex submit"):
+            assert desk.run(line).code == 0, line
+
+
+@pytest.mark.system
 def test_stored_file_outside_the_lab_is_refused(desk):
     with next_release():
         desk.ok("status")
