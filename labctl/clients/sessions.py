@@ -68,7 +68,7 @@ class SessionList(Result):
 
     sessions: list[SessionInfo]
     faults: Sequence[Fault]
-    is_known: bool = True  # False: no node is serving, so none tells its sessions
+    is_known: bool = True  # False: no server is serving
 
     def is_isolated(self, info: SessionInfo) -> bool:
         """Return whether a fault fully cuts this client off from the servers."""

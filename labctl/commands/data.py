@@ -132,7 +132,7 @@ def sessions(ctx: Context) -> Result:
     from labctl.faults.active import faults
 
     lab = ctx.open_lab()
-    is_known = any(lab.admin.fetch_json(sid, "dump") for sid in lab.topology.sids)
+    is_known = any(view.serving for view in lab.look())
     return SessionList(sessions(lab), faults(lab), is_known)
 
 

@@ -84,5 +84,5 @@ def _restart(lab: OpenLab, simulation: Simulation, script: Script) -> None:
     for sid in lab.nodes(DOWN, among=map(int, running)):
         params = {"sid": sid, "lab": lab.suffix}
         lab.console.remark(Text("sim.upgraded.refused", params))
-    if running and not any(view.answer and view.answer.serving for view in lab.look()):
+    if running and not any(view.serving for view in lab.look()):
         lab.console.remark(Text("sim.upgraded.idle", {"lab": lab.suffix}))
