@@ -50,7 +50,7 @@ def run(desk, line):
         subprocess.run(shlex.split(line), check=True)
 
 
-@pytest.mark.full(in_system=["dark-horse"])
+@pytest.mark.full(in_system=["two-of-three", "dark-horse"])
 @pytest.mark.long(in_full=["kill-leader"])
 @pytest.mark.parametrize("name", NAMES)
 def test_points_stay_after_each_command_of_a_solution(desk, tmp_path, name):
@@ -98,10 +98,13 @@ def test_open_step_takes_a_prediction_and_is_finished_after_a_retry(desk):
 
 
 @pytest.mark.slow
-def test_restarted_level_takes_no_move_until_it_is_set_up_again(desk):
+@pytest.mark.parametrize("first_line", ["ex show", "hold 2-1"])
+def test_restarted_level_takes_no_move_until_it_is_set_up_again(desk, first_line):
     desk.ok("ex start in-limbo")
     (step,) = marks_of(desk).exercise.steps
     with next_release():
+        first = desk.run(first_line)
+        assert "labctl ex retry" in first.out + first.err
         assert "labctl ex retry" in desk.run("ex show").out
         assert "labctl ex retry" in desk.run("hold 2-1").err
         assert "labctl ex retry" in desk.run("ex check").out
