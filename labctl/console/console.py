@@ -7,7 +7,7 @@ import re
 import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import cached_property
-from io import StringIO, TextIOBase
+from io import StringIO
 from typing import TYPE_CHECKING, Any, Protocol, TextIO, cast
 
 from rich.cells import cell_len
@@ -19,11 +19,12 @@ from rich.text import Text as RichText
 
 from labctl.console.glyphs import STYLES, ascii_only, escape_controls
 from labctl.console.line import STORY, Line
+from labctl.console.pipe import Pipe
 from labctl.console.spans import COLOURS, SpanStream
 from labctl.console.streams import can_encode
 from labctl.console.typed import yes_or_no
 from labctl.console.wrap import fold, fold_addresses
-from labctl.errors import PIPE_ERRNOS, STDOUT, LabError
+from labctl.errors import LabError
 from labctl.i18n.text import CHINESE, ENGLISH, Text, TextFilter, text
 from node.wording.line import RELEASES, Release, logger_name
 
@@ -41,59 +42,6 @@ _NO_WRAP_WIDTH = 400
 _GLYPHS = "●▲◇✕❚→"
 _HAN = "中"  # any Chinese character
 _LABEL_PATTERN = re.compile(r" *(?:\S{1,12} {2,})?")  # "plan     ", or just the margin
-
-
-class Pipe(TextIOBase):
-    """An output stream that discards writes once its reader has closed it."""
-
-    def __init__(self, stream: TextIO) -> None:
-        self.stream = stream
-        self.broken = False
-        self.lines_written = 0
-
-    @property
-    def encoding(self) -> str:  # type: ignore[override]  # read-only here
-        """The encoding of the wrapped stream."""
-        return self.stream.encoding or "ascii"
-
-    def write(self, text: str) -> int:
-        """Write text; discard it if the reader has closed the pipe."""
-        self.lines_written += text.count("\n")
-        self._ignoring_epipe(self.stream.write, text)
-        return len(text)
-
-    def write_utf8(self, text: str) -> None:
-        """Write text as UTF-8 where possible, except to a terminal."""
-        buffer = getattr(self.stream, "buffer", None)
-        if buffer is None or self.isatty():
-            self.write(text)
-        else:
-            self.flush()
-            self._ignoring_epipe(buffer.write, text.encode("utf-8", "surrogateescape"))
-            self._ignoring_epipe(buffer.flush)
-
-    def flush(self) -> None:
-        """Flush the stream, ignoring a closed pipe."""
-        if not self.stream.closed:  # a pipe that is finalized may outlive its stream
-            self._ignoring_epipe(self.stream.flush)
-
-    def _ignoring_epipe(self, operation: Callable[..., object], *args: object) -> None:
-        try:
-            if not self.broken:
-                operation(*args)
-        except OSError as error:
-            self.broken = True
-            if error.errno not in PIPE_ERRNOS:
-                error.filename = STDOUT
-                raise
-
-    def isatty(self) -> bool:
-        """Whether the wrapped stream is a terminal."""
-        return self.stream.isatty()
-
-    def fileno(self) -> int:
-        """Return the file descriptor of the wrapped stream."""
-        return self.stream.fileno()
 
 
 class _Result(Protocol):

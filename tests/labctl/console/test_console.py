@@ -7,9 +7,10 @@ from collections.abc import Iterator
 
 import pytest
 
-from labctl.console.console import Console, Pipe
+from labctl.console.console import Console
 from labctl.console.glyphs import GLYPHS, ascii_only, state_label
 from labctl.console.line import PROTOCOL, STORY, Line
+from labctl.console.pipe import Pipe
 from labctl.errors import LabError
 from labctl.i18n.text import Text
 
