@@ -41,8 +41,7 @@ TIMELINE_LINES_MAX = 200  # lines
 _PORT_BLOCKS = range(10_000, 20_000, 400)  # each has room for four families of ports
 _BUSY_TIMEOUT_S = 10  # how long a removal waits for a running command
 _HINT_KEYS = frozenset(  # not printed: they suggest command lines
-    "next.start next.start-all next.resume next.break next.heal"
-    " fault.active fault.ends fault.spends".split()
+    "next.* fault.active fault.ends fault.spends".split()
 )
 
 

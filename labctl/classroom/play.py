@@ -24,7 +24,7 @@ from labctl.system.home import lab_folder
 from node.system.signals import HANGUP
 
 # Messages that a first game does not need: client addresses and suggested commands.
-_SUPPRESSED_MESSAGES = "connect down.run next.break next.start plan target.is".split()
+_SUPPRESSED_MESSAGES = "connect down.run next.* plan target.is".split()
 _EXIT_SIGNALS = (signal.SIGINT, signal.SIGTERM, HANGUP)
 _SERVERS = ("1", "2", "3")
 _PATH, _VALUE = "/greeting", "hello"

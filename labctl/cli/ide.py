@@ -23,7 +23,6 @@ from labctl.execution.breakpoint_hook import ignoring_breakpoints
 from labctl.execution.context import Caller
 from labctl.execution.execute import as_lab_error, run_command_line
 from labctl.execution.language import usable_language
-from labctl.i18n.text import CATALOG
 from labctl.shipped import our_environment, python
 from labctl.system.home import home, lab_folder
 from labctl.system.lock import locked, locked_in_turn
@@ -71,8 +70,7 @@ def _simulate(command: Sequence[str]) -> int:
             )
             if up.returncode:
                 return up.returncode
-        next_steps = frozenset(key for key in CATALOG if key.startswith("next."))
-        caller = Caller(hidden_keys=next_steps, may_debug=True)
+        caller = Caller(hidden_keys=frozenset({"next.*"}), may_debug=True)
         return run_command_line(command, caller).code
 
 

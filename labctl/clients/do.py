@@ -42,6 +42,7 @@ from labctl.clients.stored_input import RENEWAL_MARKER, Input
 from labctl.clients.unawaited_write import WriteSpec, start_writer
 from labctl.clients.write_steps import showing_write_steps
 from labctl.console.console import Console
+from labctl.console.content import Content
 from labctl.console.results import Json, Result
 from labctl.console.values import Reply
 from labctl.errors import (
@@ -332,20 +333,21 @@ class NodeReplies(Result):
     def show(self, console: Console) -> None:
         """Print the replies, and where and why they differ."""
         replies = self.replies
-        table = console.table("node", "state", "zxid", "answer")
+        rows: list[dict[str, Content]] = []
         newest = max((r.call.zxid for r in replies.values() if r), default=0)
         most_common_key = _most_common_key(replies)
         for sid, result in replies.items():
-            result_line = console.text(
-                result_text(result) if result else Text("data.call.none")
-            )
+            answer = result_text(result) if result else Text("data.call.none")
             differs = result is not None and _comparison_key(result) != most_common_key
-            mark = console.fit(" ≠" if differs else "")
-            zxid = show(result.call.zxid) if result else "-"
-            table.add_row(
-                f"n{sid}", console.fit(self.views[sid].state), zxid, result_line + mark
+            rows.append(
+                {
+                    "node": f"n{sid}",
+                    "state": self.views[sid].state,
+                    "zxid": show(result.call.zxid) if result else "-",
+                    "answer": [answer, " ≠" if differs else ""],
+                }
             )
-        console.show(table)
+        console.table(rows)
         lagging = tuple(s for s, r in replies.items() if r and r.call.zxid < newest)
         if not any(replies.values()):
             return

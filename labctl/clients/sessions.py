@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from typing import Any, NamedTuple
 
 from labctl.console.console import Console
+from labctl.console.content import Content
 from labctl.console.results import Json, Result
 from labctl.events.fault_kinds import ALL_CLIENTS, ClientFault
 from labctl.faults.active import Fault
@@ -82,18 +83,19 @@ class SessionList(Result):
             key = "data.sessions.none" if self.is_known else "data.sessions.unknown"
             console.print(Text(key))
             return
-        table = console.table(
-            "session", "timeout", "node", "ephemerals", overflow="fold"
-        )
-        not_connected_text = console.text(Text("data.sessions.nowhere"))
-        for info in self.sessions:
-            node = f"n{info.node}" if info.address else not_connected_text
-            if self.is_isolated(info):
-                node = console.text(Text("data.sessions.isolated", {"node": node}))
-            ephemerals = " ".join(info.ephemerals) or "-"
-            table.add_row(info.session, f"{info.timeout_ms} ms", node, ephemerals)
-        console.show(table)
+        console.table([self._cells(info) for info in self.sessions])
         console.print(Text("data.sessions.why"))
+
+    def _cells(self, info: SessionInfo) -> dict[str, Content]:
+        node = f"n{info.node}" if info.address else Text("data.sessions.nowhere")
+        if self.is_isolated(info):
+            node = Text("data.sessions.isolated", {"node": node})
+        return {
+            "session": info.session,
+            "timeout": f"{info.timeout_ms} ms",
+            "node": node,
+            "ephemerals": " ".join(info.ephemerals) or "-",
+        }
 
     def document(self, console: Console) -> Json:
         """Return the sessions as JSON."""
@@ -112,15 +114,17 @@ class WatchList(Result):
         if not any(self.watches.values()):
             console.print(Text("data.watches.none"))
             return
-        table = console.table("path", "node", "watchers", overflow="fold")
         rows = sorted(
             (path, sid, watchers)
             for sid, paths in self.watches.items()
             for path, watchers in paths.items()
         )
-        for path, sid, watchers in rows:
-            table.add_row(path, f"n{sid}", " ".join(watchers))
-        console.show(table)
+        console.table(
+            [
+                {"path": path, "node": f"n{sid}", "watchers": " ".join(watchers)}
+                for path, sid, watchers in rows
+            ]
+        )
         console.print(Text("data.watches.why"))
 
     def document(self, console: Console) -> Json:

@@ -13,7 +13,6 @@ from labctl.console.streams import redirected
 from labctl.errors import INTERRUPTED, LabError
 from labctl.execution.context import Caller, Context
 from labctl.execution.declaration import Access, names_of
-from labctl.i18n.text import CATALOG
 
 
 def run_for_attempt(ctx: Context, run: Callable[[], int]) -> int:
@@ -35,8 +34,7 @@ def run_for_attempt(ctx: Context, run: Callable[[], int]) -> int:
                 raise
         if owner is None:
             return run()
-        next_steps = {key for key in CATALOG if key.startswith("next.")}
-        console.hidden_keys |= {*next_steps, "wipe.next"}  # the exercise names its own
+        console.hidden_keys |= {"next.*", "wipe.next"}  # the exercise names its own
         with advising_moves(owner, console):
             code = run()
     if ctx.command.removes_lab and not owner.lab_is_up:

@@ -311,7 +311,9 @@ def config(
     from node.config_keys import find_key
 
     if node == "explain" and key:
-        for sentence in explain_key(key):
+        sentences = [*explain_key(key)]
+        ctx.console.heading(key)
+        for sentence in sentences:
             ctx.console.print(sentence)
         return
     if key or node in ("explain", "myid", "zoo.cfg") or find_key(node):

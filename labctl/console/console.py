@@ -1,47 +1,35 @@
 """All terminal output: text for people, JSON for programs."""
 
 import json
-import math
 import os
-import re
 import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import cached_property
-from io import StringIO
-from typing import TYPE_CHECKING, Any, Protocol, TextIO, cast
+from typing import Any, Protocol, TextIO
 
-from rich.cells import cell_len
-from rich.color import ColorSystem
 from rich.console import Console as RichConsole
-from rich.console import RenderableType
-from rich.style import Style
-from rich.text import Text as RichText
 
-from labctl.console.glyphs import STYLES, ascii_only, escape_controls
+from labctl.console.content import Content, Row, Styled, plain, resolve, with_role
+from labctl.console.glyphs import ascii_only
+from labctl.console.layout import beside, cells, hang, pad, spaces
 from labctl.console.line import STORY, Line
-from labctl.console.pipe import Pipe
-from labctl.console.spans import COLOURS, SpanStream
-from labctl.console.streams import can_encode
+from labctl.console.printer import INDENT, Printer
+from labctl.console.screen import Screen
+from labctl.console.spans import SpanStream
+from labctl.console.theme import NOTE, Mark
 from labctl.console.typed import yes_or_no
-from labctl.console.wrap import fold, fold_addresses
+from labctl.console.wrap import wrap
 from labctl.errors import LabError
-from labctl.i18n.text import CHINESE, ENGLISH, Text, TextFilter, text
+from labctl.i18n.markup import STRONG
+from labctl.i18n.text import ENGLISH, Text
 from node.wording.line import RELEASES, Release, logger_name
 
-if TYPE_CHECKING:
-    from rich.table import Table
-
-_COLUMN_CELLS_MIN = 24
-_STACKED_INDENT = 10  # the width of the time column
-_EVENT_COLUMN_CELLS = 26  # what happened; the reason follows
+_TIME_CELLS = 8
+_EVENT_CELLS = 26  # what happened; the reason follows
 _ROW_EVENT_CELLS = 16  # the same in the summary
 _ROW_SERVERS_MAX = 4  # the summary's column of names has room for so many
+_DETAIL_INDENT = 16
 _PROGRESS_CELLS = 44
-_MARGIN = " "
-_NO_WRAP_WIDTH = 400
-_GLYPHS = "●▲◇✕❚→"
-_HAN = "中"  # any Chinese character
-_LABEL_PATTERN = re.compile(r" *(?:\S{1,12} {2,})?")  # "plan     ", or just the margin
 
 
 class _Result(Protocol):
@@ -54,10 +42,8 @@ class _Result(Protocol):
     def document(self, console: "Console") -> Mapping[str, Any]: ...
 
 
-class Console(TextFilter):
-    """Prints texts, narration and JSON documents in one language."""
-
-    is_mute = False  # a command may then skip the work of finding what to print
+class Console(Printer):
+    """Prints narration, errors and JSON documents, besides the `Printer`'s roles."""
 
     def __init__(
         self,
@@ -73,55 +59,26 @@ class Console(TextFilter):
         `plain` is for a screen reader or a log: no colour, no columns, one event to a
         line. `bare` uses only glyphs that every terminal has.
         """
-        self.page_lang = lang  # of pages and files, which are UTF-8 everywhere
-        self.lab = ""  # appended to suggested commands: ` --lab NAME`
+        super().__init__(lang, out, plain=plain, bare=bare)
         self.level = level
-        self.pipe = Pipe(out or sys.stdout)
-        self.plain = plain
-        self.bare = bare
-        self.ascii = bare or not can_encode(_GLYPHS, self.pipe.encoding)
-        self.prints_json = False  # then all text is withheld
         self.has_document = False  # whether JSON was printed
-        self.suppressed_lines: list[str] = []  # the text that was withheld
         # Gets each line that a change narrates, with its record, before any summary.
         self.on_event: Callable[[Line, Any], None] | None = None
         self._remarks: list[Text] = []
         self.origin_ms = 0.0  # t+0 of the narration
         self.release: Release | None = None  # whose log lines accompany the narration
         self.prefers_summary = False  # no option asked for an amount of detail
-        self.flush_rows: Callable[[], None] = lambda: None  # held back for merging
+        self.flush_summary: Callable[[], None] = lambda: None  # rows held for merging
         self.narrate_pending: Callable[[], None] = lambda: None  # before a pdb prompt
 
-    @cached_property
+    @property
     def out(self) -> RichConsole:
-        """The renderer of standard output, which a mute console seldom needs."""
-        out = RichConsole(
-            file=cast(TextIO, self.pipe),
-            highlight=False,
-            markup=False,
-            emoji=False,
-            force_terminal=False if self.plain else None,
-        )
-        if not out.is_terminal:
-            out.width = _NO_WRAP_WIDTH  # a file has no edge
-        return out
+        """The renderer of standard output, which knows the terminal's size."""
+        return self.screen.rich
 
     @cached_property
-    def err(self) -> RichConsole:
-        """The renderer of standard error."""
-        return RichConsole(stderr=True, highlight=False, markup=False, emoji=False)
-
-    @property
-    def lang(self) -> str:
-        """The output language; English if the stream cannot encode Chinese."""
-        return (
-            ENGLISH if self.lacks_chinese and not self.prints_json else self.page_lang
-        )
-
-    @property
-    def lacks_chinese(self) -> bool:
-        """Whether Chinese was requested but the output cannot display it."""
-        return self.page_lang == CHINESE and not can_encode(_HAN, self.pipe.encoding)
+    def _errors(self) -> Screen:
+        return Screen(None)
 
     @property
     def summarizes(self) -> bool:
@@ -150,30 +107,14 @@ class Console(TextFilter):
         """Whether the reader has closed the output."""
         return self.pipe.broken
 
-    def text(self, message: Text) -> str:
-        """Return a localized message, using only glyphs the terminal supports."""
-        return self.fit(text(message, self.lang, self.lab))
-
-    def fit(self, content: str) -> str:
-        """Escape control characters, and replace unsupported glyphs with ASCII."""
-        content = escape_controls(content)
-        return ascii_only(content) if self.ascii else content
-
-    def print(self, message: Text, *, wrap: bool = True) -> None:
-        """Print one sentence; a command to be copied needs `wrap=False`."""
-        if self.hides(message):
-            return
-        if self.prints_json:
-            self.suppressed_lines += self.text(message).splitlines()
-        else:
-            for content in (_MARGIN + self.text(message)).splitlines():
-                for line in self._wrap(content) if wrap else [content]:
-                    self._print(colour_line(line))
+    def flush_rows(self) -> None:
+        """Print the rows of the summary that are held back for merging."""
+        self.flush_summary()
 
     def progress(self, message: Text | None) -> None:
         """On a terminal, show a line that the next one overwrites; None erases it."""
         if self.shows_progress:
-            content = _MARGIN + self.text(message) if message else ""
+            content = " " * INDENT + self.text(message) if message else ""
             self.pipe.write(f"{content:<{_PROGRESS_CELLS}}\r")
             self.pipe.flush()
 
@@ -182,6 +123,8 @@ class Console(TextFilter):
 
         `tag` is the event's number; `src` is the source line that emitted the event.
         """
+        if self.is_mute:
+            return
         if self.prints_json:
             if tag or line.is_shown_at(self.level):
                 node = f"{line.who} " if line.who else ""
@@ -191,41 +134,41 @@ class Console(TextFilter):
         elif tag or line.is_shown_at(self.level):
             self._print_event(line, tag, src)
             for row in line.below:
-                self._print(RichText(self.fit(f"{'':16}{row}"), style="dim"))
+                self._write([spaces(_DETAIL_INDENT) + self._row(Styled(row, NOTE))])
             self.java(line)
 
     def narrate_row(self, line: Line, nodes: Sequence[int], lab_size: int) -> None:
         """Print a row of the summary: what these servers of the lab did, and why."""
-        elapsed_s = max(0.0, line.at_ms - self.origin_ms) / 1000
-        names = " ".join(f"n{sid}" for sid in nodes)
+        if self.is_mute:
+            return
+        names = self._row(" ".join(f"n{sid}" for sid in nodes))
         # The leader seldom shares a row with the others.
-        names_cells = len("n1 ") * min(max(lab_size - 1, 2), _ROW_SERVERS_MAX)
-        head = f"{_MARGIN}t+{elapsed_s:<5.2f} {names + ' ':<{names_cells}}"
-        summary = self.text(line.what)
-        cause = self.text(line.why) if line.why else ""
-        gap = " " * max(2, _ROW_EVENT_CELLS - cell_len(summary)) if cause else ""
-        self._print_columns(head + summary + gap, cause)
+        names_cells = len("n1 ") * min(max(lab_size - 1, 2), _ROW_SERVERS_MAX) + 1
+        head = self._time_column(line) + pad(names, names_cells, gap=1)
+        what, why = self._row(line.what), self._row(line.why or "")
+        self._write(beside(head, what, why, _ROW_EVENT_CELLS, self._width))
+
+    def _elapsed(self, line: Line) -> str:
+        return f"t+{max(0.0, line.at_ms - self.origin_ms) / 1000:.2f}"
+
+    def _time_column(self, line: Line) -> Row:
+        time = self._row(Styled(self._elapsed(line), NOTE))
+        return spaces(INDENT) + pad(time, _TIME_CELLS, gap=1)
 
     def _print_event(self, line: Line, tag: str, src: str) -> None:
-        elapsed_s = max(0.0, line.at_ms - self.origin_ms) / 1000
-        summary = self.text(line.what)
-        cause = self.text(line.why) if line.why else ""
+        what, why = self._row(line.what), self._row(line.why or "")
+        source = f"[{src}]" if src else ""
         if self.plain:
-            source = f"[{src}]" if src else ""
-            reason = f"({cause})" if cause else ""
-            parts = (f"t+{elapsed_s:.2f}", tag, line.who, summary, reason, source)
-            self._print(RichText(" ".join(part for part in parts if part)))
+            reason = f"({plain(why)})" if line.why else ""
+            parts = (self._elapsed(line), tag, line.who, plain(what), reason, source)
+            self._write([self._row(" ".join(part for part in parts if part))])
             return
-        number = f"{tag:<5} " if tag else ""
-        head = f"{_MARGIN}t+{elapsed_s:<6.2f} {number}{line.who:<3} "
-        gap = " " * max(2, _EVENT_COLUMN_CELLS - cell_len(summary)) if cause else ""
-        source = f"  [{src}]" if src else ""
-        width = self.out.width if self.out.is_terminal else math.inf
-        if cause or cell_len(head + summary + source) <= width:
-            self._print_columns(head + summary + gap, cause + source)
-        else:  # a long path is never broken
-            self._print_columns(head + summary, "")
-            self._print(RichText(" " * cell_len(head) + source.strip()))
+        number = Styled(f"{tag:<5} " if tag else "", NOTE)
+        head = self._time_column(line) + self._row([number, f"{line.who:<3} "])
+        if source:
+            last = why if line.why else what
+            last += self._row(Styled(f"  {source}", NOTE))
+        self._write(beside(head, what, why, _EVENT_CELLS, self._width))
 
     def java(self, line: Line) -> None:
         """Print the equivalent Java ZooKeeper log line below a narration line."""
@@ -234,17 +177,17 @@ class Console(TextFilter):
             place = logger_name(release, entry.place)
             if self.plain:
                 content = f"n{line.node} logs: {entry.level} [{entry.thread}:{place}]"
-                self._print(RichText(self.fit(f"{content} - {entry.message}")))
+                self._write([self._row(f"{content} - {entry.message}")])
                 continue
-            prefix = f"{'':10}{line.who:<3} {self.fit('┊')} {entry.level:<5} "
-            indent = " " * (len(prefix) + 2)
-            pieces = [self.fit(f"{place} - {entry.message}")]
-            if self.out.is_terminal:
-                pieces = fold(pieces[0], self.out.width - len(prefix) - 2)
-            for piece in (*pieces, *entry.trace.split("\n")[:1]):
-                if piece:
-                    self._print(RichText(prefix + piece, style="dim"))
-                prefix = indent
+            head = spaces(INDENT + _TIME_CELLS)
+            head += self._row(f"{line.who:<3} ┊ {entry.level:<5} ")
+            indent = spaces(cells(head) + INDENT)
+            message = self._row(f"{place} - {entry.message}")
+            first, *rest = wrap(message, self._width - cells(indent))
+            if entry.trace:
+                rest.append(self._row(entry.trace.split("\n")[0]))
+            rows = [head + first, *(indent + row for row in rest)]
+            self._write(with_role(row, NOTE) for row in rows)
 
     def render(self, result: _Result) -> int:
         """Print a command's result as text or as JSON; return its exit code."""
@@ -283,46 +226,27 @@ class Console(TextFilter):
         else:
             self.pipe.write(self.fit(line) + "\n")
 
-    def file(self, content: str) -> None:
+    def file(self, content: Content) -> None:
         """Print a file's content; a pipe gets UTF-8 regardless of the locale."""
-        shown_text = ascii_only(content) if self.bare else content
+        row = resolve(content, self.lang, self.lab)
+        shown_text = ascii_only(plain(row)) if self.bare else plain(row)
         if self.prints_json:
             self.suppressed_lines += shown_text.splitlines()
+        elif self.out.is_terminal and not isinstance(content, str):
+            self.screen.write(self._row(content), end="")
         else:
             self.pipe.write_utf8(shown_text.rstrip("\n") + "\n")
 
-    def table(self, *columns: str, **style: Any) -> "Table":
-        """Return an empty table; `column.NAME` is the text of each heading."""
-        from rich.table import Table  # most commands print no table
-
-        table = Table(box=None, pad_edge=False, padding=(0, 1))
-        for column in columns:
-            table.add_column(self.text(Text(f"column.{column}")), **style)
-        return table
-
-    def show(self, renderable: RenderableType) -> None:
-        """Print something that rich can render."""
-        if self.prints_json:
-            wide = RichConsole(file=StringIO(), width=_NO_WRAP_WIDTH, color_system=None)
-            rendered = "".join(segment.text for segment in wide.render(renderable))
-            self.suppressed_lines += map(str.rstrip, rendered.splitlines())
-        else:
-            _render(self.out, renderable)
-
     def fail(self, error: LabError) -> None:
         """Print an error's message and its suggested remedy."""
-        self._print_error(self.fit("✕ "), "bold red", self.text(error.message))
+        self.flush_rows()
+        self._print_error(self._symbol(Mark.BAD), Styled(error.message, STRONG))
         if error.hint is not None and not self.hides(error.hint):
-            self._print_error(self.fit("  → "), "", self.text(error.hint))
+            self._print_error(self._row(Styled("  → ", NOTE)), error.hint)
 
-    def remark(self, message: Text, *, wrap: bool = True) -> None:
+    def remark(self, content: Content) -> None:
         """Print a sentence to standard error, apart from the result."""
-        lang = ENGLISH if self.lacks_chinese else self.page_lang
-        content = self.fit(text(message, lang))
-        if wrap:
-            self._print_error("", "", content)
-        else:
-            _render(self.err, RichText(content), wrap=False)
+        self._print_error([], content)
 
     def remark_once(self, message: Text) -> None:
         """Print a remark, unless this console has printed it already."""
@@ -330,15 +254,10 @@ class Console(TextFilter):
             self._remarks.append(message)
             self.remark(message)
 
-    def _print_error(self, prefix: str, style: str, content: str) -> None:
-        """Print to standard error, wrapping at word boundaries on a terminal."""
-        width = self.err.width - cell_len(prefix)
-        needs_wrapping = self.err.is_terminal and cell_len(content) > width
-        pieces = fold(content, width) if needs_wrapping else [content]
-        for piece in pieces:
-            line = RichText.assemble((prefix, style), piece)
-            _render(self.err, line, wrap=False)
-            prefix = " " * cell_len(prefix)
+    def _print_error(self, head: Row, content: Content) -> None:
+        body = self._row(content, ENGLISH if self.lacks_chinese else self.page_lang)
+        for row in hang(head, body, self._errors.width):
+            self._errors.write(row)
 
     @property
     def is_interactive(self) -> bool:
@@ -351,48 +270,15 @@ class Console(TextFilter):
         """Ask a yes-or-no question; without a terminal, the answer is no."""
         if not self.is_interactive:
             return False
-        self.out.print(_MARGIN + self.text(question) + " [y/N] ", end="")
+        self.prompt([question, " [y/N]"])
         return yes_or_no(sys.stdin.readline()) is True
 
-    def _print_columns(self, left: str, why: str) -> None:
-        """Print an event and its reason side by side, with a hanging indent."""
-        width = self.out.width - cell_len(left)
-        if not self.out.is_terminal or cell_len(why) <= width or not why:
-            self._print(colour_line(left + why))
-            return
-        if width < _COLUMN_CELLS_MIN:
-            self._print_stacked(left, why)
-            return
-        for number, piece in enumerate(fold(why, width)):
-            before = left if number == 0 else " " * cell_len(left)
-            self._print(colour_line(before + piece))
-
-    def _print_stacked(self, left: str, why: str) -> None:
-        """Print the reason below the event, for narrow terminals."""
-        indent = " " * _STACKED_INDENT
-        width = max(self.out.width - _STACKED_INDENT, _COLUMN_CELLS_MIN)
-        first, *rest = fold(left[_STACKED_INDENT:].rstrip(), width)
-        self._print(colour_line(left[:_STACKED_INDENT] + first))
-        for piece in (*rest, *fold(why, width)):
-            self._print(colour_line(indent + piece))
-
-    def _wrap(self, content: str) -> list[str]:
-        """Wrap a sentence into lines with a hanging indent."""
-        if not self.out.is_terminal or cell_len(content) <= self.out.width:
-            return [content]
-        match = _LABEL_PATTERN.match(content)
-        label = match[0] if match else ""
-        body = content[len(label) :]
-        # Without the indent, five addresses stay on one line that can be copied.
-        if lines := fold_addresses(body, self.out.width - len(_MARGIN)):
-            return [label.rstrip(), *(_MARGIN + line for line in lines)]
-        lines = fold(body, self.out.width - cell_len(label))
-        indent = " " * cell_len(label)
-        return [label + lines[0], *(indent + line for line in lines[1:])]
-
-    def _print(self, content: RichText) -> None:
-        self.flush_rows()
-        _render(self.out, content, wrap=False)
+    def prompt(self, question: Content) -> None:
+        """Print a question, and leave the cursor behind it."""
+        self.gap()
+        *rows, last = wrap(self._row(Styled(question, STRONG)), self._width - 1)
+        self._write(rows)
+        self._write([last + spaces(1)], end="")
 
 
 class MuteConsole(Console):
@@ -400,48 +286,6 @@ class MuteConsole(Console):
 
     is_mute = True
 
-    def print(self, message: Text, *, wrap: bool = True) -> None:
-        """Discard the message."""
-
-    def narrate(self, line: Line, *, tag: str = "", src: str = "") -> None:
-        """Discard the narration line."""
-
-    def narrate_row(self, line: Line, nodes: Sequence[int], lab_size: int) -> None:
-        """Discard the row."""
-
-    def show(self, renderable: object) -> None:
-        """Discard the renderable."""
-
     def confirm(self, question: Text) -> bool:
         """Answer yes without prompting."""
         return True
-
-
-def _render(target: RichConsole, content: RenderableType, *, wrap: bool = True) -> None:
-    """Print as text with ANSI codes or, to a `SpanStream`, as styled spans."""
-    stream = getattr(target.file, "stream", target.file)  # behind a Pipe
-    if not isinstance(stream, SpanStream) or not target.is_terminal:
-        target.print(content, soft_wrap=not wrap)
-        return
-    options = target.options
-    if not wrap:
-        options = options.update(no_wrap=True, overflow="ignore")
-    for segment in target.render(content, options):
-        stream.write(segment.text, _style_names(segment.style or Style()))
-
-
-def _style_names(style: Style) -> str:
-    names = [name for name in ("bold", "dim") if getattr(style, name)]
-    if style.color:
-        number = style.color.downgrade(ColorSystem.STANDARD).number or 0
-        names.append(COLOURS[number % len(COLOURS)])
-    return " ".join(names)
-
-
-def colour_line(content: str) -> RichText:
-    """Return a line with node states in their colours, and the time dimmed."""
-    line = RichText(content)
-    for pattern, style in STYLES.items():
-        line.highlight_regex(pattern, style)
-    line.highlight_regex(r"^ t\+\S+", "dim")
-    return line

@@ -14,16 +14,6 @@ GLYPHS: Mapping[str, str] = {
     "STARTING": "?",
 }
 
-# Okabe and Ito's palette, for every kind of colour vision.
-STYLES: Mapping[str, str] = {
-    r"\? LOOKING|\?(?= →)": "bold #E69F00",
-    r"● FOLLOWING|●": "bold #56B4E9",
-    r"▲ LEADING|▲": "bold #009E73",
-    r"◇ OBSERVING|◇": "bold #0072B2",
-    r"✕( DOWN)?|! STANDALONE": "bold #D55E00",
-    r"❚( PAUSED)?": "bold #CC79A7",
-}
-
 _TO_ASCII = str.maketrans(
     {
         "●": "F",
@@ -36,6 +26,8 @@ _TO_ASCII = str.maketrans(
         "·": "-",
         "…": "...",
         "✓": "ok",
+        "✗": "x",
+        "│": "|",
         "⊘": "#",
         "↔": "<->",
         "─": ".",

@@ -1,52 +1,67 @@
 """Line wrapping that follows English and Chinese line-breaking rules.
 
 A line may break between any two Chinese characters, except before closing punctuation.
-Other text breaks at spaces, but not between a number and its unit.
+Other text breaks at spaces, but not between a number and its unit, nor in a command.
 """
 
 import re
 from collections.abc import Iterator
+from itertools import accumulate
 
 from rich.cells import cell_len
+
+from labctl.console.content import Row, plain
+from labctl.i18n.markup import COMMAND, Piece
 
 _CLOSERS = "，。；：、！？）》」』”’…·"
 _OPENERS = "（《「『“‘"
 _CJK = "\u2e80-\u9fff\uff00-\uffef"
 _QUANTITY = r"[\d.]+ (?:ms|s|min|MB|KiB)\b[,.;:)]*"
 # Compiled at its first use: that takes milliseconds, and most lines fit.
-_PIECE = rf" +|[{_OPENERS}]*(?:{_QUANTITY}|[{_CJK}]|[^ {_CJK}]+)[{_CLOSERS}]*"
+_WORD = rf"[{_OPENERS}]*(?:{_QUANTITY}|[{_CJK}]|[^ {_CJK}]+)[{_CLOSERS}]*"
 
 
-def fold(content: str, width: int) -> list[str]:
-    """Wrap text to a width; only a single long word may exceed it."""
-    lines = []
-    line = ""
-    for piece in _unbreakable_pieces(content):
-        if line.strip() and cell_len(line + piece.rstrip()) > width:
-            lines.append(line.rstrip())
-            line = ""
-        if line or not lines or piece.strip():
-            line += piece
-    return [*lines, line.rstrip()]
+def fold(content: str, width: float) -> list[str]:
+    """Wrap a string to a width; only a single long word may exceed it."""
+    return [plain(row) for row in wrap([Piece(content)], width)]
 
 
-def _unbreakable_pieces(content: str) -> Iterator[str]:
-    """Yield the unbreakable pieces; a run of spaces is a piece of its own."""
-    offset = 0
-    for match in re.finditer(_PIECE, content):
-        yield content[offset : match.end()]
-        offset = match.end()
-    if offset < len(content):
-        yield content[offset:]
+def wrap(row: Row, width: float) -> list[Row]:
+    """Wrap a row, and end a line at each line feed; see `fold`."""
+    text = plain(row)
+    if "\n" not in text and cell_len(text) <= width:
+        return [row]
+    commands = [range(s + 1, e) for s, e, role in _extents(row) if role == COMMAND]
+    rows = []
+    for line in re.finditer(r"^.*$", text, re.MULTILINE):
+        start = end = line.start()
+        for word_end in _word_ends(line, commands):
+            if end > start and cell_len(text[start:word_end]) > width:
+                rows.append(_slice(row, start, end))
+                start = word_end - len(text[end:word_end].lstrip(" "))
+            end = word_end
+        rows.append(_slice(row, start, end))
+    return rows
 
 
-def fold_addresses(content: str, width: int) -> list[str]:
-    """Wrap a connection string between its addresses; [] for any other text."""
-    if not re.fullmatch(r"[^ ,]+:\d+(,[^ ,]+:\d+)+", content):
-        return []
-    lines = [""]
-    for address in re.findall("[^,]+,?", content):
-        if lines[-1] and cell_len(lines[-1] + address) > width:
-            lines.append("")
-        lines[-1] += address
-    return lines
+def _word_ends(line: re.Match[str], commands: list[range]) -> Iterator[int]:
+    """Yield the offsets at which a line may break."""
+    for word in re.compile(_WORD).finditer(line.string, *line.span()):
+        if not any(word.end() in command for command in commands):
+            yield word.end()
+
+
+def _extents(row: Row) -> Iterator[tuple[int, int, str]]:
+    """Yield the start, the end and the role of each piece."""
+    ends = accumulate(len(piece.text) for piece in row)
+    for piece, end in zip(row, ends, strict=True):
+        yield end - len(piece.text), end, piece.role
+
+
+def _slice(row: Row, start: int, end: int) -> Row:
+    text = plain(row)
+    return [
+        Piece(text[max(first, start) : min(last, end)], role)
+        for first, last, role in _extents(row)
+        if first < end and last > start
+    ]

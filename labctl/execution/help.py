@@ -6,19 +6,24 @@ from pathlib import Path
 from shutil import get_terminal_size
 from typing import TextIO
 
+from labctl.console.content import Content, Row, Styled, resolve
+from labctl.console.layout import GAP, hang, pad, spaces
 from labctl.console.spans import Span, write_spans
+from labctl.console.theme import NOTE, THEME
+from labctl.console.wrap import wrap
 from labctl.errors import PIPE_ERRNOS
-from labctl.execution.declaration import TOPICS, Command, subcommands
+from labctl.execution.declaration import Command, subcommands
 from labctl.execution.params import Param
 from labctl.execution.shared_options import SHARED_PARAMS
+from labctl.i18n.markup import COMMAND, STRONG, Piece
 from labctl.i18n.text import CATALOG, Text, text
 
-Row = list[Span]  # one line of a page
 _COMMAND_WIDTH = 11
-_SUBCOMMAND_WIDTH = 8
 _PARAM_WIDTH = 25  # a longer name gets a line of its own
 _MAX_WIDTH = 100  # a longer line is hard to read
 _WIDTH_FOR_EXAMPLES = 124
+_EXAMPLE_COLUMN = 85
+_INDENT = "  "
 
 
 def help_page(command: Command | None, lang: str) -> Iterator[Row]:
@@ -30,9 +35,15 @@ def help_page(command: Command | None, lang: str) -> Iterator[Row]:
 
 
 def show_page(rows: Iterable[Row], out: TextIO) -> None:
-    """Print a help page, or as much of it as a pipe's reader takes."""
+    """Print a help page, or as much of it as a pipe's reader takes.
+
+    The console is not used, because loading rich would double the time of `--help`.
+    """
+    spans = []
+    for row in rows:
+        spans += [*(Span(piece.text, THEME[piece.role]) for piece in row), Span("\n")]
     try:
-        write_spans(out, [span for row in rows for span in (*row, Span("\n"))])
+        write_spans(out, spans)
     except OSError as error:
         if error.errno not in PIPE_ERRNOS:
             raise
@@ -45,85 +56,80 @@ def overview(lang: str, width: int) -> Iterator[Row]:
         "start": {item.learning: item for item in commands if item.learning},
         "everyday": {item.common: item for item in commands if item.common},
     }
-    yield from (_text_row("title", lang), _text_row("usage", lang))
+    yield from _paragraph(Text("help.title"), lang, width)
     for title, by_place in panels.items():
-        yield _text_row(f"panel.{title}", lang, "bold")
-        for place in sorted(by_place):
-            yield _summary_row(by_place[place], lang, width)
-    yield from (_text_row(key, lang) for key in ("nodes", "options"))
-    yield _text_row("topics", lang, topics=" · ".join(TOPICS))
-    yield _text_row("more", lang)
+        yield from ([], _heading(f"panel.{title}", lang))
+        yield from _command_rows([by_place[n] for n in sorted(by_place)], lang, width)
+    yield []
+    yield from _paragraph(Text("help.more"), lang, width)
 
 
 def topic_page(topics: Iterable[str], lang: str, width: int) -> Iterator[Row]:
     """Yield the commands of these topics."""
     for topic in topics:
-        yield from ([], _text_row(f"panel.{topic}", lang, "bold"))
-        for command in subcommands().values():
-            if command.topic == topic:
-                yield _summary_row(command, lang, width)
-
-
-def _text_row(key: str, lang: str, style: str = "", **params: object) -> Row:
-    return [Span(f" {text(Text(f'help.{key}', params), lang)}", style)]
-
-
-def _summary_row(command: Command, lang: str, width: int) -> Row:
-    summary = text(Text(command.help_key), lang)
-    row = [Span("   "), Span(command.name.ljust(_COMMAND_WIDTH), "cyan"), Span(summary)]
-    if width >= _WIDTH_FOR_EXAMPLES:
-        from rich.cells import cell_len  # a narrow page does without rich
-
-        gap = " " * max(2, 72 - cell_len(summary))
-        row += [Span(gap), Span(command.example, "dim")]
-    return row
+        yield _heading(f"panel.{topic}", lang)
+        members = (item for item in subcommands().values() if item.topic == topic)
+        yield from (*_command_rows(members, lang, width), [])
+    yield from _paragraph(Text("help.more.topic"), lang, width)
 
 
 def command_page(command: Command, lang: str, width: int) -> Iterator[Row]:
     """Yield the lines of `labctl COMMAND --help`."""
-    from labctl.console.wrap import fold
-
-    yield _text_row("usage.verb", lang, words=synopsis(command))
-    yield _text_row("example", lang, words=command.example)
-    yield []
-    for line in fold(text(Text(command.help_key), lang), width - 1):
-        yield [Span(f" {line}")]
+    yield from _paragraph(Styled(Text(command.help_key), STRONG), lang, width)
+    yield from ([], _heading("table.usage", lang))
+    usage = Text("help.usage.verb", {"words": synopsis(command)})
+    yield _row([_INDENT, usage], lang)
+    yield from ([], _heading("table.example", lang))
+    yield _row([_INDENT, Styled(command.example, COMMAND)], lang)
     if command.handler is None:
-        yield from ([], _text_row("table.verbs", lang, "bold"))
-        for name, member in subcommands(command.name).items():
-            summary = Span(text(Text(member.help_key), lang))
-            yield [Span("   "), Span(name.ljust(_SUBCOMMAND_WIDTH), "cyan"), summary]
+        yield from ([], _heading("table.verbs", lang))
+        yield from _command_rows(subcommands(command.name).values(), lang, width)
         return
     arguments = [param for param in command.params if param.positional]
     options = [param for param in command.params if not param.positional]
-    tables = {
-        "arguments": param_rows(arguments, command.name, lang),
-        "options": param_rows(options, command.name, lang),
-    }
-    for title, rows in tables.items():
-        if rows:
-            yield from ([], _text_row(f"table.{title}", lang, "bold"))
-            yield from _table_rows(rows, width)
-    yield from ([], _text_row("shared", lang))
+    for title, params in {"arguments": arguments, "options": options}.items():
+        if rows := param_rows(params, command.name, lang):
+            yield from ([], _heading(f"table.{title}", lang))
+            for name, description in rows:
+                yield from _entry(name, description, _PARAM_WIDTH, width)
+    yield []
+    yield from _paragraph(Text("help.shared"), lang, width)
 
 
 def options_page(lang: str, width: int) -> Iterator[Row]:
     """Yield the lines of `labctl help options`: the options of every command."""
-    yield _text_row("table.shared", lang, "bold")
-    yield from _table_rows(param_rows(SHARED_PARAMS, "", lang), min(width, _MAX_WIDTH))
+    yield _heading("table.shared", lang)
+    for name, description in param_rows(SHARED_PARAMS, "", lang):
+        yield from _entry(name, description, _PARAM_WIDTH, min(width, _MAX_WIDTH))
 
 
-def _table_rows(rows: Iterable[tuple[str, str]], width: int) -> Iterator[Row]:
-    from labctl.console.wrap import fold
+def _row(content: Content, lang: str) -> Row:
+    return resolve(content, lang, "")
 
-    indent = " " * (3 + _PARAM_WIDTH)
-    for name, description in rows:
-        lines = fold(description, width - len(indent))
-        row = [Span("   "), Span(name, "cyan")]
-        if (gap := _PARAM_WIDTH - len(name)) > 1:
-            row.append(Span(" " * gap + lines.pop(0)))
-        yield row
-        yield from ([Span(indent + line)] for line in lines)
+
+def _heading(key: str, lang: str) -> Row:
+    return _row(Styled(Text(f"help.{key}"), STRONG), lang)
+
+
+def _paragraph(content: Content, lang: str, width: int) -> list[Row]:
+    return wrap(_row(content, lang), width)
+
+
+def _command_rows(commands: Iterable[Command], lang: str, width: int) -> Iterator[Row]:
+    for command in commands:
+        name, summary = command.name.split()[-1], text(Text(command.help_key), lang)
+        first, *rest = _entry(name, summary, _COMMAND_WIDTH, width)
+        if width >= _WIDTH_FOR_EXAMPLES:
+            first = [*pad(first, _EXAMPLE_COLUMN), Piece(command.example, NOTE)]
+        yield from (first, *rest)
+
+
+def _entry(name: str, description: str, column: int, width: int) -> list[Row]:
+    """Return a name and its description, which hangs in a column of its own."""
+    head = [Piece(_INDENT), Piece(name, COMMAND)]
+    if len(name) + GAP > column:
+        return [head, *hang(spaces(len(_INDENT) + column), [Piece(description)], width)]
+    return hang(pad(head, len(_INDENT) + column), [Piece(description)], width)
 
 
 def synopsis(command: Command) -> str:

@@ -88,8 +88,8 @@ class Sandbox(ResidentLabs):
             args = shlex.split(line) if isinstance(line, str) else list(line)
         except ValueError as error:
             if out is not None:
-                out.write(f"✕ {error}\n")
-            return Captured(USAGE, "", f"✕ {error}\n")
+                out.write(f"✗ {error}\n")
+            return Captured(USAGE, "", f"✗ {error}\n")
         if args[:1] == ["labctl"]:
             del args[0]
         stdout, stderr = CaptureStream(), CaptureStream()

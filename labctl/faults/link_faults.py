@@ -33,9 +33,9 @@ from labctl.faults.inject import (
 )
 from labctl.faults.matrix import print_faults
 from labctl.faults.outcome import (
+    assess_outcome,
     print_detections,
     print_fault_end,
-    print_outcome,
     print_sides,
     skips_settling,
 )
@@ -206,18 +206,19 @@ def _disrupt(lab: OpenLab, spec: LinkFaultSpec, what: Text, why: Text) -> None:
     with lab.monitor() as monitor:
         fault = _inject(lab, monitor, spec, what, why)
         lab.unlock()
+        outcome = None
         if not skips_settling(lab, monitor):
             settle(lab, monitor)
             print_detections(lab, monitor)
             if not monitor.commentary.losses:
                 lab.console.print(Text("noticed.nobody"))
-            print_outcome(lab, monitor, even_if_unchanged=False)
+            outcome = assess_outcome(lab, monitor, even_if_unchanged=False)
             print_sides(lab, monitor.cluster)
         for entry in Ledger(lab.folder).active():
             if entry.id == fault:
                 left_ms = None if entry.has_expired else entry.left_ms
                 print_fault_end(lab, fault, left_ms and left_ms / 1000)
-    lab.conclude()
+    lab.conclude(outcome)
 
 
 def _announce(lab: OpenLab, spec: LinkFaultSpec, what: Text, why: Text) -> None:
@@ -293,13 +294,13 @@ def _heal(
             was_real = any(row.command in (CONTAINER_FAULTS, NETWORK) for row in rows)
             extra_s = _TCP_RETRY_MAX_S if was_real else 0.0
             settle(lab, monitor, Goal(stable_s=CLOSE_GRACE_S, extra_s=extra_s))
-        print_outcome(lab, monitor, even_if_unchanged=False)
+        outcome = assess_outcome(lab, monitor, even_if_unchanged=False)
         print_sides(lab, monitor.cluster)
         if remaining_ids := tuple(fault.id for fault in faults(lab)):
             lab.console.print(Text("heal.left", {"faults": remaining_ids}))
         elif settled(monitor.cluster):
             lab.console.print(Text("heal.whole"))
-    lab.conclude()
+    lab.conclude(outcome)
 
 
 def _losses(lab: OpenLab) -> list[tuple[int, Loss]]:

@@ -4,9 +4,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from itertools import permutations
 
-from rich.table import Table
-
 from labctl.console.console import Console
+from labctl.console.content import Content
 from labctl.console.glyphs import GLYPHS
 from labctl.console.results import Json, Result
 from labctl.events.fault_kinds import CLIENT_FAULTS, ClientFault, Lose
@@ -30,7 +29,7 @@ class LinkMatrix(Result):
     def show(self, console: Console) -> None:
         """Print the matrix and the faults."""
         console.print(Text("net.head"))
-        console.show(self._table(console))
+        console.table([self._row(view) for view in self.views])
         console.print(Text("net.legend"))
         if unplugged := {view.node.sid for view in self.views if view.is_silent}:
             console.print(
@@ -57,17 +56,11 @@ class LinkMatrix(Result):
         action = next((name for name in FAULT_SYMBOLS if name in actions), "open")
         return action, [row.fault for row in rows]
 
-    def _table(self, console: Console) -> Table:
-        table = Table(box=None, pad_edge=False, padding=(0, 1))
-        table.add_column(console.text(Text("net.from")), no_wrap=True)
-        for view in self.views:
-            table.add_column(console.fit(f"→n{view.node.sid}"), no_wrap=True)
-        for view in self.views:
-            sid = view.node.sid
-            name = f"n{sid} {GLYPHS.get(view.state, '?')}"
-            cells = [self._cell(sid, other.node.sid) for other in self.views]
-            table.add_row(*map(console.fit, (name, *cells)))
-        return table
+    def _row(self, view: NodeView) -> dict[str, Content]:
+        sid = view.node.sid
+        others = (other.node.sid for other in self.views)
+        cells = {f"→n{other}": self._cell(sid, other) for other in others}
+        return {"sender": f"n{sid} {GLYPHS.get(view.state, '?')}", **cells}
 
     def _cell(self, sender: int, receiver: int) -> str:
         if sender == receiver:

@@ -113,31 +113,31 @@ def print_sides(lab: OpenLab, cluster: ClusterState) -> None:
         lab.console.print(Text(key, {"state": state}))
 
 
-def print_outcome(
+def assess_outcome(
     lab: OpenLab, monitor: EventMonitor, *, even_if_unchanged: bool = True
-) -> None:
-    """Print which node leads now, and whether that has changed.
+) -> Text | None:
+    """Print any harm to the data; return what the verdict does not say of the leader.
 
     Without `even_if_unchanged`, report only a change from one leader to another.
     """
     if lab.console.is_mute:
-        return
+        return None
     if lab.sync_limit_s > PATIENCE_S and verdict(lab.look()).is_stalled:
-        return  # there is no outcome yet
+        return None  # there is no outcome yet
     _print_harm(lab, monitor)
     before = verdict(monitor.before)
     cluster = monitor.cluster
     if not cluster.voter_count:
-        return  # there is no ensemble; the verdict names the standalone servers
+        return None  # there is no ensemble; the verdict names the standalone servers
     leader = cluster.leader()
     if cluster.odd:  # two leaders may have the same epoch
         leader = cluster.quorum_leader() or leader
     previous = (before.leader, before.epoch)
     has_changed = leader is not None and previous != (leader.sid, leader.epoch)
     if not even_if_unchanged and not (has_changed and before.quorum):
-        return
+        return None
     if leader and not has_changed and cluster.verdict().is_stalled:
-        return  # the verdict says how long this leader stays
+        return None  # the verdict says how long this leader stays
     rule = cluster.changed_rule
     live_voters = [peer.sid for peer in cluster.alive() if peer.voter]
     params: dict[str, object] = {
@@ -159,11 +159,13 @@ def print_outcome(
         outcome = "same-without" if out else "same-joined"
         if monitor.commentary.elections == 0:
             outcome = "same"
+    elif lab.console.summarizes:
+        return None  # the rows and the verdict both name the new leader
     elif not before.quorum:
         outcome = "first"
     else:
         outcome = "again" if before.leader == leader.sid else "new"
-    lab.console.print(Text(f"outcome.{outcome}", params))
+    return Text(f"outcome.{outcome}", params)
 
 
 def _leaderless_outcome(
@@ -198,11 +200,10 @@ def _print_harm(lab: OpenLab, monitor: EventMonitor) -> None:
         _print_lost_writes(lab)  # with a planted bug, the simulation's monitor does
 
 
-def print_obstacles(lab: OpenLab, cluster: ClusterState) -> None:
+def obstacles_text(lab: OpenLab, cluster: ClusterState) -> Text | None:
     """If a running node does not serve, name the faults in the way."""
     is_waiting = any(not peer.serving for peer in cluster.alive())
-    if is_waiting and (faults := describe_faults(lab.folder)):
-        lab.console.print(faults)
+    return describe_faults(lab.folder) if is_waiting else None
 
 
 def _left_out(cluster: ClusterState, leader: int) -> tuple[int, ...]:

@@ -7,10 +7,11 @@ Each catalog file in this folder covers one subject, in a format for editing by 
     en quorum: yes ({up}/{all} voters)
     zh 达到法定人数（{up}/{all} 台）
 
-What follows `en ` and `zh ` is shown as written, spaces and all; a two-line text has
-two of each. `{up}` is a parameter; both languages must use the same parameters. Where
-the key is itself the English sentence, `zh` is enough. `{count} line(s)` is shown as `1
-line` or `2 lines`, except in `page.` and `tab.` phrases, which a browser fills in.
+A text holds words and a little markup (`markup.py`), but no layout. A two-line text has
+two lines in each language. `{up}` is a parameter; both languages must use the same
+parameters. Where the key is itself the English sentence, `zh` is enough. `{count}
+line(s)` is shown as `1 line` or `2 lines`, except in `page.` and `tab.` phrases, which
+a browser fills in.
 
 The files in `diagnosis/i18n/` have more syntax: `.repair` is a suffix to the key above
 it, a line that starts with `~` is a pattern for the log reader, and `{@step.copy}`
@@ -21,10 +22,12 @@ import re
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
+from labctl.i18n.markup import without_markup
+
 # The files that most commands need are read first.
 _COMMON_FILES = (
-    "help lab errors cluster election zab life service faults step why settings sim"
-    " summary edits glossary pictures web data"
+    "help labels lab errors cluster election zab life service faults step why settings"
+    " sim summary edits glossary pictures web data"
 ).split()
 _LANGUAGE_TAGS = ("en", "zh")
 _KEY_REFERENCE = r"\{@([\w.-]+)\}"
@@ -46,13 +49,18 @@ class Catalog(Mapping[str, Translations]):
         self._unread_files = iter(CATALOG_FILES)
 
     def __getitem__(self, key: str) -> Translations:
-        """Return a text in both languages; KeyError if no file has it."""
+        """Return a text's words in both languages; KeyError if no file has it."""
+        english, chinese = self.marked_up(key)
+        return without_markup(english), without_markup(chinese)
+
+    def marked_up(self, key: str) -> Translations:
+        """Return a text in both languages, with its markup."""
         while key not in self._translations and self._read_next_file():
             pass
         english, chinese = self._translations[key]
         if "{@" in english:
-            english = re.sub(_KEY_REFERENCE, lambda match: self[match[1]][0], english)
-            chinese = re.sub(_KEY_REFERENCE, lambda match: self[match[1]][1], chinese)
+            english = re.sub(_KEY_REFERENCE, lambda m: self.marked_up(m[1])[0], english)
+            chinese = re.sub(_KEY_REFERENCE, lambda m: self.marked_up(m[1])[1], chinese)
         return english, chinese
 
     def __iter__(self) -> Iterator[str]:

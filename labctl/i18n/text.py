@@ -7,9 +7,13 @@ package looks at a text's key; logic uses the value that the text was chosen fro
 import re
 from collections.abc import Hashable, Mapping
 from functools import cache
+from itertools import groupby
+from operator import attrgetter
+from string import Formatter
 from typing import NamedTuple, Self
 
 from labctl.i18n.catalog import Catalog, key_location
+from labctl.i18n.markup import Piece, parse_markup
 
 ENGLISH = "en"
 CHINESE = "zh"
@@ -19,6 +23,7 @@ CATALOG = Catalog()
 
 _LIST_SEPARATORS = (", ", "、")
 _EMPTY_LIST_TEXTS = ("none", "无")
+_FORMATTER = Formatter()
 _PLAIN = (str, int)  # most params: they are shown as they are
 _PLURAL_PATTERN = r"(\{(\w+)\}[a-z ]+)\(s\)"  # {count} more line(s)
 
@@ -57,8 +62,9 @@ class TextFilter:
     hidden_keys: frozenset[str] = frozenset()
 
     def hides(self, message: Text) -> bool:
-        """Return whether a text is left out."""
-        return message.key in self.hidden_keys
+        """Return whether a text is left out, by its key or as one of `TOPIC.*`."""
+        topic = message.key.partition(".")[0]
+        return not self.hidden_keys.isdisjoint((message.key, f"{topic}.*"))
 
 
 def text_or_literal(
@@ -73,25 +79,61 @@ def text(message: Text, lang: str, lab: str = "") -> str:
     key, values = message
     if not values:
         return _render_without_params(key, lang, lab)
+    template = _template(key, lang)
+    params = _format_params(template, values, lang, lab)
+    try:
+        return _with_plurals(template, params).format_map(params)
+    except KeyError as value:
+        raise KeyError(f"{key_location(key)}: {key} is given no {value}") from value
+
+
+def pieces(message: Text, lang: str, lab: str = "") -> list[Piece]:
+    """Render a text like `text`, in pieces with the roles that its markup gives."""
+    key, values = message
+    params = _format_params(_template(key, lang), values, lang, lab)
+    template = _with_plurals(CATALOG.marked_up(key)[LANGUAGES.index(lang)], params)
+    rendered = []
+    for source, role in parse_markup(template):
+        for literal, name, spec, conversion in _FORMATTER.parse(source):
+            rendered.append(Piece(literal, role))
+            if name is None:
+                continue
+            if isinstance(value := values.get(name), Text) and not spec:
+                rendered += [
+                    Piece(inner.text, inner.role or role)
+                    for inner in pieces(value, lang, lab)
+                ]
+            elif name in params:
+                shown = _FORMATTER.convert_field(params[name], conversion)
+                rendered.append(Piece(format(shown, spec or ""), role))
+            else:
+                raise KeyError(f"{key_location(key)}: {key} is given no {name!r}")
+    runs = groupby((piece for piece in rendered if piece.text), attrgetter("role"))
+    return [Piece("".join(piece.text for piece in run), role) for role, run in runs]
+
+
+def _format_params(
+    template: str, values: Mapping[str, object], lang: str, lab: str
+) -> dict[str, object]:
     params: dict[str, object] = {"lab": lab}
     params |= {
         name: value if isinstance(value, _PLAIN) else _format_param(value, lang, lab)
         for name, value in values.items()
     }
-    template = _template(key, lang)
     if "{typed " in template:
         params |= _quoted_params(values)
-    if "(s)" in template:
-        singular_params = {name for name, value in params.items() if value in (1, "1")}
-        template = re.sub(
-            _PLURAL_PATTERN,
-            lambda match: match[1] + ("" if match[2] in singular_params else "s"),
-            template,
-        )
-    try:
-        return template.format_map(params)
-    except KeyError as value:
-        raise KeyError(f"{key_location(key)}: {key} is given no {value}") from value
+    return params
+
+
+def _with_plurals(template: str, params: Mapping[str, object]) -> str:
+    if "(s)" not in template:
+        return template
+    singular_params = {name for name, value in params.items() if value in (1, "1")}
+    return re.sub(
+        _PLURAL_PATTERN,
+        lambda match: match[1] + ("" if match[2] in singular_params else "s"),
+        template,
+    )
 
 
 def translations(message: Text) -> list[str]:

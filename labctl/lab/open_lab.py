@@ -20,29 +20,26 @@ from labctl.config.starts import started_configs
 from labctl.config.topology import Topology, load, save
 from labctl.console.console import Console
 from labctl.console.line import STORY, WIRE, Action
+from labctl.console.theme import Mark
 from labctl.errors import NO_MATCH, LabError
 from labctl.events.fault_kinds import EVERY_MESSAGE, Effect
-from labctl.events.findings import Looping, Undecided, Unexplained
-from labctl.events.lab_events import LabOpened, QuorumRuleChanged, network_fault
+from labctl.events.lab_events import LabOpened, QuorumRuleChanged
 from labctl.events.verdict import Verdict
 from labctl.i18n.quoting import lab_option
 from labctl.i18n.text import Text
 from labctl.lab.admin import AdminClient, admin_client
 from labctl.lab.change_detector import ChangeDetector
+from labctl.lab.conclusion import conclude
 from labctl.lab.fault_sync import end_orphaned_fault, reconcile_faults
-from labctl.lab.solo_history import solo_history_texts
-from labctl.lab.spent_faults import full_disk, remaining_faults, remove_used_up
+from labctl.lab.spent_faults import remove_used_up
 from labctl.lab.status import (
     NodeView,
     candidates,
     look,
-    mixed_code_text,
-    verdict,
     with_listing,
 )
-from labctl.narration.verdict import headline, repair_commands, wait_text
 from labctl.runtimes import servers
-from labctl.runtimes.base import DOWN, PAUSED, UP, Runtime
+from labctl.runtimes.base import DOWN, UP, Runtime
 from labctl.runtimes.exits import failed_after_edit
 from labctl.runtimes.files import FileTail
 from labctl.runtimes.registry import make_runtime
@@ -320,7 +317,7 @@ class OpenLab:
 
         console, size = self.console, len(self.topology.sids)
         summary = Summary(lambda row: console.narrate_row(row.line, row.nodes, size))
-        console.flush_rows = summary.flush
+        console.flush_summary = summary.flush
         monitor.commentary.show = lambda line, _: summary.add(line, monitor.cluster)
         monitor.hooks = monitor.hooks._replace(on_time=summary.advance)
 
@@ -344,51 +341,18 @@ class OpenLab:
             return Text("repair.start.edited", params)
         return None
 
-    def conclude(self) -> None:
-        """Print the quorum status and a next step."""
-        if self.console.is_mute:
-            return
-        self.name_silent_hosts()  # a host may have fallen silent during the command
-        views = self.look()
-        status = verdict(views, self.changed_rule())
-        self.console.print(headline(status))
-        if waiting := wait_text(status):
-            self.console.print(waiting)
-        if warnings := [*solo_history_texts(self.runtime, views)]:
-            for warning in warnings:
-                self.console.print(warning)
-        elif self.console.summarizes and (spare := self._spare_voters(views, status)):
-            self.console.print(spare)
-        if mixed := mixed_code_text(self.topology, views):
-            self.console.print(mixed)
-        if disk_message := self.full_disk(views):
-            self.console.print(disk_message)
-        if isinstance(status.wait, Undecided):
-            self.console.print(Text("next.code-check", {"file": status.wait.file}))
-        else:
-            self.console.print(self._next_step_hint(views, status))
+    def conclude(self, *details: Text | None) -> None:
+        """Print the quorum status, these details below it, and what to type next."""
+        if not self.console.is_mute:
+            self.name_silent_hosts()  # a host may have fallen silent during the command
+            conclude(self, [detail for detail in details if detail])
 
     def print_alarms(self, lines: Sequence[Text]) -> None:
         """Print lines about lost or differing data; a student's Zab is the suspect."""
         for line in lines:
-            self.console.print(line)
+            self.console.warning(line, Mark.BAD)
         if lines and (file := self.topology.replication_file):
             self.console.print(Text("replication.check", {"file": file}))
-
-    def _spare_voters(self, views: Sequence[NodeView], status: Verdict) -> Text | None:
-        """Say how many voters may fail; None unless a plain count decides that."""
-        all_serving = all(view.serving for view in views if view.up)
-        has_oracle = "oraclePath" in self.topology.settings
-        if not status.quorum or not all_serving or has_oracle or not status.by.is_plain:
-            return None
-        if status.faults or status.caveats or status.odd or not status.can_commit:
-            return None
-        spare = len(status.backers) - status.need
-        # Another leader uses other ports and timeouts, which nothing has tried yet.
-        is_edited = any(v.up and v.config and not v.config.is_original for v in views)
-        if spare and (is_edited or self.topology.runs_student_code):
-            return Text("short.spare.untried", {"spare": spare})
-        return Text("short.spare" if spare else "short.spare.none", {"spare": spare})
 
     def full_disk(self, views: Sequence[NodeView]) -> Text | None:
         """Return a warning if a node is not serving and its disk is full."""
@@ -410,46 +374,6 @@ class OpenLab:
     record_verb = record_command
     screen = property(lambda self: self.console)
     changed = property(lambda self: self.unlock)
-
-    def _next_step_hint(self, views: list[NodeView], status: Verdict) -> Text:
-        repair = status.repair
-        if repair.heal or (repair.resume and repair.start):
-            commands = repair_commands(status, self.start_remedy(status))
-            return Text("next.repair", {"commands": commands})
-        reachable = [view for view in views if not view.run.is_host_silent]
-        down_sids = [view.node.sid for view in reachable if not view.up]
-        paused = [v.node.sid for v in views if v.run.condition == PAUSED]
-        params = {
-            "lab": self.suffix,
-            "down": ",".join(map(str, down_sids)),
-            "paused": ",".join(map(str, paused)),
-            "leader": status.leader,
-        }
-        if paused:
-            return Text("next.resume", params)
-        active = remaining_faults(Ledger(self.folder), self.admin)
-        if full := [fault for sid in down_sids if (fault := full_disk(active, sid))]:
-            return Text("next.heal", {**params, "fault": full[0]})
-        if refusal := servers.refusal(self.runtime, "start", down_sids):
-            return Text("next.refused", {"remedy": refusal.hint})
-        if len(down_sids) == len(views):
-            return Text("next.start-all", params)
-        if down_sids:
-            return Text("next.start", params)
-        for view in views:
-            if view.run.is_host_silent:
-                return Text("next.host", {**params, "host": view.run.host})
-            if view.run.is_disconnected:
-                fault = network_fault(view.node.sid, ()).fault
-                return Text("next.heal", {**params, "fault": fault})
-        is_puzzling = status.odd or isinstance(status.wait, Looping | Unexplained)
-        if active and (status.faults or not is_puzzling):
-            return Text("next.heal", {**params, "fault": active[-1].id})
-        if is_puzzling or not status.quorum:
-            return Text("next.why", params)
-        if isinstance(self.runtime, Adopted):
-            return Text("next.break.compose", params)
-        return Text("next.break", params)
 
 
 def _holds_later(effect: Effect) -> bool:

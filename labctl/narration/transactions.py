@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
 from labctl.console.console import Console
-from labctl.console.narrow_table import Column, show_table
+from labctl.console.content import Content
 from labctl.console.results import Json, Result
 from labctl.events.cluster_state import ClusterState
 from labctl.events.log_comparison import Spans, spans_contain, union_spans, zxid_status
@@ -122,7 +122,7 @@ class LogComparison(Result):
         if not rows:
             console.print(Text("log.none"))
             return
-        show_table(console, *self._columns(console))
+        console.table([self._cells(row) for row in rows], shortened="path")
         if self.has_earlier:
             params = {"count": len(rows), "more": 10 * len(rows)}
             console.print(Text("transactions.cut", params))
@@ -141,24 +141,15 @@ class LogComparison(Result):
         if self.java_nodes:
             console.print(Text("java.log", {"nodes": self.java_nodes}))
 
-    def _columns(self, console: Console) -> tuple[Column, list[Column], list[Column]]:
-        """Return the columns of the zxid, of the details, and of the nodes."""
-
-        def column(name: str, cells: Iterable[str]) -> Column:
-            return [console.text(Text(f"column.{name}")), *map(console.fit, cells)]
-
-        def states(sid: int) -> Column:
-            keys = [f"fate.{row.fates[sid] or 'none'}" for row in self.rows]
-            return [f"n{sid}", *(console.text(Text(key)) for key in keys)]
-
-        zxids = column("zxid", (show(row.zxid) for row in self.rows))
-        details = []
-        if any(row.what for row in self.rows):  # a kept run has no disks
-            details.append(column("txn", (row.what or "?" for row in self.rows)))
-            details.append(column("path", (row.path for row in self.rows)))
+    def _cells(self, row: LogRow) -> dict[str, Content]:
+        cells: dict[str, Content] = {"zxid": show(row.zxid)}
+        if any(other.what for other in self.rows):  # a kept run has no disks
+            cells |= {"txn": row.what or "?", "path": row.path}
         if self.confirmed:
-            details.append(column("confirmed", map(self._confirmers, self.rows)))
-        return zxids, details, [states(sid) for sid in self.sids]
+            cells["confirmed"] = self._confirmers(row)
+        for sid in self.sids:
+            cells[f"n{sid}"] = Text(f"fate.{row.fates[sid] or 'none'}")
+        return cells
 
     def _confirmers(self, row: LogRow) -> str:
         if row.zxid not in self.confirmed:

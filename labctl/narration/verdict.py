@@ -18,28 +18,12 @@ from labctl.events.verdict import Verdict
 from labctl.i18n.text import Text, text_or_literal
 
 
-def verdict_lines(verdict: Verdict, start: Text | None = None) -> list[Text]:
-    """Return the headline, what the ensemble waits for, and what would repair it."""
-    lines = [headline(verdict), wait_text(verdict)]
-    if any(verdict.repair) and (start or not needs_only_starts(verdict)):
-        lines.append(repair_text(verdict, start))
-    return [line for line in lines if line]
-
-
 def headline(verdict: Verdict) -> Text:
     """Say in one line whether there is a quorum, and how many voters serve."""
     if not verdict.voters:
         return Text("verdict.no-voters")
-    params = _counts(verdict) | {
-        "have": _current(verdict, verdict.backers),
-        "down": verdict.stopped,
-        "short": len(verdict.repair.start),
-    }
+    params = _counts(verdict) | {"have": _current(verdict, verdict.backers)}
     key = "verdict.no"
-    if needs_only_starts(verdict):
-        key = "verdict.start.one" if len(verdict.stopped) == 1 else "verdict.start"
-        if len(verdict.stopped) > 1 and not verdict.by.is_plain:  # not any will do
-            key, params["down"] = "verdict.start.enough", verdict.repair.start
     if verdict.is_stalled:
         key = "verdict.stalled"
     elif verdict.quorum and verdict.can_commit:
@@ -47,11 +31,8 @@ def headline(verdict: Verdict) -> Text:
         if not verdict.rule:  # else another leader may be committing
             params["have"] = _current(verdict, verdict.in_contact)
     elif verdict.rule:
-        key = "verdict.no.changed-rule"
-        if needs_only_starts(verdict):
-            key = "verdict.start.changed-rule"
-        elif len(verdict.serving) > len(verdict.backers):
-            key = "verdict.split.changed-rule"
+        is_split = len(verdict.serving) > len(verdict.backers)
+        key = "verdict.split.changed-rule" if is_split else "verdict.no.changed-rule"
         params |= {"have": len(verdict.serving), "most": len(verdict.backers)}
     return _with_rivals(verdict, Text(key, params))
 
@@ -68,12 +49,6 @@ def explanation(verdict: Verdict) -> Text:
         key = "why.no-leader" if verdict.enough_running else "why.no-quorum"
     params = _counts(verdict) | {"have": _current(verdict, verdict.running)}
     return _with_rivals(verdict, Text(key, params))
-
-
-def needs_only_starts(verdict: Verdict) -> bool:
-    """Return whether servers are missing, and nothing else is wrong."""
-    troubles = verdict.paused, verdict.obstacles, verdict.repair.heal, verdict.odd
-    return bool(verdict.repair.start) and not any(troubles)
 
 
 def wait_text(verdict: Verdict) -> Text | None:
@@ -147,13 +122,14 @@ def repair_text(
     if verdict.can_commit:
         return None
     if any(repair):
-        key = "why.repair.commands"
         is_short = not verdict.enough_running and not verdict.is_stalled
-        if is_short and not (start or repair.hosts or verdict.odd):
-            key = "why.repair.more"
-        short = len(repair.start) + len(repair.resume)
-        commands = repair_commands(verdict, start)
-        return Text(key, {"short": short, "commands": commands})
+        needs_more = start or repair.heal or repair.resume or repair.hosts
+        if is_short and not (needs_more or verdict.odd):
+            params = {"short": len(repair.start), "nodes": _argument(repair.start)}
+            return Text("why.repair.more", params)
+        return Text(
+            "why.repair.commands", {"commands": repair_commands(verdict, start)}
+        )
     if isinstance(verdict.wait, Misconfigured) or not verdict.enough_running:
         return Text("why.repair.files")
     if verdict.is_stepping:

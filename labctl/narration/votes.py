@@ -55,20 +55,17 @@ class VoteMatrix(Result):
             console.print(Text("votes.none"))
             return
         voters = [sid for sid in cluster.voters if sid in rows[-1].votes]
-        table = console.table("time", "round", no_wrap=True)
-        for sid in voters:
-            table.add_column(f"n{sid}", no_wrap=True)
-        table.add_column(console.text(Text("column.why")))
-        for row in rows:
-            time_text = f"t+{(row.at_ms - rows[0].at_ms) / 1000:.2f}"
-            cells = [_format_cell(row, sid) for sid in voters]
-            table.add_row(
-                time_text,
-                str(row.round),
-                *cells,
-                console.text(_change_reason(row, cluster)),
-            )
-        console.show(table)
+        console.table(
+            [
+                {
+                    "time": f"t+{(row.at_ms - rows[0].at_ms) / 1000:.2f}",
+                    "round": str(row.round),
+                    **{f"n{sid}": _format_cell(row, sid) for sid in voters},
+                    "why": _change_reason(row, cluster),
+                }
+                for row in rows
+            ]
+        )
         for sid in voters:
             if (decision := cluster.peers[sid].ballots.decided) is not None:
                 params = {**decision._asdict(), "sid": sid, "took": decision.took_ms}

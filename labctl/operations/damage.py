@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from labctl.config.fault_ledger import Ledger
 from labctl.events.fault_kinds import NodeFault
 from labctl.faults import node_faults
-from labctl.faults.outcome import print_outcome, skips_settling
+from labctl.faults.outcome import assess_outcome, skips_settling
 from labctl.faults.overlap import print_overlaps
 from labctl.faults.waiting import settle
 from labctl.i18n.text import Text
@@ -57,7 +57,8 @@ def inject(lab: OpenLab, targets: Sequence[str], fault: NodeFault, for_ms: int) 
         if exited_sids:  # they had to write at once
             if not skips_settling(lab, monitor):
                 settle(lab, monitor)
-            print_outcome(lab, monitor)
+            if outcome := assess_outcome(lab, monitor):
+                lab.console.print(outcome)
     params = {"fault": fault_id, "lab": lab.suffix, "s": f"{for_ms / 1000:g}"}
     if exited_sids:
         lab.console.print(Text("fault.struck", {**params, "nodes": exited_sids}))

@@ -17,6 +17,7 @@ from labctl.config.capabilities import (
 from labctl.config.starts import read_starts
 from labctl.config.topology import Topology, load
 from labctl.console.console import Console
+from labctl.console.theme import Mark
 from labctl.errors import CONFLICT, ENVIRONMENT, NO_SPACE_ERRNOS, LabError
 from labctl.events.lab_events import NodeEnded
 from labctl.faults.signals import end_processes
@@ -69,12 +70,12 @@ def _remove_orphans(name: str, console: Console, *, sure: bool) -> None:
     may_have_orphans = not has(default_runtime(), VirtualTime)
     inventory = find(name) if may_have_orphans else Inventory(())
     for warning in inventory.warnings:
-        console.print(warning)
+        console.warning(warning)
     print_kept(foreign_paths(name), console)
     resources = list(filter(is_in_this_home, inventory.left_over()))
     if not resources:
         _refuse_other_owner(name, inventory)
-        console.print(Text("down.nothing", {"lab": name}))
+        console.result(Mark.NONE, Text("down.nothing", {"lab": name}))
         if not all(map(is_in_this_home, inventory.resources)):
             console.print(Text("down.other-home", {"name": name}))
         if others := lab_names():
@@ -89,7 +90,7 @@ def _remove_orphans(name: str, console: Console, *, sure: bool) -> None:
             remove_files(lab_folder(name), only=OWNER_FILE)
             remove_if_empty(lab_folder(name))
     else:
-        console.print(Text("down.kept", {"lab": name}))
+        console.result(Mark.NONE, Text("down.kept", {"lab": name}))
 
 
 def _refuse_other_owner(name: str, inventory: Inventory) -> None:
@@ -131,12 +132,12 @@ def _take_down(
     question = Text("down.sure", {"lab": name})
     deletes_data = isinstance(lab.runtime, Provisioning)
     if deletes_data and not confirmed(console, "down", question, sure=sure):
-        console.print(Text("down.kept", {"lab": name}))
+        console.result(Mark.NONE, Text("down.kept", {"lab": name}))
         return False
     lab.detector.check()
     if isinstance(lab.runtime, EngineProvisioning):
         for guest in lab.runtime.guests():
-            console.print(Text("prune.guest", {"name": guest}))
+            console.field("kept", Text("prune.guest", {"name": guest}))
     with suppress(OSError):  # on a full disk, running commands notice it later
         lab.down_marker.touch()
     own_folders = _data_folders_of_user(lab)
@@ -155,19 +156,33 @@ def _take_down(
         if isinstance(error, KeyboardInterrupt) and not is_undone:
             console.remark(Text("down.interrupted", {"name": name}))
         raise
-    what: str | Text = ", ".join(removed_names)
-    if not what or (what == str(folder) and folder.exists()):
-        what = Text("down.own-files", {"folder": folder})
-    params = {"lab": name, "nodes": tuple(running), "what": what}
-    console.print(Text("down.done" if running else "down.done.stopped", params))
+    deleted_all = deletes_data and not own_folders
+    params = {"lab": name, "count": len(topology.sids)}
+    key = "down.done" if deleted_all else "down.done.without-data"
+    console.result(Mark.GOOD, Text(key, params))
+    if not console.summarizes:
+        _print_details(lab, running, removed_names, record)
     for note in _what_is_left(lab.runtime):
         console.print(note)
-    if record is not None:
-        console.print(Text("down.run", {"id": run_id(record), "path": record}))
     print_kept([folder / name for name in contents(folder).foreign], console)
     for own_folder in own_folders:
         console.print(Text("down.stays", {"folder": own_folder}))
     return True
+
+
+def _print_details(
+    lab: OpenLab, stopped: list[int], removed: list[str], record: Path | None
+) -> None:
+    """Print what only `-v` shows: each thing that has gone, and the recording."""
+    what: str | Text = ", ".join(removed)
+    if not what or (what == str(lab.folder) and lab.folder.exists()):
+        what = Text("down.own-files", {"folder": lab.folder})
+    if stopped:
+        lab.console.field("stopped", Text("as-is", {"text": tuple(stopped)}))
+    lab.console.field("removed", what)
+    if record is not None:
+        params = {"id": run_id(record), "path": record}
+        lab.console.field("kept", Text("down.run", params))
 
 
 def _data_folders_of_user(lab: OpenLab) -> list[str]:

@@ -8,10 +8,10 @@ from labctl.errors import PARTLY, TIMED_OUT, LabError
 from labctl.events.settled import Goal
 from labctl.faults.node_faults import cut_power
 from labctl.faults.outcome import (
+    assess_outcome,
+    obstacles_text,
     print_detections,
     print_fault_end,
-    print_obstacles,
-    print_outcome,
     print_sides,
     skips_settling,
 )
@@ -111,10 +111,8 @@ def start(
             raise stuck
         _start_stopped_nodes(lab, monitor, target_sids, together=together)
         lab.unlock()
-        if lab.settles:
-            print_outcome(lab, monitor)
-            print_obstacles(lab, monitor.cluster)
-    lab.conclude()
+        details = _details_of_start(lab, monitor)
+    lab.conclude(*details)
     if stuck:
         raise LabError(stuck.message, stuck.hint, PARTLY)
 
@@ -138,10 +136,14 @@ def restart(lab: OpenLab, targets: Sequence[str], *, rolling: bool = False) -> N
             target_sids = _resolve_targets(lab, "restart", args, monitor.before)
             stop_for_restart(lab, monitor, target_sids)
             _start_stopped_nodes(lab, monitor, target_sids, together=False)
-        if lab.settles:
-            print_outcome(lab, monitor)
-            print_obstacles(lab, monitor.cluster)
-    lab.conclude()
+        details = _details_of_start(lab, monitor)
+    lab.conclude(*details)
+
+
+def _details_of_start(lab: OpenLab, monitor: EventMonitor) -> list[Text | None]:
+    if not lab.settles:
+        return []
+    return [assess_outcome(lab, monitor), obstacles_text(lab, monitor.cluster)]
 
 
 def stop_for_restart(lab: OpenLab, monitor: EventMonitor, sids: Sequence[int]) -> None:
@@ -263,6 +265,6 @@ def _settle_and_report(
     if pause and lab.nodes(PAUSED, among=pause.paused):
         left_s = (pause.until_ms - clock.now_ms()) / 1000
         print_fault_end(lab, pause.id, left_s if pause.until_ms else None)
-    print_outcome(lab, monitor)
+    outcome = assess_outcome(lab, monitor)
     print_sides(lab, monitor.cluster)
-    lab.conclude()
+    lab.conclude(outcome)

@@ -23,7 +23,7 @@ from labctl.errors import ASKED_FALSE, CONFLICT, USAGE, LabError
 from labctl.events.lab_events import NodeAdded
 from labctl.events.quorum import Quorum
 from labctl.events.settled import Goal
-from labctl.faults.outcome import print_outcome
+from labctl.faults.outcome import assess_outcome
 from labctl.faults.waiting import settle
 from labctl.i18n.text import Text
 from labctl.lab.monitor import EventMonitor
@@ -155,7 +155,8 @@ def _reconfigure(lab: OpenLab, monitor: EventMonitor, target: Topology) -> None:
         what=Text("long-wait.config"),
     )
     settle(lab, monitor, Goal(stable_s=0.3))
-    print_outcome(lab, monitor)
+    if outcome := assess_outcome(lab, monitor):
+        lab.console.print(outcome)
 
 
 def _check_reconfig_enabled(lab: OpenLab) -> None:

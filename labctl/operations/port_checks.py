@@ -62,4 +62,4 @@ def warn_of_ephemeral_ports(topology: Topology, console: Console) -> None:
         params = port_range.params(risky_ports)
         if topology.files:
             params["instead"] = Text("ephemeral.files", {"first": port_range.first})
-        console.print(Text("plan.ephemeral", params))
+        console.warning(Text("plan.ephemeral", params))

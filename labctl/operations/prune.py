@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from labctl.console.console import Console
+from labctl.console.theme import Mark
 from labctl.errors import USAGE, LabError
 from labctl.i18n.text import Text
 from labctl.lab.resources import (
@@ -24,23 +25,23 @@ def prune(lab: str, console: Console, *, dry_run: bool, sure: bool) -> None:
     """List the leftovers of one lab or of all, and remove them once confirmed."""
     inventory = find(lab)
     for warning in inventory.warnings:
-        console.print(warning)
+        console.warning(warning)
     resources = inventory.left_over()
     if not lab and (exercises := count_attempts()):
         params = {"n": exercises, "folder": home() / "classroom"}
-        console.print(Text("prune.exercises", params))
+        console.field("kept", Text("prune.exercises", params))
     print_kept(foreign_paths(lab), console)
     if not resources:
-        console.print(Text("prune.nothing"))
+        console.result(Mark.NONE, Text("prune.nothing"))
         return
     print_resources(resources, console)
     count = {"n": len(resources)}
     if dry_run:
-        console.print(Text("prune.dry", count))
+        console.result(Mark.NONE, Text("prune.dry", count))
     elif confirmed(console, "prune", Text("prune.sure", count), sure=sure):
         remove_resources(resources, console)
     else:
-        console.print(Text("prune.kept"))
+        console.result(Mark.NONE, Text("prune.kept"))
 
 
 def confirmed(console: Console, command: str, question: Text, *, sure: bool) -> bool:
@@ -62,11 +63,11 @@ def print_resources(resources: Sequence[Resource], console: Console) -> None:
     for folder, group in sorted(by_folder.items()):
         if folder:
             key = "prune.here" if is_in_this_home(group[0]) else "prune.other-home"
-            console.print(Text(key, {"folder": folder}))
+            console.heading(Text(key, {"folder": folder}))
         for resource in group:
             console.print(description(resource))
             for name in resource.guests:
-                console.print(Text("prune.guest", {"name": name}))
+                console.field("kept", Text("prune.guest", {"name": name}))
 
 
 def print_kept(paths: Sequence[Path], console: Console) -> None:
@@ -75,7 +76,9 @@ def print_kept(paths: Sequence[Path], console: Console) -> None:
     if len(paths) > _NAMES_SHOWN:
         names.append("…")
     if names:
-        console.print(Text("prune.foreign", {"names": tuple(names), "home": home()}))
+        console.field(
+            "kept", Text("prune.foreign", {"names": tuple(names), "home": home()})
+        )
 
 
 def description(resource: Resource) -> Text:
@@ -92,5 +95,5 @@ def remove_resources(resources: Sequence[Resource], console: Console) -> None:
         for _ in remove_all(resources):
             removed_count += 1
     finally:
-        console.print(Text("prune.done", {"n": removed_count}))
+        console.result(Mark.NONE, Text("prune.done", {"n": removed_count}))
         remove_if_empty(home() / "labs")

@@ -63,7 +63,7 @@ def _roll_back(lab: OpenLab, started: Sequence[int], *, fresh: bool) -> None:
                 lab.remove()
     except LabError as error:  # the engine is gone: the folder says what to clear
         params = {"why": error.message, "lab": lab.suffix}
-        lab.console.print(Text("up.half", params))
+        lab.console.warning(Text("up.half", params))
         return
     if any(file.stat().st_size for file in log_folder.glob("*/*")):
         lab.console.print(Text("up.rolled-back", {"folder": log_folder}))

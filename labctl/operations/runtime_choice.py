@@ -29,7 +29,7 @@ def choose_runtime(spec: LabSpec, console: Console) -> str:
     except LabError as error:
         if has(spec.runtime, Containers) or error.code == USAGE:
             raise
-        console.print(Text("up.processes", {"why": error.message}))
+        console.warning(Text("up.processes", {"why": error.message}))
         if isinstance(error, PullFailed):
             console.print(Text("pull.later", error.message.params))
         return "process"

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 
 from labctl.errors import CONFLICT, USAGE, LabError
 from labctl.faults.active import faults
-from labctl.faults.outcome import print_outcome
+from labctl.faults.outcome import assess_outcome
 from labctl.faults.stepping import is_step_mode
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
@@ -41,5 +41,5 @@ def swap(lab: OpenLab, targets: Sequence[str], impl: str) -> None:
             lab.set_topology(assign(lab.topology, [sid], choice)._replace(blind=False))
             monitor.note(sid, Text("swap.now", params), Text("swap.now.why"))
             start_nodes(lab, monitor, [sid], together=False)
-        print_outcome(lab, monitor)
-    lab.conclude()
+        outcome = assess_outcome(lab, monitor)
+    lab.conclude(outcome)

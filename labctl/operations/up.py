@@ -52,7 +52,7 @@ def _create(
     except LabError as error:
         if not may_use_processes(spec, lab):
             raise
-        console.print(Text("up.processes", {"why": error.message}))
+        console.warning(Text("up.processes", {"why": error.message}))
     return _create(name, spec._replace(runtime="process"), console, together=together)
 
 
@@ -62,15 +62,16 @@ def start_missing(lab: OpenLab, *, together: bool) -> list[NodeView]:
     missing = lab.startable(topology.sids)
     if not missing:
         if not lab.nodes(DOWN):  # else their hosts are silent
-            console.print(Text("up.already", {"lab": topology.lab}))
+            console.heading(Text("up.already", {"lab": topology.lab}))
         for remark in unread_edits(lab, lab.nodes(UP)):
             console.print(remark)
         if together:
-            console.print(Text("up.already.together", {"lab": lab.suffix}))
+            console.warning(Text("up.already.together", {"lab": lab.suffix}))
         lab.conclude()
         return lab.look()
     lab.update_student_code()  # first, so that a refused file changes nothing
-    console.print(Text("up.missing", {"lab": topology.lab, "nodes": tuple(missing)}))
+    console.heading(Text("up.missing", {"lab": topology.lab, "nodes": tuple(missing)}))
+    console.gap()
     if isinstance(lab.runtime, PreparedStarts):
         lab.runtime.cancel_prepared_starts()
     if not has(topology.runtime, ForwardedPorts):
@@ -104,6 +105,7 @@ def start_servers(
     """Write these nodes' files and start them; LabError unless a quorum forms."""
     prepare(lab, sids, fresh=fresh, together=together)
     is_undone = fresh and not lab.topology.code_paths  # if it fails
+    lab.console.gap()
     with lab.monitor() as monitor:
         start_nodes(lab, monitor, sids, together=together, fails_fast=is_undone)
         # In step mode, no election ends by itself.
@@ -122,6 +124,5 @@ def start_servers(
 
 
 def report_ready(lab: OpenLab) -> None:
-    """Print how to connect, the verdict, and what to try next."""
-    lab.console.print(connect_text(lab.topology))
-    lab.conclude()
+    """Print the verdict, how to connect, and what to try next."""
+    lab.conclude(connect_text(lab.topology))

@@ -9,8 +9,11 @@ from labctl.config.lab_configs import config_text
 from labctl.config.selectors import unknown_id_error
 from labctl.config.server_files import ServerFile, ServerFiles
 from labctl.config.topology import Node
+from labctl.console.content import Content, Styled
+from labctl.console.theme import ATTENTION, NAME, NOTE
 from labctl.console.wrap import fold
 from labctl.errors import NO_MATCH, LabError
+from labctl.i18n.markup import STRONG
 from labctl.i18n.text import CATALOG, Text
 from labctl.lab.open_lab import OpenLab
 from labctl.operations.edits import pending_edits
@@ -41,13 +44,13 @@ class ConfigPage:
     def __init__(self, lab: OpenLab, *, comments: bool) -> None:
         self.lab = lab
         self.comments = comments
-        self.width = min(lab.console.out.width, _WIDTH_MAX)
+        self.width = min(lab.console.screen.width, _WIDTH_MAX)
         self.explained: set[str] = set()
 
-    def files_of(self, sids: Sequence[int]) -> str:
+    def files_of(self, sids: Sequence[int]) -> Content:
         """Return the files of these servers, each under its name."""
         servers = self._read(sids)
-        paragraphs: list[Iterator[str]] = []
+        paragraphs: list[Iterator[Content]] = []
         for files in servers.values():
             paragraphs += [self._config_file(file) for file in files.configs]
             paragraphs.append(self._myid_file(files.myid))
@@ -56,7 +59,7 @@ class ConfigPage:
             paragraphs.append(self._pending(servers))
         return _join(paragraphs)
 
-    def comparison(self) -> str:
+    def comparison(self) -> Content:
         """Return the settings that all servers share, and then what differs."""
         servers = self._read(self.lab.topology.sids)
         settings = {sid: files.settings for sid, files in servers.items()}
@@ -79,29 +82,30 @@ class ConfigPage:
                 raise unknown_id_error(sid, self.lab.topology.sids)
         return {sid: self.lab.runtime.server_files(sid) for sid in sids}
 
-    def _config_file(self, file: ServerFile) -> Iterator[str]:
-        yield f"# {file.path}"
+    def _config_file(self, file: ServerFile) -> Iterator[Content]:
+        yield Styled(f"# {file.path}", STRONG)
         if not file.text:
-            yield from self._paragraph(Text("config.missing"))
+            yield from self._paragraph(Text("config.missing"), ATTENTION)
         for line in file.text.splitlines():
             yield from self._setting(line)
 
-    def _myid_file(self, file: ServerFile) -> Iterator[str]:
-        yield f"# {file.path}"
+    def _myid_file(self, file: ServerFile) -> Iterator[Content]:
+        yield Styled(f"# {file.path}", STRONG)
         if file.text:
             yield from self._explain(file.text.strip(), "myid")
         else:
-            yield from self._paragraph(Text("config.missing"))
+            yield from self._paragraph(Text("config.missing"), ATTENTION)
 
-    def _shared(self, settings: Mapping[str, str]) -> Iterator[str]:
-        yield from self._paragraph(Text("config.shared"))
+    def _shared(self, settings: Mapping[str, str]) -> Iterator[Content]:
+        yield from self._paragraph(Text("config.shared"), STRONG)
         for key, value in settings.items():
             yield from self._setting(f"{key}={value}")
 
     def _differences(
         self, servers: Mapping[int, ServerFiles], keys: Sequence[str]
-    ) -> Iterator[str]:
-        yield from self._paragraph(Text("config.differs" if keys else "config.only-id"))
+    ) -> Iterator[Content]:
+        heading = Text("config.differs" if keys else "config.only-id")
+        yield from self._paragraph(heading, STRONG)
         settings = {sid: files.settings for sid, files in servers.items()}
         for key in keys:
             for sid, own in settings.items():
@@ -113,7 +117,7 @@ class ConfigPage:
             params = {"sid": sid, "path": path, "id": myid.strip()}
             yield self.lab.console.text(Text(message, params))
 
-    def _ports(self, servers: Mapping[int, ServerFiles]) -> Iterator[str]:
+    def _ports(self, servers: Mapping[int, ServerFiles]) -> Iterator[Content]:
         """Say why the ports differ between the files, or how they are published."""
         topology = self.lab.topology
         if has(topology.runtime, LocalServers):
@@ -126,9 +130,9 @@ class ConfigPage:
         ]
         if any(port.params["outside"] != port.params["inside"] for port in mappings):
             yield from self._paragraph(Text("config.containers"))
-            yield from (f"#   {self.lab.console.text(port)}" for port in mappings)
+            yield from (Styled(["#   ", port], NOTE) for port in mappings)
 
-    def _sources(self, servers: Mapping[int, ServerFiles]) -> Iterator[str]:
+    def _sources(self, servers: Mapping[int, ServerFiles]) -> Iterator[Content]:
         """Name the files from which containers get their zoo.cfg."""
         sources: dict[str, list[Path]] = {}
         for files in servers.values():
@@ -138,24 +142,27 @@ class ConfigPage:
                 sources.setdefault(message, []).append(files.source)
         for message, paths in sources.items():
             yield from self._paragraph(Text(message))
-            yield from (f"#   {path}" for path in paths)
+            yield from (Styled(f"#   {path}", NOTE) for path in paths)
 
-    def _pending(self, servers: Mapping[int, ServerFiles]) -> Iterator[str]:
+    def _pending(self, servers: Mapping[int, ServerFiles]) -> Iterator[Content]:
         """Show where these files are not what the running servers have read."""
         for sid, files in servers.items():
             for line in pending_edits(self.lab, sid, files):
-                yield from self._paragraph(line)
+                yield from self._paragraph(line, ATTENTION)
 
-    def _paragraph(self, message: Text) -> Iterator[str]:
+    def _paragraph(self, message: Text, role: str = NOTE) -> Iterator[Content]:
         pieces = fold(self.lab.console.text(message), self.width - 2)
-        return (f"# {piece}" for piece in pieces)
+        return (Styled(f"# {piece}", role) for piece in pieces)
 
-    def _setting(self, line: str, prefix: str = "") -> list[str]:
+    def _setting(self, line: str, prefix: str = "") -> list[Content]:
         key = find_key(line.partition("=")[0].strip())
-        shown = prefix + (hide_secret(line) if self.comments else line)
+        name, equals, value = (hide_secret(line) if self.comments else line).partition(
+            "="
+        )
+        shown: Content = [prefix, Styled(name, NAME if key else ""), equals, value]
         return self._explain(shown, key.name) if key else [shown]
 
-    def _explain(self, line: str, key: str) -> list[str]:
+    def _explain(self, line: Content, key: str) -> list[Content]:
         """Return the line, below the key's meaning unless that was given before.
 
         A server would read a comment after a value as a part of the value.
@@ -181,6 +188,10 @@ def _published_ports(node: Node, settings: Mapping[str, str]) -> Iterator[Text]:
             yield Text(f"config.published.{kind}", {**place, **numbers})
 
 
-def _join(paragraphs: Sequence[Iterator[str]]) -> str:
-    texts = ("\n".join(lines) for lines in paragraphs)
-    return "\n\n".join(filter(None, texts))
+def _join(paragraphs: Sequence[Iterator[Content]]) -> Content:
+    """Return the lines, with an empty one between the paragraphs."""
+    page: list[Content] = []
+    for paragraph in paragraphs:
+        if lines := [[line, "\n"] for line in paragraph]:
+            page += ["\n" if page else "", *lines]
+    return page

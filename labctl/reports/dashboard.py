@@ -32,8 +32,8 @@ def watch_status(lab: OpenLab, targets: Sequence[str], *, full_screen: bool) -> 
                 if full_screen:
                     console.out.clear()
                 status_report(lab, targets).show(console)
-                console.print(Text("status.latest"))
-                free_rows = console.out.height - len(lab.topology.sids) - 13
+                console.heading(Text("status.latest"))
+                free_rows = console.out.height - len(lab.topology.sids) - 16
                 for _, line in lines[-max(1, free_rows) :]:
                     console.narrate(line._replace(why=None, below=()))
             clock.sleep(_REFRESH_S)

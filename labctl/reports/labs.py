@@ -1,15 +1,13 @@
 """`labctl ls`: the labs, and any resource that belongs to none of them."""
 
-from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from rich.table import Table
-
 from labctl.config.capabilities import VirtualTime, has
 from labctl.config.topology import Topology, load
 from labctl.console.console import Console
+from labctl.console.content import Content
 from labctl.console.results import Json, Result, Status
 from labctl.errors import LabError
 from labctl.i18n.text import Text
@@ -36,22 +34,24 @@ class LabList(Result):
     def show(self, console: Console) -> None:
         """Print one row for each lab, then one for each stray resource."""
         for name, reason in self.unread.items():
-            console.print(Text("ls.unseen", {"lab": name, "why": reason}))
+            console.warning(Text("ls.unseen", {"lab": name, "why": reason}))
         if self.labs:
-            console.show(_table(self.labs, console))
+            console.table([_cells(lab) for lab in self.labs])
         elif not self.unread:
-            console.print(Text("ls.none"))
+            console.heading(Text("ls.none"))
         if self.inventory:
             for warning in self.inventory.warnings:
-                console.print(warning)
+                console.warning(warning)
         for resource in self.others:
             bare = "" if resource.folder else ".bare"  # an image belongs to no one lab
             params = {"what": description(resource), "folder": resource.folder}
-            console.print(Text(f"ls.{ownership(resource)}{bare}", params))
+            whose = ownership(resource)
+            label = "left-over" if whose == LEFT_OVER else "elsewhere"
+            console.field(label, Text(f"ls.{whose}{bare}", params))
         if LEFT_OVER in map(ownership, self.others):
-            console.print(Text("ls.prune"))
+            console.suggest(Text("ls.prune"))
         elif not self.labs and not self.unread:
-            console.print(Text("ls.next"))
+            console.suggest(Text("ls.next"))
 
     def document(self, console: Console) -> Json:
         """Return the status of each lab."""
@@ -85,17 +85,15 @@ def _status(topology: Topology, folder: Path, console: Console) -> Status:
     return status_of(topology._replace(lab=folder.name), views)
 
 
-def _table(labs: Sequence[Status], console: Console) -> Table:
-    table = console.table("lab", "runtime", "up", "quorum", "clients", no_wrap=True)
-    table.columns[-1].no_wrap = False  # on a narrow screen, this one is cut
-    for lab in labs:
-        count = f"{sum(node.up for node in lab.nodes.values())}/{len(lab.nodes)}"
-        quorum = Text(
-            "quorum.yes" if lab.quorum else "quorum.no", {"leader": lab.leader}
-        )
-        clients = "-" if has(lab.runtime, VirtualTime) else lab.connection
-        table.add_row(lab.lab, lab.runtime, count, console.text(quorum), clients)
-    return table
+def _cells(lab: Status) -> dict[str, Content]:
+    quorum = "quorum.yes" if lab.quorum else "quorum.no"
+    return {
+        "lab": lab.lab,
+        "runtime": lab.runtime,
+        "up": f"{sum(node.up for node in lab.nodes.values())}/{len(lab.nodes)}",
+        "quorum": Text(quorum, {"leader": lab.leader}),
+        "clients": "-" if has(lab.runtime, VirtualTime) else lab.connection,
+    }
 
 
 def _to_json(resource: Resource) -> dict[str, Any]:

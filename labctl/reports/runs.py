@@ -4,6 +4,7 @@ import time
 from dataclasses import dataclass
 
 from labctl.console.console import Console
+from labctl.console.content import Content
 from labctl.console.results import Json, Result
 from labctl.errors import ASKED_FALSE, DONE
 from labctl.events.recording import Recording
@@ -27,16 +28,7 @@ class RunList(Result):
             if not self.unread:
                 console.print(Text("runs.none"))
             return
-        table = console.table(
-            "run", "began", "took", "nodes", "events", "state", no_wrap=True
-        )
-        for row in self.rows:
-            began = time.strftime("%Y-%m-%d %H:%M", time.localtime(row.began_ms / 1000))
-            state = Text("runs.present" if row.present else "runs.kept")
-            took = f"{row.took_ms / 1000:.1f} s"
-            cells = (began, took, str(row.nodes), str(row.events), console.text(state))
-            table.add_row(row.id, *cells)
-        console.show(table)
+        console.table([_cells(row) for row in self.rows])
 
     def document(self, console: Console) -> Json:
         """Return the summaries of the recordings as JSON."""
@@ -96,4 +88,15 @@ def _milestone_to_json(milestone: Milestone | None, console: Console) -> Json | 
         "event": milestone.number,
         "essence": list(milestone.key),
         "what": text(milestone.line.what, console.lang),
+    }
+
+
+def _cells(row: RecordingSummary) -> dict[str, Content]:
+    return {
+        "run": row.id,
+        "began": time.strftime("%Y-%m-%d %H:%M", time.localtime(row.began_ms / 1000)),
+        "took": f"{row.took_ms / 1000:.1f} s",
+        "nodes": str(row.nodes),
+        "events": str(row.events),
+        "state": Text("runs.present" if row.present else "runs.kept"),
     }

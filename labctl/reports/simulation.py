@@ -10,10 +10,12 @@ from random import Random
 from typing import NamedTuple
 
 from labctl.console.console import Console
+from labctl.console.content import Styled
 from labctl.console.progress_bar import progress_bar
 from labctl.errors import BROKEN, DONE, USAGE, LabError
 from labctl.events.lab_events import GuaranteeBroken
 from labctl.events.recording import Recording
+from labctl.i18n.markup import COMMAND
 from labctl.i18n.text import CATALOG, Text, text_or_literal
 from labctl.narration.guarantees import guarantee_text
 from labctl.operations.schedule import ScheduledLab, scheduled_lab
@@ -99,7 +101,7 @@ def _search(
             command = f"{request.command(rest[0])} --schedules {len(rest)}"
             # On standard error: Ctrl-C also ends the reader of a pipe.
             console.remark(Text("sim.stopped", {"passed": passed, "total": len(seeds)}))
-            console.remark(Text("as-is", {"text": command}), wrap=False)
+            console.remark(Styled(command, COMMAND))
         raise
     return outcomes
 

@@ -1,23 +1,21 @@
 """The output of `labctl status`."""
 
 import sys
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
-
-from rich.cells import cell_len
-from rich.table import Table
-from rich.text import Text as RichText
 
 from labctl.clients.background import running
 from labctl.config.capabilities import Adopted, VirtualTime, has
 from labctl.config.topology import DOCKER_RUN
-from labctl.console.console import Console, colour_line
-from labctl.console.glyphs import state_label
+from labctl.console.console import Console
+from labctl.console.content import Content, state
 from labctl.console.results import Json, Result, Status
+from labctl.console.theme import Mark
 from labctl.events.lab_events import GuaranteeBroken, network_fault
 from labctl.faults.active import Fault, faults
 from labctl.faults.matrix import print_faults
 from labctl.i18n.text import Text
+from labctl.lab.conclusion import print_verdict
 from labctl.lab.divergence import mismatch_texts, mismatches
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.status import (
@@ -29,7 +27,7 @@ from labctl.lab.status import (
     verdict,
 )
 from labctl.narration.guarantees import guarantee_text, timed_verdicts
-from labctl.narration.verdict import verdict_lines
+from labctl.narration.verdict import repair_text
 from labctl.operations.config_problems import config_remarks
 from labctl.runtimes.base import UP
 from labctl.runtimes.exits import (
@@ -40,8 +38,6 @@ from labctl.runtimes.exits import (
 )
 from labctl.system.lock import is_being_started
 from node.zxid import show
-
-_GAP = 2  # between the columns of the table
 
 
 @dataclass
@@ -65,46 +61,74 @@ class StatusReport(Result):
         return replace(status, nodes=nodes, faults=[fault.id for fault in self.active])
 
     def show(self, console: Console) -> None:
-        """Print the quorum status and a row for each node."""
+        """Print the quorum status, a row for each node, and a repair if one is due."""
+        lab = self.lab
+        status = verdict(self.views, lab.changed_rule())
         is_starting = any(view.is_starting for view in self.views)
-        heading = [Text("status.starting")] if is_starting else self._verdict()
-        for line in heading:
-            console.print(line)
-        self.lab.print_alarms(self._alarms())
+        if is_starting:
+            console.result(Mark.WARNING, Text("status.starting"))
+        else:
+            print_verdict(console, status)
+            is_real = not has(lab.topology.runtime, VirtualTime)
+            may_have_raised = is_real and not status.can_commit
+            if may_have_raised and (hint := exception_hint(lab.runtime)):
+                console.warning(hint)
+        lab.print_alarms(self._alarms())
+        console.gap()
+        active = self._print_nodes(console)
+        console.gap()
+        self._print_lab(console)
+        if active:
+            console.gap()
+            print_faults(console, active)
+        needs_repair = any(status.repair) and not is_starting
+        if needs_repair and (repair := repair_text(status, lab.start_remedy(status))):
+            console.suggest(repair)
+
+    def _print_nodes(self, console: Console) -> list[Fault]:
+        """Print the table and its remarks; return the faults that those leave out."""
+        lab = self.lab
         shown_views = [view for view in self.views if view.node.sid in self.sids]
-        remarks = _remarks(self.lab, shown_views)
-        if self.lab.topology.runs_student_code:
+        remarks = _remarks(lab, shown_views)
+        if lab.topology.runs_student_code:
             from labctl.lab.code_alarms import failure_lines  # it loads all events
 
-            remarks += failure_lines(self.lab, shown_views)
+            remarks += failure_lines(lab, shown_views)
         told = {remark.params.get("fault") for remark in remarks}
         active = [fault for fault in self.active if fault.id not in told]
-        console.show(_table(self.lab, shown_views, active))
+        rows = [_row(lab, view, active) for view in shown_views]
+        console.table(rows, optional=("admin", "client", "phase"))
         if console.summarizes and any(view.serving for view in shown_views):
-            console.print(Text("status.legend"))
-        for remark in (*remarks, *config_remarks(self.lab, self.views)):
+            console.note(Text("status.legend"))
+        console.gap()
+        others = mixed_code_text(lab.topology, self.views), lab.full_disk(self.views)
+        for warning in filter(None, (*remarks, *others)):
+            console.warning(warning)
+        for remark in config_remarks(lab, self.views):
             console.print(remark)
-        if mixed := mixed_code_text(self.lab.topology, self.views):
-            console.print(mixed)
-        if disk_message := self.lab.full_disk(self.views):
-            console.print(disk_message)
         stepping = [v.node.sid for v in self.views if v.answer and v.answer.stepping]
         if stepping:
             console.print(Text("step.status", {"nodes": tuple(stepping)}))
+        return active
+
+    def _print_lab(self, console: Console) -> None:
+        """Print where the lab runs, and how to reach it."""
         topology = self.lab.topology
         is_plain = topology.source == DOCKER_RUN
         runtime = DOCKER_RUN if is_plain else Text(f"runtime.{topology.runtime}")
-        console.print(Text("status.lab", {"name": topology.lab, "runtime": runtime}))
+        name = Text("status.lab", {"name": topology.lab, "runtime": runtime})
+        console.field("lab", name)
         if isinstance(self.lab.runtime, Adopted):
-            console.print(self.lab.runtime.names_note())
-        if hosts := _hosts_text(self.views):
-            console.print(hosts)
-        console.print(connect_text(topology))
+            console.field("services", self.lab.runtime.names_note())
+        if hosts := _hosts(self.views):
+            console.field("hosts", hosts)
+        is_real = not has(topology.runtime, VirtualTime)
+        addresses = topology.connection if is_real else ""
+        console.field("connect", addresses or connect_text(topology))
         for helper in running(self.lab.folder):
+            key = "data.clients" if helper.pid else "sim.clients"
             params = {"what": helper.what, "pid": helper.pid, "detail": helper.detail}
-            console.print(Text("data.clients" if helper.pid else "sim.clients", params))
-        if active:
-            print_faults(console, active)
+            console.field("client", Text(key, params))
 
     def _alarms(self) -> list[Text]:
         """Return the lines about differing data and broken guarantees."""
@@ -118,16 +142,6 @@ class StatusReport(Result):
 
             lines += harm_lines(self.lab)
         return lines
-
-    def _verdict(self) -> Iterator[Text]:
-        """Yield the verdict, and any exception in a real server's output."""
-        lab = self.lab
-        status = verdict(self.views, lab.changed_rule())
-        start = lab.start_remedy(status)
-        yield from verdict_lines(status, start)
-        is_real = not has(lab.topology.runtime, VirtualTime)
-        if is_real and not status.can_commit and (hint := exception_hint(lab.runtime)):
-            yield hint
 
     def document(self, console: Console) -> Json:
         """Return the status, with each fault in full."""
@@ -200,14 +214,13 @@ def _remarks(lab: OpenLab, views: Sequence[NodeView]) -> list[Text]:
     return remarks
 
 
-def _hosts_text(views: Sequence[NodeView]) -> Text | None:
+def _hosts(views: Sequence[NodeView]) -> str:
     """Say which host of a cluster has which nodes."""
     names: dict[str, list[str]] = {}
     for view in views:
         if view.run.host:
             names.setdefault(view.run.host, []).append(f"n{view.node.sid}")
-    parts = [f"{host}: {' '.join(nodes)}" for host, nodes in names.items()]
-    return Text("status.hosts", {"hosts": " · ".join(parts)}) if parts else None
+    return " · ".join(f"{host}: {' '.join(nodes)}" for host, nodes in names.items())
 
 
 def _failure(lab: OpenLab, view: NodeView) -> Text | None:
@@ -240,50 +253,26 @@ def _verdict_to_json(event: GuaranteeBroken, console: Console) -> Json:
     }
 
 
-def _table(lab: OpenLab, views: Sequence[NodeView], active: Sequence[Fault]) -> Table:
-    """Return one row per node; faults have a column if there are any."""
-    console = lab.console
-    columns = ["node", "state", "phase", "epoch", "zxid"]
-    if sys.platform != "emscripten":  # a browser has no ports
-        columns += ["client", "admin"]
-    if lab.topology.java and not lab.topology.blind:
-        columns.append("impl")
-    if active:
-        columns.append("faults")
-    rows = [_row(console, view, active) for view in views]
-    headings = {name: console.text(Text(f"column.{name}")) for name in columns}
-    for expendable in ("admin", "client", "phase"):
-        if _width(columns, [headings, *rows]) > console.out.width:
-            columns = [name for name in columns if name != expendable]
-    table = console.table(*columns, no_wrap=True)
-    for row in rows:
-        cells: dict[str, str | RichText] = {**row, "state": colour_line(row["state"])}
-        table.add_row(*(cells.get(column) or "-" for column in columns))
-    return table
-
-
-def _width(columns: Sequence[str], rows: Sequence[dict[str, str]]) -> int:
-    widths = [max(cell_len(row.get(name, "")) for row in rows) for name in columns]
-    return sum(widths) + _GAP * (len(columns) - 1)
-
-
-def _row(console: Console, view: NodeView, active: Sequence[Fault]) -> dict[str, str]:
-    node = view.node
-    state = state_label(view.state)
+def _row(lab: OpenLab, view: NodeView, active: Sequence[Fault]) -> dict[str, Content]:
+    """Return a node's cells; faults have a column if there are any."""
+    node, answer = view.node, view.answer
+    condition: list[Content] = [state(view.state)]
     if view.stranger:
-        state += " · " + console.text(Text("stranger"))
+        condition += [" · ", Text("stranger")]
     if view.run.is_host_silent:
-        state += " · " + console.text(Text("host.silent.state"))
-    cells = {
-        "node": f"n{node.sid}",
-        "state": console.fit(state),
-        "client": f":{node.client}" if node.client else "-",
-        "admin": f":{node.admin}" if node.admin else "",
-        "impl": node.impl,
-        "faults": " ".join(fault.id for fault in active if node.sid in fault.nodes),
-    }
-    if answer := view.answer:
+        condition += [" · ", Text("host.silent.state")]
+    cells: dict[str, Content] = {"node": f"n{node.sid}", "state": condition}
+    cells |= dict.fromkeys(("phase", "epoch", "zxid"), "-")
+    if answer:
         cells |= {"epoch": str(answer.epoch), "zxid": f"0x{answer.zxid:x}"}
         if answer.phase:
-            cells["phase"] = console.text(Text(f"PhaseChanged.{answer.phase}"))
+            cells["phase"] = Text(f"PhaseChanged.{answer.phase}")
+    if sys.platform != "emscripten":  # a browser has no ports
+        cells["client"] = f":{node.client}" if node.client else "-"
+        cells["admin"] = f":{node.admin}" if node.admin else "-"
+    if lab.topology.java and not lab.topology.blind:
+        cells["impl"] = node.impl
+    if active:
+        own_faults = (fault.id for fault in active if node.sid in fault.nodes)
+        cells["faults"] = " ".join(own_faults) or "-"
     return cells

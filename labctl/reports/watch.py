@@ -12,12 +12,13 @@ from labctl.console.line import STORY, WIRE, Line
 from labctl.events.cluster_state import ClusterState
 from labctl.events.topics import topic_of
 from labctl.i18n.text import Text
+from labctl.lab.conclusion import print_verdict
 from labctl.lab.monitor import Hooks
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.runs import follow
 from labctl.narration.row import Row
 from labctl.narration.summary import MOMENT_MS, Summary
-from labctl.narration.verdict import verdict_lines
+from labctl.narration.verdict import headline, repair_text, wait_text
 from labctl.system import clock
 from node.events import Record
 
@@ -48,13 +49,13 @@ class Watch:
         if self.columns:
             self._print_header()
         else:
-            console.print(Text("watch.head", {"lab": self.lab.topology.lab}))
+            console.heading(Text("watch.head", {"lab": self.lab.topology.lab}))
         self._print_verdict()
         with closing(self.monitor):
             self.monitor.until(self._poll, float("inf"))
         self.summary.flush()
         if not console.gone:
-            console.print(Text("watch.over", {"lab": self.lab.topology.lab}))
+            console.heading(Text("watch.over", {"lab": self.lab.topology.lab}))
 
     def _poll(self, _cluster: ClusterState) -> bool:
         """Print the rows and the verdict that are due; return whether it is over."""
@@ -71,19 +72,21 @@ class Watch:
         self.lab.console.pipe.flush()
         return self.lab.console.gone or not (self.lab.folder / "lab.json").exists()
 
-    def _verdict_lines(self) -> list[Text]:
-        cluster = self.monitor.cluster
-        return verdict_lines(cluster.verdict())
+    def _verdict_lines(self) -> list[Text | None]:
+        verdict = self.monitor.cluster.verdict()
+        repair = repair_text(verdict) if any(verdict.repair) else None
+        return [headline(verdict), wait_text(verdict), repair]
 
     def _print_verdict(self) -> None:
         self.printed_verdict = self.verdict
         if not self.lab.console.prints_json and not self.topics:
             self.summary.flush()
-            cluster = self.monitor.cluster
-            verdict = cluster.verdict()
+            console, verdict = self.lab.console, self.monitor.cluster.verdict()
+            print_verdict(console, verdict)
             start = self.lab.start_remedy(verdict)  # too costly for every poll
-            for line in verdict_lines(verdict, start):
-                self.lab.console.print(line)
+            if any(verdict.repair) and (repair := repair_text(verdict, start)):
+                console.field("repair", repair)
+            console.gap()
 
     def _print_row(self, row: Row) -> None:
         size = len(self.monitor.cluster.peers)

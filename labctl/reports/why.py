@@ -5,10 +5,9 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from rich.table import Table
-
 from labctl.config.selectors import SelectableNode, select
 from labctl.console.console import Console
+from labctl.console.content import Content
 from labctl.console.line import STORY
 from labctl.console.results import Json, Result
 from labctl.events.cluster_state import ClusterState, NodeState
@@ -223,11 +222,13 @@ class WhyReport(Result):
 def _show_summary(reason: Reason, timeline: Timeline, console: Console) -> None:
     """Print the answer and what to do about it, then the evidence."""
     answer, *details = answer_lines(reason, timeline)
-    lines = (answer, reason.waiting, *details, *reason.failures, reason.repair)
+    lines = (answer, reason.waiting, *details, *reason.failures)
     for line in filter(None, lines):
         console.print(line)
+    if reason.repair:
+        console.field("repair", reason.repair)
     if reason.grounds.wins:
-        console.show(_comparison_table(reason.votes, console))
+        console.table(_comparison_rows(reason.votes))
         cluster = timeline.at(reason.number)
         sid = min(cluster.server_ids or cluster.peers)
         console.print(
@@ -254,7 +255,7 @@ def _show_reason(reason: Reason, console: Console) -> None:
     if reason.votes:
         all_heard = all(row.heard for row in reason.votes)
         console.print(Text("why.votes" if all_heard else "why.votes.some-unheard"))
-        console.show(_vote_table(reason.votes, console))
+        console.table([_vote_cells(row) for row in reason.votes])
     if reason.tally is not None:
         console.print(Text("why.count", {"count": reason.tally}))
     for number, rule in enumerate(reason.rules):
@@ -270,7 +271,7 @@ def _show_reason(reason: Reason, console: Console) -> None:
     for failure in reason.failures:
         console.print(failure)
     if reason.repair is not None:
-        console.print(reason.repair)
+        console.field("repair", reason.repair)
 
 
 def _steps_to_show(chain: Sequence[ChainStep], console: Console) -> list[ChainStep]:
@@ -281,42 +282,31 @@ def _steps_to_show(chain: Sequence[ChainStep], console: Console) -> list[ChainSt
     return [first, *(step for step in middle_steps if step.line.level == STORY), last]
 
 
-def _comparison_table(votes: Sequence[CastVote], console: Console) -> Table:
+def _comparison_rows(votes: Sequence[CastVote]) -> list[dict[str, Content]]:
     """Return what the election compared: each server's own data, and its vote."""
     columns = ["voter", "own-epoch", "own-zxid", "votes-for"]
     if len({row.vote.round for row in votes}) > 1:
         columns.append("round")
     if not all(row.heard for row in votes):
         columns.append("heard")
-    table = console.table(*columns, no_wrap=True)
+    rows = []
     for row in votes:
-        cells = {
-            "voter": f"   n{row.voter}",
-            "own-epoch": str(row.own.epoch) if row.own else "-",
-            "own-zxid": show(row.own.zxid) if row.own else "-",
-            "votes-for": "-" if row.vote.candidate is None else f"n{row.vote.leader}",
-            "round": str(row.vote.round),
-            "heard": console.text(Text("why.heard" if row.heard else "why.unheard")),
-        }
-        table.add_row(*(cells[column] for column in columns))
-    return table
+        cells = _vote_cells(row)
+        cells["own-epoch"] = str(row.own.epoch) if row.own else "-"
+        cells["own-zxid"] = show(row.own.zxid) if row.own else "-"
+        rows.append({column: cells[column] for column in columns})
+    return rows
 
 
-def _vote_table(votes: Sequence[CastVote], console: Console) -> Table:
-    table = console.table(
-        "voter", "votes-for", "epoch", "zxid", "round", "heard", no_wrap=True
-    )
-    for row in votes:
-        heard_label = Text("why.heard" if row.heard else "why.unheard")
-        table.add_row(
-            f"   n{row.voter}",
-            "-" if row.vote.candidate is None else f"n{row.vote.leader}",
-            str(row.vote.epoch),
-            show(row.vote.zxid),
-            str(row.vote.round),
-            console.text(heard_label),
-        )
-    return table
+def _vote_cells(row: CastVote) -> dict[str, Content]:
+    return {
+        "voter": f"n{row.voter}",
+        "votes-for": "-" if row.vote.candidate is None else f"n{row.vote.leader}",
+        "epoch": str(row.vote.epoch),
+        "zxid": show(row.vote.zxid),
+        "round": str(row.vote.round),
+        "heard": Text("why.heard" if row.heard else "why.unheard"),
+    }
 
 
 def document(reason: Reason, lang: str, lab: str = "") -> dict[str, Any]:

@@ -50,7 +50,7 @@ def try_command() -> None:
     result = json.loads(request("do", json.dumps({"line": "labctl up"})))
     if result["code"]:
         output = "".join(text for text, _ in result["spans"])
-        first_failure = output[max(0, output.find("✕")) :]
+        first_failure = output[max(0, output.find("✗")) :]
         raise RuntimeError(" ".join(first_failure.split()))
     request("events", "{}")
     request("save", "{}")

@@ -12,7 +12,6 @@ from labctl.errors import USAGE, LabError
 from labctl.execution import completion
 from labctl.execution.pasted import repair
 from labctl.execution.sandbox import Sandbox
-from labctl.i18n.text import CATALOG
 
 OUTPUT_CHARS_MAX = 200_000  # characters of one command's output
 _QUOTED = re.compile(r""""(?:\\.|[^"\\])*"|'[^']*'|\\.""")
@@ -82,8 +81,7 @@ def hidden_keys(*, on_card: bool | None) -> frozenset[str]:
     """Return the keys of the texts that are of no use in a tab, or on a card."""
     if not on_card:
         return frozenset(_MACHINE_KEYS)
-    next_steps = (key for key in CATALOG if key.startswith("next."))
-    return frozenset((*_MACHINE_KEYS, *next_steps, *_ADVICE_KEYS))
+    return frozenset((*_MACHINE_KEYS, "next.*", *_ADVICE_KEYS))
 
 
 def complete(box: Sandbox, line: str) -> tuple[str, list[str]]:

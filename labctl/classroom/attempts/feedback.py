@@ -60,7 +60,7 @@ def print_commands(console: Console, key: str, lines: Sequence[str]) -> None:
     """Print one command per line; the text `key` introduces the first."""
     for index, command in enumerate(lines):
         message = Text("ex.do.more" if index else key, {"command": command})
-        console.print(message, wrap=False)
+        console.print(message)
 
 
 def show_step(

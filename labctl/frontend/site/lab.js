@@ -96,7 +96,7 @@ export class Lab extends EventTarget {
    */
   queue(work) {
     /** @param {string} message */
-    const onError = (message) => this.terminal.print([[`✕ ${message}`, "red"]]);
+    const onError = (message) => this.terminal.print([[`✗ ${message}`, "red"]]);
     this.idle = this.app.session.queue(async (job) => {
       if (job.fresh || !this.#isLoaded) await this.#load(job);
       await work(job);
