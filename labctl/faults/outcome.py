@@ -161,10 +161,9 @@ def assess_outcome(
             outcome = "same"
     elif lab.console.summarizes:
         return None  # the rows and the verdict both name the new leader
-    elif not before.quorum:
-        outcome = "first"
     else:
-        outcome = "again" if before.leader == leader.sid else "new"
+        change = "again" if before.leader == leader.sid else "new"
+        outcome = change if before.quorum else "first"
     return Text(f"outcome.{outcome}", params)
 
 

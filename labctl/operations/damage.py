@@ -54,14 +54,13 @@ def inject(lab: OpenLab, targets: Sequence[str], fault: NodeFault, for_ms: int) 
         exited_sids = tuple(
             sid for sid in up_sids if sid not in monitor.liveness.expected
         )
-        if exited_sids:  # they had to write at once
-            if not skips_settling(lab, monitor):
-                settle(lab, monitor)
-            if outcome := assess_outcome(lab, monitor):
-                lab.console.print(outcome)
+        if exited_sids and not skips_settling(lab, monitor):  # they had to write
+            settle(lab, monitor)
+        outcome = assess_outcome(lab, monitor) if exited_sids else None
     params = {"fault": fault_id, "lab": lab.suffix, "s": f"{for_ms / 1000:g}"}
     if exited_sids:
         lab.console.print(Text("fault.struck", {**params, "nodes": exited_sids}))
+        lab.conclude(outcome)
         return
     params["nodes"] = ",".join(map(str, sids))
     expectation_key = f"fault.expect.{fault.action}"

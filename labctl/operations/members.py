@@ -156,6 +156,7 @@ def _reconfigure(lab: OpenLab, monitor: EventMonitor, target: Topology) -> None:
     )
     settle(lab, monitor, Goal(stable_s=0.3))
     if outcome := assess_outcome(lab, monitor):
+        lab.console.gap()
         lab.console.print(outcome)
 
 

@@ -156,9 +156,8 @@ class ConfigPage:
 
     def _setting(self, line: str, prefix: str = "") -> list[Content]:
         key = find_key(line.partition("=")[0].strip())
-        name, equals, value = (hide_secret(line) if self.comments else line).partition(
-            "="
-        )
+        line = hide_secret(line) if self.comments else line
+        name, equals, value = line.partition("=")
         shown: Content = [prefix, Styled(name, NAME if key else ""), equals, value]
         return self._explain(shown, key.name) if key else [shown]
 
