@@ -2,10 +2,8 @@
 
 from collections.abc import Iterator, Mapping, Sequence
 
-from rich.cells import cell_len, set_cell_size
-
 from labctl.console.content import Row, plain
-from labctl.console.wrap import wrap
+from labctl.console.wrap import cell_len, wrap
 from labctl.i18n.markup import Piece
 
 Column = list[Row]  # the heading, then one cell for each row
@@ -85,6 +83,8 @@ def _width(columns: Sequence[Column]) -> int:
 
 
 def _shorten(cell: Row, room: int, ellipsis: str) -> Row:
+    from rich.cells import set_cell_size
+
     if cells(cell) <= room:
         return cell
     return [Piece(set_cell_size(plain(cell), room - len(ellipsis)) + ellipsis)]

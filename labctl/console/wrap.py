@@ -8,8 +8,6 @@ import re
 from collections.abc import Iterator
 from itertools import accumulate
 
-from rich.cells import cell_len
-
 from labctl.console.content import Row, plain
 from labctl.i18n.markup import COMMAND, Piece
 
@@ -19,6 +17,15 @@ _CJK = "\u2e80-\u9fff\uff00-\uffef"
 _QUANTITY = r"[\d.]+ (?:ms|s|min|MB|KiB)\b[,.;:)]*"
 # Compiled at its first use: that takes milliseconds, and most lines fit.
 _WORD = rf"[{_OPENERS}]*(?:{_QUANTITY}|[{_CJK}]|[^ {_CJK}]+)[{_CLOSERS}]*"
+
+
+def cell_len(text: str) -> int:
+    """Return the width of a text on the screen."""
+    if text.isascii():
+        return len(text)
+    from rich import cells  # `labctl --help` does without rich
+
+    return cells.cell_len(text)
 
 
 def fold(content: str, width: float) -> list[str]:

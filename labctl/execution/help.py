@@ -7,7 +7,7 @@ from shutil import get_terminal_size
 from typing import TextIO
 
 from labctl.console.content import Content, Row, Styled, resolve
-from labctl.console.layout import GAP, hang, pad, spaces
+from labctl.console.layout import hang, pad, spaces
 from labctl.console.spans import Span, write_spans
 from labctl.console.theme import NOTE, THEME
 from labctl.console.wrap import wrap
@@ -18,6 +18,7 @@ from labctl.execution.shared_options import SHARED_PARAMS
 from labctl.i18n.markup import COMMAND, STRONG, Piece
 from labctl.i18n.text import CATALOG, Text, text
 
+_LABEL_WIDTH = 9
 _COMMAND_WIDTH = 11
 _PARAM_WIDTH = 25  # a longer name gets a line of its own
 _MAX_WIDTH = 100  # a longer line is hard to read
@@ -76,11 +77,11 @@ def topic_page(topics: Iterable[str], lang: str, width: int) -> Iterator[Row]:
 def command_page(command: Command, lang: str, width: int) -> Iterator[Row]:
     """Yield the lines of `labctl COMMAND --help`."""
     yield from _paragraph(Styled(Text(command.help_key), STRONG), lang, width)
-    yield from ([], _heading("table.usage", lang))
+    yield []
     usage = Text("help.usage.verb", {"words": synopsis(command)})
-    yield _row([_INDENT, usage], lang)
-    yield from ([], _heading("table.example", lang))
-    yield _row([_INDENT, Styled(command.example, COMMAND)], lang)
+    example = Styled(command.example, COMMAND)
+    for title, content in {"usage": usage, "example": example}.items():
+        yield pad(_heading(f"table.{title}", lang), _LABEL_WIDTH) + _row(content, lang)
     if command.handler is None:
         yield from ([], _heading("table.verbs", lang))
         yield from _command_rows(subcommands(command.name).values(), lang, width)
@@ -127,9 +128,9 @@ def _command_rows(commands: Iterable[Command], lang: str, width: int) -> Iterato
 def _entry(name: str, description: str, column: int, width: int) -> list[Row]:
     """Return a name and its description, which hangs in a column of its own."""
     head = [Piece(_INDENT), Piece(name, COMMAND)]
-    if len(name) + GAP > column:
+    if len(name) >= column:
         return [head, *hang(spaces(len(_INDENT) + column), [Piece(description)], width)]
-    return hang(pad(head, len(_INDENT) + column), [Piece(description)], width)
+    return hang(pad(head, len(_INDENT) + column, gap=1), [Piece(description)], width)
 
 
 def synopsis(command: Command) -> str:
