@@ -75,6 +75,7 @@ docs-site: $(READY)  ## build the manual as a site in build/docs; a broken link 
 pictures: $(DEV)  ## retake the screenshots in docs/pictures, and print the handouts
 	$(BIN)/python -m pytest -q --long --rewrite tests/browser -k "screenshot or handout" $(ARGS)
 	$(BIN)/python -m tests.browser.animation
+	$(BIN)/python -m tests.browser.terminal_picture
 
 windows: $(DEV)  ## run the README's commands and tests/systems on CPython for Windows, under wine
 	tests/systems/wine $(ARGS)

@@ -104,7 +104,7 @@ def test_clicking_kill_on_the_leader_shows_the_new_leader(page: Page, cli: Cli) 
     page.until("quorumlab.player.timeline.latest.servers[2].serving")
     assert wait_for_command_output(page).splitlines()[1:] == ["✓"]
     page.evaluate("void quorumlab.run(['kill', '9'])")
-    assert "✕ there is no node 9" in wait_for_command_output(page)
+    assert "✗ there is no node 9" in wait_for_command_output(page)
     replay = cli.ok("replay", "latest", "--speed", "0")
     assert "$ labctl kill 2" in replay
     assert "$ labctl start 2" in replay

@@ -15,7 +15,7 @@ def test_failover_is_narrated_and_a_repair_restores_address_and_aliases(ensemble
         ensemble.run(sid)
     ensemble.wait_serving(SIDS)
     assert "compose" not in cli.ok("status")
-    assert "new leader: " in cli.ok("kill", "leader")
+    assert "leads epoch" in cli.ok("kill", "leader")
     cli.ok("start", "down")
 
     follower = next(sid for sid in SIDS if sid != cli.status()["leader"])

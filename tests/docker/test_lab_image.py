@@ -53,8 +53,8 @@ def test_started_servers_run_the_edited_source(cli, copy, runtime):
     rules, labctl = copy
     assert "differs" not in labctl(*up_options(cli, runtime))
     rules.write_text(rules.read_text() + LOWER_ID_WINS)
-    assert "the code on n3 differs from that on n1" in labctl("restart", "3")
-    assert "the code on n3 differs" in cli.ok("status")
+    assert "The code on n3 differs from that on n1" in labctl("restart", "3")
+    assert "The code on n3 differs" in cli.ok("status")
     cli.ok("stop", "all")
     assert "differs" not in labctl("start", "all")
     assert cli.status()["leader"] == 1

@@ -102,7 +102,7 @@ def test_a_failover_and_a_compose_stop_are_narrated(form, project, cli, image):
     mode = project.run("exec", "-T", NAMES[leader], "zkServer.sh", "status")
     assert mode.strip() == "Mode: leader"
 
-    assert f"new leader: n{leader} → " in cli.ok("kill", "leader")
+    assert "leads epoch" in cli.ok("kill", "leader")
     assert "quorum: yes (3/3 voters)" in cli.ok("start", "down")
     if form != "mounted":
         assert "created /a" in cli.ok("do", "create /a 1")
@@ -127,7 +127,7 @@ def test_with_a_token_faults_work_without_a_published_admin_server(project, cli,
     )
     for real in ((), ("--real",)):
         leader = cli.status()["leader"]
-        assert "new leader" in cli.ok("partition", "leader", "/", "rest", *real)
+        assert "leads epoch" in cli.ok("partition", "leader", "/", "rest", *real)
         assert cli.status()["leader"] != leader
         cli.ok("heal", "--all")
         project.wait_serving()
@@ -279,7 +279,7 @@ def test_lab_and_volumes_of_the_first_release_with_compose_keep_working(
     project.up(compose_file(ROOT, image))
     project.wait_serving()
     assert "kept" in cli.ok("do", "ls /")
-    assert "new leader" in cli.ok("kill", "leader")
+    assert "leads epoch" in cli.ok("kill", "leader")
 
 
 @pytest.mark.full

@@ -118,7 +118,7 @@ def test_slow_download_starts_processes_and_is_not_repeated(cli, registry, tmp_p
     _, labctl = use_edited_copy(cli, tmp_path)
     cli.environment["BASE_IMAGE"] = image = f"{registry.image}:slow"
     first = labctl("up", "--base-port", str(cli.base_port))
-    assert f"downloading {image}" in first
+    assert f"Downloading the image {image}" in first
     assert "--runtime process" in first
     assert "would take minutes" in first
     assert f"after docker pull {image}" in first

@@ -209,9 +209,9 @@ def test_lab_runs_on_podman(cli, tmp_path):
     assert output.count("no faults remain") == 2
     if "cannot change the limits" in output:  # Podman 4.3
         assert "no fault is active" in output.partition("cannot change the limits")[2]
-    assert "new leader: n2 → n3" in output
-    assert output.count("no leader: 1 of 3 voters up") == 2
-    assert "still running: app\nthe network is gone\n nothing is left over" in output
+    assert "leader n3 · epoch" in output
+    assert output.count("With 1 of 3 voters up, nobody can lead") == 2
+    assert "still running: app\nthe network is gone\nNothing is left over" in output
 
 
 _COMPOSE_ON_PODMAN_SCRIPT = """
@@ -248,7 +248,7 @@ def test_compose_project_is_a_lab_on_podman(cli, tmp_path):
     script += _COMPOSE_ON_PODMAN_SCRIPT.format(compose=compose)
     output = run([*_UNSHARE, "bash", "-ec", script], tmp_path, cli.environment)
     assert "services n4 alpha, n7 beta, n20 gamma" in output
-    assert "new leader: " in output
+    assert "leads epoch" in output
     assert "belong to the compose project p" in output
 
 

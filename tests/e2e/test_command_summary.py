@@ -44,7 +44,7 @@ def test_immediate_exit_on_a_full_disk_is_reported_as_such(lab_cli: Cli) -> None
     with background_writer(lab_cli):
         output = lab_cli.ok("disk", "leader", "--full")
     assert "No space left on device" in output
-    assert "new leader: " in output
+    assert "leads epoch" in output
     assert "n2 had to write right away and exited" in output
     assert "nothing happens until" not in output
     result = lab_cli.run("start", "down")
@@ -60,5 +60,5 @@ def test_heal_is_not_suggested_once_a_message_loss_fault_is_used_up(
     lab_cli.ok("cut", "leader->1", "--lose", "PING", "--out-of-model")
     output = lab_cli.ok("cut", "1->3", "--for", "1s")
     assert "its time is up" in output
-    assert " next     labctl kill leader" in output
+    assert "Next  labctl kill 2" in output
     assert lab_cli.ok("heal", "--all").startswith(" no fault is active")

@@ -33,4 +33,4 @@ def test_readme_stops_at_the_deciding_comparison(tmp_path):
         terminal.type("disable 1")
         code, shown = terminal.run("c")
         assert code == 0
-        assert "new leader: n2 → n3" in shown
+        assert "leader n3 · epoch" in shown

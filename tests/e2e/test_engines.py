@@ -45,7 +45,7 @@ def remote_cli(cli: Cli, engine: DisposableEngine) -> Cli:
 def test_lab_handles_a_remote_engine_that_restarts_fills_up_and_disappears(
     remote_cli: Cli, engine: DisposableEngine
 ) -> None:
-    assert f"engine   on {engine.host}" in remote_cli.up("--brief")
+    assert f"The engine is on {engine.host}" in remote_cli.up("--brief")
     connection = str(remote_cli.status()["connection"])
     assert connection.startswith(f"{engine.host}:")
     with connected(connection) as client:
@@ -80,7 +80,7 @@ def test_lab_handles_a_remote_engine_that_restarts_fills_up_and_disappears(
     filler_file.unlink()
     assert (result.returncode, len(result.stderr.splitlines())) == (3, 2)
     assert "disk is full" in result.stderr
-    assert "rolled back" in result.stdout
+    assert "Rolled back" in result.stdout
 
 
 def test_engine_crash_during_up_is_reported_and_down_recovers(
@@ -96,9 +96,9 @@ def test_engine_crash_during_up_is_reported_and_down_recovers(
     engine.stop(signal.SIGKILL)
     output, stderr = command.communicate(timeout=120)
     assert (command.returncode, len(stderr.splitlines())) == (3, 2), stderr
-    assert "not rolled back" in output
+    assert "Not rolled back" in output
     engine.start()
-    assert "is gone" in remote_cli.ok("down", "--yes")
+    assert "Removed lab" in remote_cli.ok("down", "--yes")
 
 
 def test_docker_lab_survives_a_lost_folder_and_rejects_another_home(

@@ -50,13 +50,13 @@ def test_lab_and_rendered_manifests_run_on_real_kubernetes(
     assert "n2 leads epoch 1" in " ".join(cli.up("--observers", "1").split())
     with connected(str(cli.status()["connection"])) as client:
         client.create("/kept", b"through other pods")
-        assert "new leader: n2 → n3" in cli.ok("kill", "leader")
+        assert "leader n3 · epoch" in cli.ok("kill", "leader")
         assert client.retry(client.get, "/kept")[0] == b"through other pods"
     assert_pod_log_is_read(cli, cluster)
     cli.ok("wipe", "2", "--yes")
     rmtree(cli.home / "labs" / cli.environment["LABCTL_LAB"])
     assert "starting the nodes that are down: n2" in cli.up()
-    assert "no election" in cli.ok("pause", "1")
+    assert "No election" in cli.ok("pause", "1")
     cli.ok("resume", "1")
     cli.ok("restart", "all", "--rolling")
     with connected(str(cli.status()["connection"]).split(",")[1]) as client:

@@ -42,7 +42,7 @@ def test_kubernetes_lab_supports_faults_and_leaves_no_resources(
     assert peer in cli.ok("config", "1")
     with connected(str(cli.status()["connection"])) as client:
         client.create("/kept", b"through two pods")
-        assert "new leader: n2 → n3" in cli.ok("kill", "leader")
+        assert "leader n3 · epoch" in cli.ok("kill", "leader")
         assert client.retry(client.get, "/kept")[0] == b"through two pods"
     assert cli.status()["nodes"][1]["state"] == "DOWN", "nobody starts it again"
     assert "n3 leads because" in cli.ok("why", "leader")

@@ -18,4 +18,4 @@ def test_largest_simulated_lab_survives_its_leader(cli):
     """As many real servers need an idle machine, or they miss their timeouts."""
     cli.ok("up", "--runtime", "sim", "--nodes", "100", "--yes")
     assert "(99/100 voters) · leader n100" in cli.ok("kill", "leader")
-    assert "is gone" in cli.ok("down", "--yes")
+    assert "Removed lab" in cli.ok("down", "--yes")

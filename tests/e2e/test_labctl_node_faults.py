@@ -97,7 +97,7 @@ def test_power_cut_loses_only_unacknowledged_writes(
         lost = re.search(r"(\d+) txns? \(\d+ bytes\) written but not yet synced", story)
         assert lost is not None, story
         assert int(lost[1]) > 0
-        assert "no election: n2 stays leader" in story
+        assert "No election: n2 stays the leader" in story
         assert "syncs n1 by DIFF" in lab_cli.ok("start", "1", "--detail=story")
         first_client = client_of(lab_cli, 1)
         try:

@@ -63,12 +63,12 @@ def test_swarm_lab_lifecycle_leaves_no_resources(cli: Cli, tmp_path: Path) -> No
     connection = str(cli.status()["connection"])
     with connected(connection) as client:
         client.create("/kept", b"through three tasks")
-        assert "new leader: n2 → n" in cli.ok("kill", "leader")
+        assert "leads epoch" in cli.ok("kill", "leader")
         wait_for(lambda: cli.status()["nodes"][1]["serving"], "Docker starts n2 again")
         leader = cli.status()["leader"]
         story = cli.ok(*restart_args, "--detail=story")
         assert story.rindex("starts") > story.index(f"n{leader} is the leader")
-        assert story.count("new leader") == 1
+        assert story.count("leads epoch") == 1
         assert client.retry(client.get, "/kept")[0] == b"through three tasks"
     assert all(node["serving"] for node in cli.status()["nodes"])
     boot = cli.status()["nodes"][0]["boot"]

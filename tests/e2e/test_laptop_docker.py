@@ -75,7 +75,7 @@ def test_narration_is_unaffected_by_docker_engine_clock_skew(cli):
     cli.up()  # builds the image, which is narrated only once
     cli.ok("down", "--yes")
     expected, _ = narration(cli, 0)
-    assert " new leader: n2 → n3, epoch 1 → 2" in expected[1]
+    assert "leader n3 · epoch 2" in expected[1]
     for shift_s in (300, -300):
         lines, times = narration(cli, shift_s)
         assert lines == expected
@@ -85,7 +85,7 @@ def test_narration_is_unaffected_by_docker_engine_clock_skew(cli):
 def test_lab_survives_a_change_of_host_name(cli):
     cli.runtime = "docker"
     cli.up()
-    assert "new leader: n2 → n3" in output_of(cli, RENAME_HOST_CODE, "kill", "2")
+    assert "leader n3 · epoch" in output_of(cli, RENAME_HOST_CODE, "kill", "2")
     assert "quorum: yes (3/3" in output_of(cli, RENAME_HOST_CODE, "start", "2")
     output_of(cli, RENAME_HOST_CODE, "down", "--yes")
     assert lab_resources(cli) == NO_RESOURCES
@@ -141,7 +141,7 @@ def test_image_is_built_although_the_credential_helper_is_missing(cli, tmp_path)
     options = ("--runtime", "docker", "--base-port", str(cli.base_port))
     process = run_patched(cli, force_build_code, "up", *options)
     assert (process.returncode, without_wait_notices(process.stderr)) == (0, "")
-    assert "image    building" in process.stdout
+    assert "Building the image" in process.stdout
     assert "Step 1/" not in process.stdout
     cli.ok("down", "--yes")
     subprocess.run(["docker", "rmi", copy_tag(cli)], capture_output=True, check=True)

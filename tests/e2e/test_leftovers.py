@@ -60,7 +60,7 @@ def test_down_stops_processes_whose_lab_folder_is_gone(cli: Cli) -> None:
     assert result.stderr.count("\n") == 1
     assert "--yes" in result.stderr
     assert alive(running_pids) == running_pids
-    assert "removed 3" in cli.ok("down", "--yes")
+    assert "Removed 3" in cli.ok("down", "--yes")
     assert alive(running_pids) == []
     assert "nothing to remove" in cli.ok("down", "--yes")
 
@@ -69,7 +69,7 @@ def test_down_stops_processes_whose_lab_folder_is_gone(cli: Cli) -> None:
 def test_prune_needs_confirmation_and_spares_existing_labs(cli: Cli) -> None:
     cli.up()
     running_pids = pids(cli)
-    assert "nothing is left over" in cli.ok("prune", "--yes")
+    assert "Nothing is left over" in cli.ok("prune", "--yes")
     other_env = {"LABCTL_HOME": str(cli.home / "elsewhere")}
     assert {resource["whose"] for resource in leftovers(cli, **other_env)} == {"lab"}
     assert cli.run("prune", "--yes", **other_env).returncode == 0
@@ -82,7 +82,7 @@ def test_prune_needs_confirmation_and_spares_existing_labs(cli: Cli) -> None:
     result = cli.run(*documented_command("prune")[1:])
     assert (result.returncode, "--yes" in result.stderr) == (2, True)
     assert alive(running_pids) == running_pids
-    assert "removed 3" in cli.ok("prune", "--yes")
+    assert "Removed 3" in cli.ok("prune", "--yes")
     assert alive(running_pids) == []
 
 
@@ -92,7 +92,7 @@ def test_unrecorded_node_process_is_pruned(cli: Cli) -> None:
     running_pids = pids(cli)
     (cli.home / "labs" / lab_name(cli) / "n3" / "run.json").unlink()
     assert [int(resource["name"]) for resource in leftovers(cli)] == running_pids[2:]
-    assert "removed 1" in cli.ok("prune", "--yes")
+    assert "Removed 1" in cli.ok("prune", "--yes")
     assert alive(running_pids) == running_pids[:2]
     assert [node["up"] for node in cli.status()["nodes"]] == [True, True, False]
 
@@ -107,5 +107,5 @@ def test_half_removed_folders_are_cleared(cli: Cli) -> None:
     listing = cli.ok("prune", "--dry-run")
     assert str(trash_dir) in listing
     assert str(incomplete_lab_dir) in listing
-    assert "removed 2" in cli.ok("prune", "--yes")
+    assert "Removed 2" in cli.ok("prune", "--yes")
     assert list(cli.home.iterdir()) == []

@@ -44,7 +44,7 @@ def test_down_removes_containers_whose_lab_folder_is_gone(cli: Cli) -> None:
     assert "7 to remove" in cli.ok("prune", "--dry-run")
     assert (cli.run("prune").returncode, cli.run("down").returncode) == (2, 2)
     assert len(lab_resources(cli)["containers"]) == 3
-    assert "removed 7" in cli.ok("down", "--yes")
+    assert "Removed 7" in cli.ok("down", "--yes")
     assert lab_resources(cli) == NO_RESOURCES
 
 
@@ -81,7 +81,7 @@ def test_prune_clears_networks_volumes_and_old_images(cli: Cli) -> None:
         client.images.build(
             fileobj=file, tag=tag, labels={SOURCE_LABEL: "old"}, rm=True
         )
-        assert "removed 2" in cli.ok("prune", "--yes")
+        assert "Removed 2" in cli.ok("prune", "--yes")
         assert lab_resources(cli) == NO_RESOURCES
         # Not `prune`: it would remove others' old images from this machine, too.
         old = [image for image in labels.old_images(client) if image.name == tag]

@@ -80,7 +80,7 @@ def test_live_page_serves_fifty_viewers_despite_a_stalled_one(cli: Cli) -> None:
             for connection in streams
         ]
         killed = await asyncio.to_thread(cli.ok, "kill", "leader")
-        assert "new leader" in killed
+        assert "leads epoch" in killed
         started = await asyncio.to_thread(cli.ok, "start", "down")
         assert "3/3 voters" in started
         await asyncio.to_thread(cli.ok, "do", "create /watched 1")

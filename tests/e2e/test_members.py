@@ -20,7 +20,7 @@ def test_lab_grows_and_shrinks_under_load_without_losing_writes(cli: Cli) -> Non
     assert "2 of the old n1, n2, n3, and 3 of the new" in grow_output
     assert "quorum: yes (5/5 voters)" in grow_output
     result = cli.ok("remove", "leader")
-    assert f"new leader: n{first} → n" in result
+    assert "leads epoch" in result
     assert "takes over without an election" in result
     others = [sid for sid in range(1, 6) if sid != first]
     leader = cli.status()["leader"]

@@ -16,7 +16,6 @@ pytestmark = pytest.mark.e2e
 
 CLIENT_GUIDES = {"docs/guides/clients.md": "en", "docs/guides/clients.zh.md": "zh"}
 _KILL_COMMENT = {"en": "# now, in a terminal: ", "zh": "# 现在，在终端里："}
-_VERDICT_PATTERN = re.compile(" (quorum:|new leader:)")
 
 
 @pytest.mark.slow
@@ -40,11 +39,12 @@ def test_readme_shows_what_containers_print(readme: str, cli: Cli) -> None:
 
 @pytest.mark.slow
 def test_readme_works_without_an_engine(cli: Cli) -> None:
+    verdicts = []
     for command in pages.commands("README.md"):
         is_up = command.words[0] == "up"
         output = cli.up(*command.words[1:]) if is_up else cli.ok(*command.words)
-        for line in filter(_VERDICT_PATTERN.match, command.shown):
-            assert line in output
+        verdicts += [line in output for line in command.shown if "quorum: " in line]
+    assert verdicts == [True, True]
     assert not list(cli.home.glob("labs/*"))
 
 
@@ -63,7 +63,7 @@ def comparable(lines: list[str]) -> list[str]:
     Timing decides which servers share a row, and how their rows interleave.
     """
     result = []
-    for is_narration, group in groupby(lines, lambda line: line.startswith(" t+")):
+    for is_narration, group in groupby(lines, lambda line: line.startswith("  t+")):
         texts = [" ".join(line.split()) for line in group]
         result += rows_by_server(texts) if is_narration else texts
     return result

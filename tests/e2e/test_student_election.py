@@ -17,7 +17,7 @@ def test_file_elects_and_an_edit_with_a_loop_stops_one_server(cli, tmp_path, run
     file.write_text(WRONG["lowest-id"][0])
     assert "leader n1" in cli.up("--election", str(file))
     file.write_text(edited("self.mine = mine", "while True: pass"))
-    assert "new leader: n1 → n2" in cli.ok("kill", "1")
+    assert "leader n2 · epoch" in cli.ok("kill", "1")
     place = f"{file}:{line_of(EAGER, 'self.mine = mine')}"
     assert f"n1 stopped at {place}: on_start is still" in cli.run("start", "1").stderr
     cli.ok("wait", "n1=DOWN")

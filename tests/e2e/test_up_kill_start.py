@@ -50,7 +50,7 @@ def test_three_nodes_start_in_order_and_the_second_becomes_leader(cli: Cli) -> N
     narration = cli.up("--nodes", "3", "--detail=story")
     assert_in_order(
         narration,
-        "start in order 1, 2, 3",
+        "order    1, 2, 3",
         "n1  ? LOOKING",
         "n2  ? LOOKING",
         "n1  vote n1 → n2",
@@ -61,7 +61,7 @@ def test_three_nodes_start_in_order_and_the_second_becomes_leader(cli: Cli) -> N
         "a higher id does not overthrow it",
         "syncs n3 by DIFF",
         "quorum: yes (3/3 voters) · leader n2 · epoch 1",
-        "next     labctl kill leader",
+        "Next  labctl kill 2",
     )
     status = cli.status()
     assert status["quorum"] is True
@@ -174,9 +174,9 @@ def test_a_killed_follower_starts_no_election_and_up_starts_only_it(
         lab_cli.ok("kill", "follower:1", "--detail=story"),
         "lost follower n1",
         "it still counts 2 of 3, and needs 2",
-        "no election: n2 stays leader",
+        "No election: n2 stays the leader",
     )
-    assert "starting the nodes that are down: n1" in lab_cli.ok("up")
+    assert "Starting n1 in lab" in lab_cli.ok("up")
     after = {node["id"]: node["pid"] for node in lab_cli.status()["nodes"]}
     assert {sid for sid in pids if pids[sid] != after[sid]} == {1}
     assert "is already up" in lab_cli.ok("up")
@@ -199,8 +199,8 @@ def test_a_killed_leader_is_replaced_and_clients_lose_nothing(lab_cli: Cli) -> N
             "lost its leader n2",
             "vote n1 → n3",
             "▲ leads epoch 2",
-            "new leader: n2 → n3, epoch 1 → 2",
             "quorum: yes (2/3 voters) · leader n3 · epoch 2",
+            "New leader: n2 → n3, epoch 1 → 2",
             "labctl start 2",
         )
         client.retry(client.create, "/after", b"the reign of n3")
@@ -225,10 +225,10 @@ def test_commands_during_a_partition_report_the_outcome_and_a_hint(
     lab_cli: Cli,
 ) -> None:
     output = lab_cli.ok("partition", "1")
-    assert "next     labctl heal f1" in output
+    assert "labctl heal f1" in output
     killed = lab_cli.ok("kill", "leader")
     assert "2 of 3 voters up, need 2, but none has established itself" in killed
-    assert "must start" not in killed
+    assert "a quorum needs" not in killed
     assert "but no majority serves under a leader" in lab_cli.ok("why")
     assert_in_order(
         lab_cli.ok("start", "down"), "leads epoch 2", "quorum: yes (2/3 voters)"
@@ -253,9 +253,9 @@ def test_no_acknowledged_write_is_lost_when_all_nodes_are_killed(cli: Cli) -> No
     client.close()
     assert_in_order(
         cli.ok("kill", "all"),
-        "no leader",
         "quorum: no (0/3",
-        "2 of n1, n2, n3 must start",
+        "nobody can lead",
+        "labctl start all",
     )
     assert_in_order(
         cli.ok("start", "all"), "up to write 0x", "quorum: yes (3/3 voters)"
@@ -289,7 +289,7 @@ def test_lab_from_sample_configs_starts_and_detects_a_pause(
 
     narration = cli.ok("pause", "3", "--detail=story")
     assert_in_order(
-        narration, "n3  ❚ paused", "lost follower n3", "within syncLimit", "no election"
+        narration, "n3  ❚ paused", "lost follower n3", "within syncLimit", "No election"
     )
     assert states(cli)[3] == "PAUSED"
     narration = cli.ok("resume", "3", "--detail=story")
@@ -297,20 +297,20 @@ def test_lab_from_sample_configs_starts_and_detects_a_pause(
         narration, "n3  resumed", "lost its leader n2", "n3  ? → ● FOLLOWING", "3/3"
     )
 
-    assert_in_order(cli.ok("pause", "leader"), "❚ paused", "new leader: n2 → n3")
+    assert_in_order(cli.ok("pause", "leader"), "❚ paused", "leader n3 · epoch")
     assert_in_order(
-        cli.ok("resume", "2"), "resumed", "n3 stays leader in epoch 2", "3/3 voters"
+        cli.ok("resume", "2"), "resumed", "3/3 voters", "n3 stays leader in epoch 2"
     )
 
 
 def test_ls_lists_a_simultaneously_started_lab_and_down_is_idempotent(cli: Cli) -> None:
     narration = cli.up("--lab", "second", "--together")
-    assert_in_order(narration, "start together", "quorum: yes (3/3 voters)")
+    assert_in_order(narration, "3 servers at once", "quorum: yes (3/3 voters)")
     listing = json.loads(cli.ok("ls", "-o", "json"))
     assert [lab["lab"] for lab in listing["labs"]] == ["second"]
     nodes = listing["labs"][0]["nodes"]
     assert [n["id"] for n in nodes if n["state"] == "LEADING"] in ([2], [3])
-    assert "is gone: stopped n1, n2, n3" in cli.ok("down", "--yes", "--lab", "second")
+    assert "stopped  n1, n2, n3" in cli.ok("down", "--yes", "--lab", "second", "-v")
     assert not any(is_alive(node["pid"]) for node in nodes)
     assert "nothing to remove" in cli.ok("down", "--yes", "--lab", "second")
     assert not list(cli.home.glob("labs/*"))
@@ -337,7 +337,7 @@ def test_observers_serve_clients_but_do_not_count_for_quorum(cli: Cli) -> None:
     )
     narration = cli.ok("stop", "observers", "--detail=story")
     assert_in_order(
-        narration, "lost observer n4", "the majority is untouched", "no election"
+        narration, "lost observer n4", "the majority is untouched", "No election"
     )
 
 
@@ -357,7 +357,7 @@ def test_ctrl_c_during_up_rolls_back(cli: Cli) -> None:
     up_process.send_signal(signal.SIGINT)
     out, err = up_process.communicate(timeout=60)
     assert up_process.returncode == 130
-    assert "rolled back" in out
+    assert "Rolled back" in out
     assert "Traceback" not in err
     assert cli.run("status").returncode == 4
     assert not list(cli.home.glob("labs/*/*/run.json"))
@@ -441,5 +441,5 @@ def test_leftovers_of_a_killed_down_do_not_block_the_lab(cli: Cli) -> None:
     assert "✕ killed" in cli.ok("kill", "1")
     labs = json.loads(cli.ok("ls", "-o", "json"))["labs"]
     assert [lab["lab"] for lab in labs] == ["default"]
-    assert "is gone: stopped n2, n3" in cli.ok("down", "--yes")
+    assert "stopped  n2, n3" in cli.ok("down", "--yes", "-v")
     assert not trash_dir.exists()

@@ -77,7 +77,7 @@ def test_docker_lab_lifecycle_leaves_no_resources(cli: Cli) -> None:
     try:
         client.create("/kept", b"in a volume")
         narration = cli.ok("kill", "leader")
-        assert "new leader: n2 → n3, epoch 1 → 2" in narration
+        assert "leader n3 · epoch 2" in narration
         narration = cli.ok("start", "2", "--detail=story")
         assert "syncs n2 by" in narration
         assert "quorum: yes (3/3 voters) · leader n3" in narration
@@ -102,7 +102,7 @@ def test_links_between_containers_are_cut_and_healed(cli: Cli) -> None:
     ports = ("--runtime", "docker", "--base-port", str(cli.base_port))
     cli.ok("up", "--nodes", "3", *ports)
     narration = cli.ok("partition", "leader", "/", "rest")
-    assert "new leader: n2 → n3, epoch 1 → 2" in narration
+    assert "leader n3 · epoch 2" in narration
     assert "n2: 1 of 3 voters, need 2: looks for a leader, serves nobody" in narration
     assert [fault["links"] for fault in cli.status()["faults"]] == [
         ["1>2", "2>1", "2>3", "3>2"]
@@ -154,7 +154,7 @@ def test_terminal_says_what_the_engine_does_before_and_after_ctrl_c(cli, monkeyp
         "rolling back…",
         "",
     ]
-    assert terminal.getvalue().endswith("rolled back: nothing was left running\n")
+    assert terminal.getvalue().endswith("Rolled back: nothing was left running.\n")
     assert not list(cli.home.glob("failed/*"))
     assert not any(lab_resources(cli).values())
 
@@ -169,5 +169,5 @@ def test_interrupted_down_says_so_and_can_be_repeated(cli, monkeypatch, capsys):
         down(cli.environment["LABCTL_LAB"], Console("en", out=terminal), sure=True)
     assert terminal.overwritten() == ["removing containers…", ""]
     assert "repeat this command to finish" in capsys.readouterr().err
-    assert "is gone: removed quorumlab-" in cli.ok("down", "--yes")
+    assert "removed  quorumlab-" in cli.ok("down", "--yes", "-v")
     assert not any(lab_resources(cli).values())

@@ -33,7 +33,7 @@ def test_up_why_logs_and_partition_work_with_a_java_leader(cli, short_timeouts):
     assert servers(cli) == ["python", "java", "python"]
     assert "n1, n2" in cli.ok("why", "2")
     assert "org.apache.zookeeper" in cli.ok("logs", "2")
-    assert "new leader: n2 → n3" in cli.ok("partition", "2", "/", "rest")
+    assert "leader n3 · epoch" in cli.ok("partition", "2", "/", "rest")
     assert states(cli) == ["FOLLOWING", "LOOKING", "LEADING"]
     assert cli.status()["faults"][0]["links"] == ["1>2", "2>1", "2>3", "3>2"]
     assert cli.run("swap", "1", "--impl", "java").returncode == 5
@@ -153,7 +153,7 @@ def test_two_java_servers_in_containers_can_be_partitioned(
     cli.up("--impl", "1=java", "--impl", f"2=java:{java_image}", *short_timeouts)
     assert servers(cli) == ["java", "java", "python"]
     cli.ok("do", "create /kept yes")
-    assert "new leader: n2 →" in cli.ok("partition", "2", "/", "rest")
+    assert "leads epoch" in cli.ok("partition", "2", "/", "rest")
     assert states(cli)[1] == "LOOKING"
     cli.ok("heal", "--all")
     assert "up to write 0x1" in cli.ok("swap", "2", "--impl", "python")

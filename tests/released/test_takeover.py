@@ -34,7 +34,7 @@ def test_running_lab_of_a_release_can_be_managed_by_current_labctl(
         cli.ok("heal", "--all")
         assert cli.status()["faults"] == []
 
-        assert "new leader: n2 → n3" in cli.ok("kill", "leader")
+        assert "leader n3 · epoch" in cli.ok("kill", "leader")
         client.create("/kept/between")
         assert "n2" in cli.ok("start", "down")  # today's server beside two of then
         cli.ok("wait", "synced")

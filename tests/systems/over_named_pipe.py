@@ -49,4 +49,4 @@ def test_up_kill_and_down(pipe_url, cli):
     cli.ok("kill", "2")
     status = cli.status()
     assert (status["runtime"], status["leader"], status["epoch"]) == ("docker", 3, 2)
-    assert "is gone" in cli.ok("down", "--yes")
+    assert "Removed lab" in cli.ok("down", "--yes")

@@ -106,7 +106,7 @@ def test_mistake_is_cited_and_leaves_the_lab_as_it_was(checkout, name):
     assert "Traceback" not in output
     assert checkout.lab_state() == before
     shutil.copyfile(ROOT / file, checkout.folder / file)
-    assert "new leader: n2 → n3" in checkout.run("kill 2")[1]
+    assert "leader n3 · epoch" in checkout.run("kill 2")[1]
 
 
 @pytest.mark.full

@@ -51,7 +51,7 @@ def test_simulated_election_stops_only_after_the_kill(cli, launch):
     session.set_breakpoints(location.path)
     session.resume()
     assert session.take(event="exited")["body"]["exitCode"] == 0
-    assert "new leader: n2 → n3" in session.output()
+    assert "leader n3 · epoch" in session.output()
     assert not cli.home.exists()
 
 

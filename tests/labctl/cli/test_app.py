@@ -55,7 +55,7 @@ def test_help_fits_80x24_and_lists_common_commands_first(
     output = labctl(tmp_path, "--help", "--lang", lang, COLUMNS="80").stdout
     assert [line for line in output.splitlines() if cell_len(line) > 80] == []
     assert len(output.splitlines()) < 24
-    commands = re.findall(r"\n   (\w+) ", output)
+    commands = re.findall(r"\n  (\w+) ", output)
     assert commands[:7] == ["play", "ex", "explain", "up", "status", "config", "why"]
     assert {"logs", "stop"} <= set(commands)
 
@@ -74,13 +74,13 @@ def test_help_of_the_commands_on_the_first_page_fits_24_rows(lang):
 
 def test_help_of_every_command_and_subcommand_shows_its_example():
     for command in all_commands().values():
-        assert f" example  {command.example}" in help_lines(command)
+        assert f"Example  {command.example}" in help_lines(command)
 
 
 def test_shared_options_have_one_line_that_leads_to_their_page(tmp_path):
     lines = help_lines(all_commands()["kill"])
     assert [line for line in lines if "--lang" in line] == lines[-1:]
-    page = labctl(tmp_path, *lines[-1].split("labctl ")[1].split()).stdout
+    page = labctl(tmp_path, *lines[-1].split("labctl ")[1].rstrip(".").split()).stdout
     shown = [param.label for param in SHARED_PARAMS if not param.hidden]
     assert [flag for flag in shown if f" {flag} " not in page] == []
 
@@ -165,7 +165,7 @@ def test_error_prints_a_message_and_a_hint_and_sets_the_exit_code(
 def test_options_without_a_command_show_the_help_page(tmp_path: Path) -> None:
     process = labctl(tmp_path, "--lang", "zh")
     assert process.returncode == 2
-    assert "用法     labctl 命令" in process.stdout
+    assert "初学 ZooKeeper？" in process.stdout
     assert not process.stderr
 
 

@@ -1,5 +1,6 @@
 """Adopting existing zoo.cfg files with `up --config`."""
 
+import re
 import shutil
 import socket
 from pathlib import Path
@@ -304,7 +305,11 @@ def test_default_admin_port_is_explained_once(tmp_path: Path) -> None:
         output = lab.run(["up", "--config", str(tmp_path / "zoo?.cfg")]).out
     assert output.count("AdminServer") == 1
     assert "3 AdminServers would clash on 8080" in output
-    assert "admin 8080-8082" in output
+    assert re.findall(r"^  n\d .* (\d+)$", output, re.MULTILINE) == [
+        "8080",
+        "8081",
+        "8082",
+    ]
 
 
 def test_admin_port_that_another_program_holds_is_replaced(tmp_path: Path) -> None:

@@ -27,7 +27,7 @@ def test_narration_line_shows_time_node_event_and_reason(
     console.origin_ms = 1000.0
     console.narrate(Line(1660.0, 1, STORY, VOTE_TEXT, WHY_TEXT))
     assert capsys.readouterr().out == (
-        " t+0.66   n1  vote n1 → n2              n2's vote is better:"
+        "  t+0.66  n1  vote n1 → n2              n2's vote is better:"
         " same epoch 0, same zxid 0x0, higher id\n"
     )
 
@@ -85,7 +85,7 @@ def test_an_error_is_one_line_and_one_hint(capsys: pytest.CaptureFixture[str]) -
     params = {"lab": "x"}
     Console("en").fail(LabError(Text("lab.none", params), Text("lab.none.hint"), 4))
     assert capsys.readouterr().err == (
-        "✕ there is no lab x\n  → labctl up creates one; labctl ls lists them\n"
+        "✗ there is no lab x\n  → labctl up creates one; labctl ls lists them\n"
     )
 
 

@@ -59,7 +59,7 @@ def test_status_shows_only_the_named_nodes(sandbox):
 
 
 def test_status_watch_shows_nodes_and_latest_events(sandbox):
-    table, events = sandbox.run("status --watch").out.split("latest events")
+    table, events = sandbox.run("status --watch").out.split("Latest events")
     assert "DOWN" in table
     assert "leads epoch 2" in events
 
@@ -232,12 +232,12 @@ def test_kill_output_ends_with_the_quorum_status_in_a_small_terminal(
 ):
     lines = small_screen_lines(sandbox, monkeypatch, f"kill leader -v --lang {lang}")
     sandbox.run("undo")
-    assert quorum in "\n".join(lines[-4:])
+    assert quorum in lines[-5]  # above one remark, a blank line and two commands
 
 
 def test_status_table_aligns_with_chinese_text(sandbox, monkeypatch):
     lines = small_screen_lines(sandbox, monkeypatch, "status --lang zh")
-    header, *rows = lines[1:5]
+    header, *rows = lines[2:6]
     column = cell_len(header[: header.index("zxid")])
     assert [cell_len(row[: row.index("0x")]) for row in rows if "0x" in row] == [
         column

@@ -11,8 +11,6 @@ _DESTRUCTIVE_COMMAND_PATTERN = re.compile(
     r"labctl (down|wipe|prune(?! --dry-run))|\brm -|volume rm|(?<!no )(?<!不要 )down -v"
 )
 _ADVICE_KEY_SUFFIXES = (".hint", ".repair", ".next", ".files", ".engine", ".cfg")
-# After `up`, `down` is one of three suggested commands; it asks for confirmation.
-_FAULT_MENU_KEY = "next.break"
 # Replacing a lab needs `down`; the last test checks how that is offered.
 _REPLACE_LAB_KEY = "up.conflict.hint"
 
@@ -30,7 +28,7 @@ def test_no_advice_suggests_a_destructive_command(lang: str) -> None:
         key
         for key, words in messages.items()
         if _DESTRUCTIVE_COMMAND_PATTERN.search(words)
-    } == {_FAULT_MENU_KEY, _REPLACE_LAB_KEY}
+    } == {_REPLACE_LAB_KEY}
 
 
 @pytest.mark.parametrize(

@@ -1,5 +1,7 @@
 """What `up` prints about the files and ports that it generates."""
 
+import re
+
 import pytest
 from rich.cells import cell_len
 
@@ -10,13 +12,14 @@ from tools.harness import pages
 
 def rows_of(output):
     """Return the cells of the table of nodes, without its heading."""
-    lines = output.partition("\n ports ")[0].partition("\n node ")[2].splitlines()
-    return [line.split() for line in lines[1:]]
+    return [
+        line.split() for line in re.findall(r"^  (?:n\d|…) .*", output, re.MULTILINE)
+    ]
 
 
 def test_rows_have_the_ids_and_ports_that_the_servers_read():
     with Sandbox() as box:
-        output = box.run("up --observers 1 --base-port 5000").out
+        output = box.run("up --observers 1 --base-port 5000 -v").out
         folder = box.home / "labs" / "default"
         configs = [load_config(str(path)) for path in sorted(folder.glob("n*/zoo.cfg"))]
     assert f" {folder}\n" in output

@@ -57,7 +57,7 @@ def test_decisions_are_told_without_zookeepers_reasons(sandbox):
     story = sandbox.run("kill 1").out
     line = line_of(EAGER, "self.lab.decide")
     assert f"had heard n3 vote for n2 (your line {line})" in story
-    assert "new leader: n1 → n2" in story
+    assert "leader n2 · epoch" in story
     assert not re.search(ZOOKEEPERS_REASONS, story + explanations(sandbox))
 
 

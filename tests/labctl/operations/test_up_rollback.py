@@ -49,5 +49,5 @@ def test_failed_up_keeps_existing_data_even_if_lab_json_is_missing(
 def test_rollback_names_the_folder_with_what_it_saved(folder, capsys):
     fail_to_start()
     (saved,) = folder.parents[1].glob("failed/*")
-    assert f"logs kept in {saved}" in capsys.readouterr().out
+    assert f"The logs are in {saved}" in capsys.readouterr().out
     assert (saved / "n1/zoo.cfg").read_text()

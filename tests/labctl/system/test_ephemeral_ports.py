@@ -54,7 +54,7 @@ class FakeConsole:
     def __init__(self) -> None:
         self.printed: list[Text] = []
 
-    def print(self, phrase: Text) -> None:
+    def warning(self, phrase: Text) -> None:
         self.printed.append(phrase)
 
 

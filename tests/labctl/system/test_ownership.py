@@ -73,7 +73,7 @@ def test_prune_clears_a_lab_that_lost_its_description_but_not_a_copy_of_it(box):
     (box.folder / "lab.json").unlink()
     copy = shutil.copytree(box.folder, box.folder.with_name("backup"))
     kept = files_in(copy) | plant(box.folder, IN_A_LAB)
-    assert "removed 1" in ok(box, "prune --yes")
+    assert "Removed 1" in ok(box, "prune --yes")
     assert files_in(box.home / "labs") == kept
 
 
@@ -137,7 +137,7 @@ def test_copy_of_a_lab_goes_by_the_name_of_its_folder(box):
     shutil.copytree(box.folder, box.folder.with_name("backup"))
     original = files_in(box.folder)
     assert "backup" in ok(box, "ls")
-    assert "lab backup is gone" in ok(box, "down --yes --lab backup")
+    assert "Removed lab backup" in ok(box, "down --yes --lab backup")
     assert files_in(box.folder) == original
 
 
@@ -159,6 +159,6 @@ def test_prune_clears_the_draft_of_a_killed_exercise_start(box):
     shutil.copytree(
         classroom / "broken-ensemble", classroom / ".broken-ensemble.tmp/new"
     )
-    assert "removed 1" in ok(box, "prune --yes")
+    assert "Removed 1" in ok(box, "prune --yes")
     assert files_in(box.home) == before
     assert not (classroom / ".broken-ensemble.tmp").exists()
