@@ -14,7 +14,6 @@ from labctl.execution.context import Context, lab_name
 from labctl.execution.declaration import Access, command
 from labctl.execution.params import Traits
 from labctl.system.home import default_runtime, has_started_exercise
-from labctl.system.ownership import check_free, has_server_data, remove_files
 
 if TYPE_CHECKING:
     from labctl.config.topology import LabSpec
@@ -105,6 +104,7 @@ def _create_or_start(ctx: Context, spec: "LabSpec", options: _RunOptions) -> int
     from labctl.lab.status import status_of
     from labctl.operations.ended_lab import retire_ended_lab
     from labctl.operations.up import up
+    from labctl.system.ownership import check_free, remove_files
 
     console = ctx.console
     together, seed, bug, rules = options
@@ -162,6 +162,7 @@ def _new_script(
     """Return an empty command script for a new simulated lab, with its seed and bug."""
     from labctl.config.code_store import store_source
     from labctl.runtimes.sim_script import Script
+    from labctl.system.ownership import has_server_data
     from labctl.usercode.source import read_source
 
     if has_server_data(ctx.folder):  # of a lab that lost its lab.json

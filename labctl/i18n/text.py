@@ -9,7 +9,6 @@ from collections.abc import Hashable, Mapping
 from functools import cache
 from itertools import groupby
 from operator import attrgetter
-from string import Formatter
 from typing import NamedTuple, Self
 
 from labctl.i18n.catalog import Catalog, key_location
@@ -23,8 +22,8 @@ CATALOG = Catalog()
 
 _LIST_SEPARATORS = (", ", "、")
 _EMPTY_LIST_TEXTS = ("none", "无")
-_FORMATTER = Formatter()
 _PLAIN = (str, int)  # most params: they are shown as they are
+_FIELD_PATTERN = r"(\{\{|\{[^{}]+\})"
 _PLURAL_PATTERN = r"(\{(\w+)\}[a-z ]+)\(s\)"  # {count} more line(s)
 
 
@@ -81,10 +80,7 @@ def text(message: Text, lang: str, lab: str = "") -> str:
         return _render_without_params(key, lang, lab)
     template = _template(key, lang)
     params = _format_params(template, values, lang, lab)
-    try:
-        return _with_plurals(template, params).format_map(params)
-    except KeyError as value:
-        raise KeyError(f"{key_location(key)}: {key} is given no {value}") from value
+    return _filled(key, _with_plurals(template, params), params)
 
 
 def pieces(message: Text, lang: str, lab: str = "") -> list[Piece]:
@@ -94,22 +90,22 @@ def pieces(message: Text, lang: str, lab: str = "") -> list[Piece]:
     template = _with_plurals(CATALOG.marked_up(key)[LANGUAGES.index(lang)], params)
     rendered = []
     for source, role in parse_markup(template):
-        for literal, name, spec, conversion in _FORMATTER.parse(source):
-            rendered.append(Piece(literal, role))
-            if name is None:
-                continue
-            if isinstance(value := values.get(name), Text) and not spec:
-                rendered += [
-                    Piece(inner.text, inner.role or role)
-                    for inner in pieces(value, lang, lab)
-                ]
-            elif name in params:
-                shown = _FORMATTER.convert_field(params[name], conversion)
-                rendered.append(Piece(format(shown, spec or ""), role))
+        for part in re.split(_FIELD_PATTERN, source):
+            value = values.get(part[1:-1]) if part.startswith("{") else None
+            if isinstance(value, Text):
+                inner = pieces(value, lang, lab)
+                rendered += [Piece(piece.text, piece.role or role) for piece in inner]
             else:
-                raise KeyError(f"{key_location(key)}: {key} is given no {name!r}")
+                rendered.append(Piece(_filled(key, part, params), role))
     runs = groupby((piece for piece in rendered if piece.text), attrgetter("role"))
     return [Piece("".join(piece.text for piece in run), role) for role, run in runs]
+
+
+def _filled(key: str, template: str, params: Mapping[str, object]) -> str:
+    try:
+        return template.format_map(params)
+    except KeyError as value:
+        raise KeyError(f"{key_location(key)}: {key} is given no {value}") from value
 
 
 def _format_params(

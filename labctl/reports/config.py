@@ -52,7 +52,9 @@ class ConfigPage:
         servers = self._read(sids)
         paragraphs: list[Iterator[Content]] = []
         for files in servers.values():
-            paragraphs += [self._config_file(file) for file in files.configs]
+            paragraphs += [
+                self._config_file(file, files.myid) for file in files.configs
+            ]
             paragraphs.append(self._myid_file(files.myid))
         if self.comments:
             paragraphs += [self._ports(servers), self._sources(servers)]
@@ -82,17 +84,19 @@ class ConfigPage:
                 raise unknown_id_error(sid, self.lab.topology.sids)
         return {sid: self.lab.runtime.server_files(sid) for sid in sids}
 
-    def _config_file(self, file: ServerFile) -> Iterator[Content]:
+    def _config_file(self, file: ServerFile, myid: ServerFile) -> Iterator[Content]:
         yield Styled(f"# {file.path}", STRONG)
         if not file.text:
             yield from self._paragraph(Text("config.missing"), ATTENTION)
         for line in file.text.splitlines():
-            yield from self._setting(line)
+            *comments, setting = self._setting(line)
+            is_own = line.startswith(f"server.{myid.text.strip()}=")
+            yield from (*comments, Styled(setting, STRONG if is_own else ""))
 
     def _myid_file(self, file: ServerFile) -> Iterator[Content]:
         yield Styled(f"# {file.path}", STRONG)
         if file.text:
-            yield from self._explain(file.text.strip(), "myid")
+            yield from self._explain(Styled(file.text.strip(), STRONG), "myid")
         else:
             yield from self._paragraph(Text("config.missing"), ATTENTION)
 

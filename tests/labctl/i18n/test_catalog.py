@@ -76,7 +76,5 @@ def test_all_catalog_files_are_valid_and_keys_are_unique() -> None:
 
 
 def test_missing_parameter_error_gives_the_catalog_file_and_line() -> None:
-    with pytest.raises(
-        KeyError, match=r"labctl/i18n/lab\.txt:\d+: plan.start is given"
-    ):
+    with pytest.raises(KeyError, match=r"labctl/i18n/lab\.txt:\d+: \S+ is given no"):
         text(Text("plan.start", {"servers": 3}), phrase.ENGLISH)

@@ -179,7 +179,7 @@ def test_bash_splits_suggested_commands_into_the_intended_arguments() -> None:
 
 
 def test_next_step_suggestions_contain_no_placeholders() -> None:
-    lines = [texts for texts in CATALOG.values() if texts[0].startswith("next ")]
+    lines = [texts for key, texts in CATALOG.items() if "next" in key.split(".")]
     assert len(lines) > 15
     commands = [
         command
