@@ -13,7 +13,7 @@ from tools.harness import pages
 # The prose of each page relies on these lines.  Regenerating a transcript must not
 # lose one: change the demonstration, or the prose and this table.
 REQUIRED_LINES = {
-    "README.md": ["new leader: n2 → n3"],
+    "README.md": ["leader n3 · epoch 2"],
     "docs/course/article.md": [
         "n2 ▲ LEADING",
         "n2 already leads, so ids are not compared",
