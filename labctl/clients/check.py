@@ -20,6 +20,7 @@ from labctl.clients.history import load as read_history
 from labctl.clients.txn_logs import Contradiction, Entries, entries_in, final_history
 from labctl.console.console import Console
 from labctl.console.results import Json, Result
+from labctl.console.theme import Mark
 from labctl.errors import (
     BROKEN,
     CONFLICT,
@@ -35,6 +36,11 @@ from node.wire.txn import TxnHeader, header_of
 from node.zxid import show
 
 _PROBLEMS_SHOWN_MAX = 5
+_VERDICTS = {
+    DONE: (Mark.GOOD, "data.check.good"),
+    BROKEN: (Mark.BAD, "data.check.bad"),
+    INCONCLUSIVE: (Mark.WARNING, "data.check.open"),
+}
 
 
 class StaleRead(NamedTuple):
@@ -180,14 +186,15 @@ class HistoryReport(Result):
 
     def show(self, console: Console) -> None:
         """Print what each checker found."""
-        params = {"file": self.path, **self.counts}
-        console.print(Text("data.check.head", params))
+        params = self.counts
+        console.heading(Text("data.check.head", params))
+        console.note(str(self.path))
+        console.gap()
         if self.zxid_problems is not None:
             _print_result(console, "zxid_order", self.zxid_problems)
         _print_result(console, "linear", self.order_problems)
-        console.print(
-            Text("data.check.stale" if self.stale else "data.check.fresh", params)
-        )
+        key = "data.check.stale" if self.stale else "data.check.fresh"
+        console.item(Mark.GOOD, Text(key, params))
         if self.stale:
             stalest = max(self.stale, key=lambda stale: stale.staleness_ms)
             example = {
@@ -199,13 +206,14 @@ class HistoryReport(Result):
                 "new_zxid": show(stalest.missed.zxid),
                 "ms": f"{stalest.staleness_ms:.0f}",
             }
-            console.print(Text("data.check.example", example))
+            with console.indented():
+                console.note(Text("data.check.example", example))
         if self.stale_synced:
-            console.print(Text("data.check.stale-synced", params))
+            console.item(Mark.WARNING, Text("data.check.stale-synced", params))
         for log_warning in self.doubts:
-            console.print(Text("data.check.doubt", {"why": log_warning}))
-        key = {DONE: "good", BROKEN: "bad"}.get(self.code, "open")
-        console.print(Text(f"data.check.{key}"))
+            console.item(Mark.WARNING, Text("data.check.doubt", {"why": log_warning}))
+        mark, key = _VERDICTS[self.code]
+        console.result(mark, Text(key))
 
     def document(self, console: Console) -> Json:
         """Return the counts and each checker's findings."""
@@ -222,6 +230,8 @@ class HistoryReport(Result):
 def _print_result(console: Console, checker: str, problems: list[str]) -> None:
     params = {"count": len(problems)}
     key = f"data.check.{checker}"
-    console.print(Text(f"{key}.bad" if problems else f"{key}.good", params))
-    for problem in problems[:_PROBLEMS_SHOWN_MAX]:
-        console.print(Text("data.check.problem", {"text": problem}))
+    message = Text(f"{key}.bad" if problems else f"{key}.good", params)
+    console.item(Mark.of(not problems), message)
+    with console.indented():
+        for problem in problems[:_PROBLEMS_SHOWN_MAX]:
+            console.print(problem)

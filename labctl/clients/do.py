@@ -32,18 +32,20 @@ from labctl.clients.execute import (
     CommandResult,
     has_planted_bug,
     result_text,
-    zxid_text,
 )
 from labctl.clients.grammar import Command, as_lines, parse_command
 from labctl.clients.history import Event
 from labctl.clients.named_client import ClientSpec, Notice, request
 from labctl.clients.node_reads import read
+from labctl.clients.reply_output import print_line, print_reply, suggest_after
 from labctl.clients.stored_input import RENEWAL_MARKER, Input
 from labctl.clients.unawaited_write import WriteSpec, start_writer
 from labctl.clients.write_steps import showing_write_steps
 from labctl.console.console import Console
-from labctl.console.content import Content
+from labctl.console.content import Content, Styled
+from labctl.console.glyphs import GLYPHS
 from labctl.console.results import Json, Result
+from labctl.console.theme import ATTENTION, Mark
 from labctl.console.values import Reply
 from labctl.errors import (
     ASKED_FALSE,
@@ -55,7 +57,7 @@ from labctl.errors import (
     LabError,
 )
 from labctl.events.findings import SecondEnsemble, Standalone
-from labctl.events.states import LEADING, OBSERVING
+from labctl.events.states import LEADING
 from labctl.faults.client_faults import trace_clients, trace_watches
 from labctl.i18n.text import Text
 from labctl.lab.divergence import mismatch_texts, mismatches
@@ -94,6 +96,11 @@ class SessionReplies(Result):
         """The replies that `Lab.do` returns."""
         return [_to_reply(result) for result in self.results]
 
+    def show(self, console: Console) -> None:
+        """Suggest what to type next."""
+        if self.results:
+            suggest_after(console, self.results[-1])
+
     def document(self, console: Console) -> Json:
         """Return the replies and the notices as JSON."""
         notices = [notice._asdict() for notice in self.notices]
@@ -128,7 +135,7 @@ def _naming_code_failures(lab: OpenLab) -> Iterator[None]:
             from labctl.lab.code_alarms import failure_lines  # few labs need it
 
             for line in failure_lines(lab, lab.look()):
-                lab.console.print(line)
+                lab.console.warning(line, Mark.BAD)
 
 
 def _print_new_mismatches(lab: OpenLab, before: Sequence[NodeView]) -> None:
@@ -157,13 +164,13 @@ def do_as_named_client(lab: OpenLab, options: DoOptions, name: str) -> SessionRe
 
     def report(notice: Notice) -> None:
         notices.append(notice)
-        lab.console.print(notice.text(name))
+        print_line(lab.console, notice.text(name))
 
     with _naming_code_failures(lab), showing_write_steps(lab) as results:
         for line in options.lines:
             lab.record_command("do", ["--client", name, line], ())
             result = request(lab, spec, line, report, options.source)
-            _print_result(lab, result)
+            print_reply(lab, result)
             results.append(result)
             if result.is_expired:
                 break
@@ -182,45 +189,32 @@ async def _run_commands(
 
     def report(event: Event) -> None:
         notices.append(Notice.of(event))
-        lab.console.print(notices[-1].text("do"))
+        print_line(lab.console, notices[-1].text("do"))
 
     client.on_event = report
     client.reports_expiry = True
     for command in commands:
         result = await run_and_record(lab, client, command, "do")
-        _print_result(lab, result)
-        if _is_write(result) and not any(map(_is_write, results)):
-            _explain_write_path(lab, result, views)
+        is_first_write = _is_write(result) and not any(map(_is_write, results))
+        print_reply(lab, result, _leader_of(result, views) if is_first_write else None)
         results.append(result)
         if result.is_expired:
             break
     return SessionReplies(results, notices)
 
 
-def _print_result(lab: OpenLab, result: CommandResult) -> None:
-    lab.console.print(result_text(result))
-    lab.console.print(zxid_text(result, lab.topology, lab.folder))
-
-
 def _is_write(result: CommandResult) -> bool:
     return result.command.writes and result.ok
 
 
-def _explain_write_path(
-    lab: OpenLab, write: CommandResult, views: Sequence[NodeView]
-) -> None:
-    """Print how a write travelled from the contacted node to the leader."""
+def _leader_of(write: CommandResult, views: Sequence[NodeView]) -> int | None:
+    """Return the leader that ordered a write, if the views show it."""
     view = next((view for view in views if view.node.sid == write.node), None)
     if view is None or view.answer is None or not view.serving:
-        return
-    if lab.topology.replication_file:
-        return  # `do -v` shows what the student's code did
-    leader = view.answer.leader
-    if leader is None or view.answer.epoch != epoch_of(write.call.zxid):
-        return  # the leader has changed since we looked
-    ways = {LEADING: "data.way.leader", OBSERVING: "data.way.observer"}
-    key = ways.get(view.state, "data.way.follower")
-    lab.console.print(Text(key, {"node": write.node, "leader": leader}))
+        return None
+    if view.answer.epoch != epoch_of(write.call.zxid):
+        return None  # the leader has changed since we looked
+    return view.answer.leader
 
 
 def do_async(lab: OpenLab, options: DoOptions, hold_s: float, after_s: float) -> None:
@@ -250,13 +244,21 @@ def do_async(lab: OpenLab, options: DoOptions, hold_s: float, after_s: float) ->
     session = _session_of(writer, status_path(lab.folder, "async", name), stages, node)
     params = {"line": line, "node": node, "session": session, "pid": writer.pid}
     params |= {"hold": f"{hold_s:g}", "after": f"{after_s:g}"}
+    console = lab.console
     if is_deferred:
-        lab.console.print(Text("data.async.soon", params))
+        console.result(Mark.NONE, Text("data.async.soon", params))
+        console.note(Text("data.async.open", params))
+        console.suggest(Text("data.async.send"))
         return
-    lab.console.print(
-        Text("data.async.after" if after_s else "data.async.sent", params)
-    )
-    lab.console.print(Text("data.async.held" if writer.pid else "sim.held", params))
+    held = Text("data.async.held" if writer.pid else "sim.held", params)
+    if after_s:
+        console.result(Mark.NONE, Text("data.async.after", params))
+        console.note(held)
+        return
+    console.result(Mark.NONE, Text("data.async.sent", params))
+    console.print(Text("data.async.unknown"))
+    console.note(held)
+    console.suggest(Text("next.log"))
 
 
 def send(lab: OpenLab) -> None:
@@ -276,7 +278,9 @@ def send(lab: OpenLab) -> None:
             clock.sleep(_POLL_S)
         if stage != SENT:
             raise LabError.of("data.send.ended", ASKED_FALSE, line=writer.detail)
-        lab.console.print(Text("data.send.sent", {"line": writer.detail}))
+        lab.console.result(Mark.NONE, Text("data.send.sent", {"line": writer.detail}))
+        lab.console.print(Text("data.async.unknown"))
+    lab.console.suggest(Text("next.log"))
 
 
 def _session_of(
@@ -339,36 +343,41 @@ class NodeReplies(Result):
         for sid, result in replies.items():
             answer = result_text(result) if result else Text("data.call.none")
             differs = result is not None and _comparison_key(result) != most_common_key
+            state = self.views[sid].state
             rows.append(
                 {
                     "node": f"n{sid}",
-                    "state": self.views[sid].state,
+                    "state": Styled(state, state if state in GLYPHS else ""),
                     "zxid": show(result.call.zxid) if result else "-",
-                    "answer": [answer, " ≠" if differs else ""],
+                    "answer": [answer, Styled(" ≠" if differs else "", ATTENTION)],
                 }
             )
         console.table(rows)
         lagging = tuple(s for s, r in replies.items() if r and r.call.zxid < newest)
         if not any(replies.values()):
-            return
-        if self.all_agree:
-            console.print(Text("data.call.same"))
+            console.result(Mark.BAD, Text("data.call.nobody"))
+            console.suggest(Text("next.why"))
+        elif self.all_agree:
+            mark = Mark.GOOD if all(replies.values()) else Mark.WARNING
+            console.result(mark, Text("data.call.same"))
             if lagging and counter_of(newest) == 0:
-                console.print(Text("data.call.new-epoch", {"zxid": show(newest)}))
-            return
+                console.note(Text("data.call.new-epoch", {"zxid": show(newest)}))
+        else:
+            console.result(Mark.WARNING, Text("data.call.different"))
+            console.print(self._why_different(lagging, newest))
+
+    def _why_different(self, lagging: tuple[int, ...], newest: int) -> Text:
         leaders = tuple(
             s for s, v in self.views.items() if v.serving and v.state == LEADING
         )
         if len(leaders) > 1 and has_planted_bug():
-            console.print(Text("data.call.split", {"leaders": leaders}))
-            return
+            return Text("data.call.split", {"leaders": leaders})
         caveats = verdict([*self.views.values()]).caveats
         rivals = [c for c in caveats if isinstance(c, Standalone | SecondEnsemble)]
         if apart := tuple(sid for rival in rivals for sid in rival.servers):
-            console.print(Text("data.call.apart", {"nodes": apart}))
-            return
+            return Text("data.call.apart", {"nodes": apart})
         key = "data.call.differ" if lagging else "data.call.diverged"
-        console.print(Text(key, {"nodes": lagging, "zxid": show(newest)}))
+        return Text(key, {"nodes": lagging, "zxid": show(newest)})
 
     def document(self, console: Console) -> Json:
         """Return the replies by node."""

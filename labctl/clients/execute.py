@@ -1,12 +1,10 @@
 """Execute one client command, and describe its result."""
 
-from pathlib import Path
 from typing import NamedTuple
 
 from labctl.clients.client import Client, SessionExpired, request_body
 from labctl.clients.grammar import RECURSIVE, WITH_STAT, Command
 from labctl.clients.history import Call, ZnodeStat
-from labctl.config.starts import started_configs
 from labctl.config.topology import Topology
 from labctl.console.glyphs import CONTROL_CHARS, one_line
 from labctl.i18n.text import Text, text_or_literal
@@ -15,7 +13,7 @@ from node.cli_grammar import permission_letters
 from node.wire import client as wire
 from node.wire.client import Err, Op
 from node.wire.jute import INT, pack, read_ustring, unpack
-from node.zxid import counter_of, epoch_of, show
+from node.zxid import show
 
 _CREATE_MODES = ("plain", "ephemeral", "sequential", "both")  # by the flags of a create
 _BINARY_SHOWN = 100  # characters
@@ -182,6 +180,7 @@ def result_text(result: CommandResult) -> Text:
         "made": call.value or command.path,
         "value": _shown_value(call.value or ""),
         "names": "  ".join(sorted(call.names)),
+        "gap": "  ",  # as released: scripts split a value from its version here
         "count": len(call.names),
         "version": call.stat.version if call.stat else 0,
         "kind": Text(f"data.mode.{_CREATE_MODES[command.create_flags]}"),
@@ -216,28 +215,6 @@ def _shown_value(value: str) -> str | Text:
         return value
     head = one_line(value[:_BINARY_SHOWN])
     return Text("data.binary", {"head": head}) if len(value) > _BINARY_SHOWN else head
-
-
-def zxid_text(result: CommandResult, topology: Topology, lab_folder: Path) -> Text:
-    """Return the line that explains the reply's zxid, and names the node."""
-    if result.is_expired:
-        return Text("data.place.expired")
-    zxid = result.call.zxid
-    params: dict[str, object] = {
-        "zxid": show(zxid),
-        "epoch": epoch_of(zxid),
-        "counter": counter_of(zxid),
-        "node": result.node,
-        "ms": f"{result.took_ms:.0f}",
-    }
-    config = started_configs(lab_folder, [result.node]).get(result.node)
-    has_no_quorum = not follows_zab(topology) or (config and config.is_standalone)
-    if result.command.writes and result.ok and has_no_quorum:
-        return Text("data.place.unproven", params)
-    only_listed = result.call.kind == "children"  # a `deleteall` may get no further
-    if result.command.writes and not only_listed:
-        return Text("data.place.write" if result.ok else "data.place.refused", params)
-    return Text("data.place.read", params)
 
 
 def follows_zab(topology: Topology) -> bool:

@@ -23,6 +23,7 @@ from labctl.clients.endpoints import addresses, nodes_by_port
 from labctl.clients.history import READ_OPS, Call, History
 from labctl.console.console import Console
 from labctl.console.results import Json, Result
+from labctl.console.theme import Mark
 from labctl.errors import NO_MATCH, TIMED_OUT, LabError
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab, open_lab
@@ -70,9 +71,13 @@ class LoadSummary(Result):
             "gap": f"{self.gap_s:.2f}",
             "by_node": " · ".join(f"n{sid} {n}" for sid, n in self.by_node.items()),
         }
-        unknown = ["unknown"] if self.unknown else []
-        for name in ("done", *unknown, "gap", "nodes", "next"):
+        mark = Mark.GOOD if self.writes and not self.unknown else Mark.WARNING
+        console.result(mark, Text("data.load.done", params))
+        if self.unknown:
+            console.print(Text("data.load.unknown", params))
+        for name in ("others", "gap", "nodes"):
             console.print(Text(f"data.load.{name}", params))
+        console.suggest(Text("data.load.next"))
 
     def document(self, console: Console) -> Json:
         """Return the load's summary as JSON."""
@@ -88,7 +93,7 @@ async def load(lab: OpenLab, plan: LoadPlan) -> LoadSummary:
     root = f"/load-{name}"
     params = {"clients": plan.clients, "rate": f"{plan.rate:g}", "root": root}
     params |= {"reads": plan.reads, "writes": 100 - plan.reads, "seed": plan.seed}
-    lab.console.print(Text("data.load.plan", params))
+    lab.console.heading(Text("data.load.plan", params))
     start_s = clock.monotonic()
     with status_file(lab.folder, "load", root) as status:
         header = json.dumps({"load": {"root": root, **plan._asdict()}})
@@ -239,12 +244,13 @@ class _LoadRunner:
         if acks:
             if self.in_ack_gap:
                 gap = f"{min(acks) - self.last_ack:.1f}"
-                self.lab.console.print(Text("data.load.again", {"gap": gap}))
+                self.lab.console.item(Mark.GOOD, Text("data.load.again", {"gap": gap}))
             self.in_ack_gap = False
             self.last_ack = max(acks)
         elif now - self.last_ack > _ACK_GAP_S and not self.in_ack_gap:
             self.in_ack_gap = True
-            self.lab.console.print(Text("data.load.silent", {"gap": f"{_ACK_GAP_S:g}"}))
+            silence = Text("data.load.silent", {"gap": f"{_ACK_GAP_S:g}"})
+            self.lab.console.item(Mark.WARNING, silence)
         self.lab.console.pipe.flush()
 
 
@@ -269,10 +275,10 @@ def start_in_background(lab: OpenLab, plan: LoadPlan) -> None:
     deadline = clock.monotonic() + _START_TIMEOUT_S
     while clock.monotonic() < deadline and child.poll() is None:
         if any(client.path not in before for client in running(lab.folder)):
-            params = {"pid": child.pid, "log": log, "lab": lab.suffix}
+            params = {"pid": child.pid, "log": log}
             key = "data.load.behind" if child.pid else "sim.load"
-            lab.console.print(Text(key, params))
-            lab.console.print(Text("data.load.behind.end", params))
+            lab.console.result(Mark.GOOD, Text(key, params))
+            lab.console.suggest(Text("data.load.behind.end"), Text("data.load.next"))
             return
         clock.sleep(0.05)
     raise LabError.of("data.load.failed", TIMED_OUT, log=log)
@@ -282,4 +288,5 @@ def stop_loads(lab: OpenLab) -> None:
     """Stop all running loads."""
     if not stop_all(lab.folder, "load"):
         raise LabError.of("load.none", NO_MATCH)
-    lab.console.print(Text("load.stopped"))
+    lab.console.result(Mark.GOOD, Text("load.stopped"))
+    lab.console.suggest(Text("data.load.next"))

@@ -44,6 +44,7 @@ from labctl.clients.interval import Interval
 from labctl.clients.steps import run_in_steps
 from labctl.clients.stored_input import Input
 from labctl.console.console import Console
+from labctl.console.theme import Mark
 from labctl.errors import CONFLICT, NO_MATCH, USAGE, LabError
 from labctl.faults.client_targets import CLIENT_NAME_PATTERN, NAMED_CLIENT, session_name
 from labctl.i18n.text import Text
@@ -152,7 +153,7 @@ def crash_client(lab: OpenLab, target: str) -> None:
     else:
         _kill_process(pids[path])
     path.unlink(missing_ok=True)
-    lab.console.print(Text("client.crashed", {"name": name}))
+    lab.console.result(Mark.GOOD, Text("client.crashed", {"name": name}))
 
 
 def _kill_process(pid: int) -> None:

@@ -14,6 +14,7 @@ from labctl.clients.grammar import EPHEMERAL, SEQUENTIAL
 from labctl.clients.history import Event, History
 from labctl.console.console import Console
 from labctl.console.results import Json, Result
+from labctl.console.theme import Mark
 from labctl.errors import BROKEN, DONE
 from labctl.events.lab_events import RecipeDone
 from labctl.faults.client_faults import trace_watches
@@ -145,24 +146,30 @@ class LockCost(Result):
     def show(self, console: Console) -> None:
         """Print how many clients each release woke."""
         clients = len(self.woken)
-        console.print(Text(f"data.lock.{self.how}", {"clients": clients}))
-        cell = "#" if console.ascii else "█"
+        console.heading(Text(f"data.lock.{self.how}", {"clients": clients}))
+        console.gap()
+        rows = []
         for number, woken in enumerate(self.woken[:_BARS_MAX], 1):
             width = round(woken / max(clients - 1, 1) * _BAR_CELLS)
-            bar = cell * max(1, width) if woken else ""
-            release = {"n": f"{number:>3}", "bar": bar, "woken": woken}
-            console.print(Text("data.lock.release", release))
+            bar = "█" * max(1, width) + " " if woken else ""
+            rows.append({"lock-release": str(number), "woken": f"{bar}{woken}"})
+        console.table(rows)
         if clients > _BARS_MAX:
-            console.print(Text("data.lock.more", {"more": clients - _BARS_MAX}))
+            console.note(Text("data.lock.more", {"more": clients - _BARS_MAX}))
         totals = {
             "total": sum(self.woken),
             "most": max(self.woken),
             "clients": clients,
             "requests": self.requests,
         }
-        console.print(Text(f"data.lock.{self.how}.sum", totals))
         is_safe = self.most_inside == 1
-        console.print(Text("data.lock.safe" if is_safe else "data.lock.unsafe"))
+        key = "data.lock.safe" if is_safe else "data.lock.unsafe"
+        console.result(Mark.of(is_safe), Text(key))
+        cost = Text(f"data.lock.{self.how}.sum", totals)
+        if self.how == "bad":
+            console.warning(cost)
+        else:
+            console.print(cost)
 
     def document(self, console: Console) -> Json:
         """Return the lock recipe's measured cost as JSON."""

@@ -8,6 +8,7 @@ from typing import Any, NamedTuple
 from labctl.console.console import Console
 from labctl.console.content import Content
 from labctl.console.results import Json, Result
+from labctl.console.theme import Mark
 from labctl.events.fault_kinds import ALL_CLIENTS, ClientFault
 from labctl.faults.active import Fault
 from labctl.i18n.text import Text
@@ -80,11 +81,14 @@ class SessionList(Result):
     def show(self, console: Console) -> None:
         """Print one row for each session."""
         if not self.sessions:
-            key = "data.sessions.none" if self.is_known else "data.sessions.unknown"
-            console.print(Text(key))
+            if self.is_known:
+                console.result(Mark.NONE, Text("data.sessions.none"))
+            else:
+                console.result(Mark.BAD, Text("data.sessions.unknown"))
             return
         console.table([self._cells(info) for info in self.sessions])
-        console.print(Text("data.sessions.why"))
+        console.gap()
+        console.note(Text("data.sessions.why"))
 
     def _cells(self, info: SessionInfo) -> dict[str, Content]:
         node = f"n{info.node}" if info.address else Text("data.sessions.nowhere")
@@ -112,7 +116,7 @@ class WatchList(Result):
     def show(self, console: Console) -> None:
         """Print one row for each watched path and node."""
         if not any(self.watches.values()):
-            console.print(Text("data.watches.none"))
+            console.result(Mark.NONE, Text("data.watches.none"))
             return
         rows = sorted(
             (path, sid, watchers)
@@ -125,7 +129,8 @@ class WatchList(Result):
                 for path, sid, watchers in rows
             ]
         )
-        console.print(Text("data.watches.why"))
+        console.gap()
+        console.note(Text("data.watches.why"))
 
     def document(self, console: Console) -> Json:
         """Return the watches by node."""

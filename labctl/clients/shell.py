@@ -15,9 +15,9 @@ from labctl.clients.endpoints import (
     nodes_to_try,
     run_and_record,
 )
-from labctl.clients.execute import result_text, zxid_text
 from labctl.clients.grammar import help_texts, parse_command
 from labctl.clients.history import EVENT_NAMES, Event
+from labctl.clients.reply_output import print_line, print_shell_reply
 from labctl.clients.stored_input import MARKER, Input, is_newer_syntax, refused_lines
 from labctl.errors import ASKED_FALSE, DONE, USAGE, LabError
 from labctl.faults.client_targets import session_name
@@ -49,7 +49,7 @@ def shell(lab: OpenLab, node: str | None, source: Input) -> int:
 
         if interactive:
             params = {"node": server(), "timeout": client.timeout_ms}
-            lab.console.print(Text("data.sh.hello", params))
+            lab.console.heading(Text("data.sh.hello", params))
         try:
             with _readline_history() if interactive else contextlib.nullcontext():
                 lines = _prompt_lines(server) if interactive else _piped_lines()
@@ -73,7 +73,7 @@ def _run_line(lab: OpenLab, run: clock.Runner, client: Client, line: str) -> int
     """Run one line, and return ZooKeeper's error code for it."""
     if line == "help":
         for text in help_texts():
-            lab.console.print(text)
+            print_line(lab.console, text)
         return Err.OK
     try:
         command = parse_command(line)
@@ -81,22 +81,20 @@ def _run_line(lab: OpenLab, run: clock.Runner, client: Client, line: str) -> int
     except LabError as error:
         lab.console.fail(error)
         return Err.BAD_ARGUMENTS
-    lab.console.print(result_text(result))
-    if result.command.writes or result.is_expired:
-        lab.console.print(zxid_text(result, lab.topology, lab.folder))
+    print_shell_reply(lab, result)
     lab.console.pipe.flush()
     return int(result.call.err)
 
 
 def _print_event(lab: OpenLab, event: Event) -> None:
     key = f"data.event.{EVENT_NAMES.get(event.kind, 'changed')}"
-    lab.console.print(Text(key, {"path": event.path}))
+    print_line(lab.console, Text(key, {"path": event.path}))
     lab.console.pipe.flush()
 
 
 def _print_expiry(lab: OpenLab, session: int) -> None:
     params = {"name": "sh", "id": session_name(session)}
-    lab.console.print(Text("data.client.expired", params))
+    print_line(lab.console, Text("data.client.expired", params))
 
 
 def _commands(lines: Iterable[str]) -> Iterator[str]:

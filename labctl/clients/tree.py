@@ -8,8 +8,10 @@ from labctl.clients.client import Client
 from labctl.clients.endpoints import run_in_session, select_nodes, with_timeout
 from labctl.clients.node_reads import inspect_znodes, is_truncated
 from labctl.console.console import Console
+from labctl.console.content import Content, Styled
 from labctl.console.glyphs import one_line
 from labctl.console.results import Json, Result
+from labctl.console.theme import NOTE, Mark
 from labctl.errors import ASKED_FALSE, DONE, NO_MATCH, LabError
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
@@ -47,9 +49,9 @@ class Tree(Result):
     def show(self, console: Console) -> None:
         """Print one line for each znode."""
         params = {"node": self.node, "zxid": show(self.zxid), "count": len(self.znodes)}
-        console.print(Text("data.tree.head", params))
+        console.heading(Text("data.tree.head", params))
         for path in sorted(self.znodes, key=_path_sort_key):
-            console.raw(_format_znode(path, self.root, self.znodes[path]))
+            console.print(_format_znode(path, self.root, self.znodes[path]))
         _print_if_incomplete(console, self)
 
     def document(self, console: Console) -> Json:
@@ -101,23 +103,23 @@ def list_tree(lab: OpenLab, root: str, node: str | None) -> Tree:
 def _print_if_incomplete(console: Console, tree: Tree) -> None:
     if not tree.is_complete:
         params = {"node": tree.node, "count": len(tree.znodes)}
-        console.print(Text("data.tree.cut", params))
+        console.warning(Text("data.tree.cut", params))
 
 
 def _path_sort_key(path: str) -> list[str]:
     return path.split("/")
 
 
-def _format_znode(path: str, root: str, znode: Znode) -> str:
+def _format_znode(path: str, root: str, znode: Znode) -> Content:
     depth = 0 if path == root else path.rstrip("/")[len(root.rstrip("/")) :].count("/")
     name = path if path == root else path.rpartition("/")[2]
-    line = " " + "  " * depth + name
+    line = "  " * depth + name
     if znode.data:
         data = one_line(znode.data)
         short_data = data if len(data) <= _DATA_SHOWN else data[: _DATA_SHOWN - 1] + "…"
         line += f" = {short_data}"
-    line += f"  v{znode.version}"
-    return line + (f"  ephemeral 0x{znode.owner:x}" if znode.owner else "")
+    owner = f"  ephemeral 0x{znode.owner:x}" if znode.owner else ""
+    return [line, Styled(f"  v{znode.version}{owner}", NOTE)]
 
 
 def differences(
@@ -200,13 +202,18 @@ class TreeDiff(Result):
         for tree in (first, second):
             _print_if_incomplete(console, tree)
         if not differing:
-            console.print(Text("data.diff.same", params | {"count": len(first.znodes)}))
+            params["count"] = len(first.znodes)
+            console.result(Mark.GOOD, Text("data.diff.same", params))
             return
-        console.print(Text("data.diff.head", params))
-        for path, (left, right) in differing.items():
-            key = "both" if left and right else "left" if left else "right"
-            fields = {"path": path, "left": _brief(left), "right": _brief(right)}
-            console.print(Text(f"data.diff.{key}", params | fields))
+        one, other = f"n{first.node}", f"n{second.node}"
+        console.table(
+            [
+                {"path": path, one: _brief(left), other: _brief(right)}
+                for path, (left, right) in differing.items()
+            ]
+        )
+        mark = Mark.BAD if self.diverged else Mark.WARNING
+        console.result(mark, Text("data.diff.head", params))
         if self.diverged:
             params["path"] = min(self.diverged, key=_path_sort_key)
             console.print(Text("data.diff.diverged", params))
@@ -231,5 +238,5 @@ class TreeDiff(Result):
         }
 
 
-def _brief(znode: Znode | None) -> str:
-    return f"{znode.data!r} v{znode.version}" if znode else "-"
+def _brief(znode: Znode | None) -> Content:
+    return f"{znode.data!r} v{znode.version}" if znode else Text("data.diff.absent")

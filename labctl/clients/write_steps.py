@@ -73,13 +73,14 @@ def _concerns(record: Record, zxids: Sequence[int]) -> bool:
 def _print_steps(
     lab: OpenLab, cluster: ClusterState, lines: dict[Record, Line]
 ) -> None:
+    lab.console.gap()
     for record in causal_order(lines):
         line = lines[record]
         if follows_zab(lab.topology):  # other code may send an ACK at another time
             line = _explained(line, record, cluster)
         lab.console.narrate(line)
     if lab.topology.java:
-        lab.console.print(Text("java.unlogged", {"nodes": lab.topology.java}))
+        lab.console.note(Text("java.unlogged", {"nodes": lab.topology.java}))
 
 
 def _explained(line: Line, record: Record, cluster: ClusterState) -> Line:

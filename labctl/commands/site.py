@@ -6,6 +6,7 @@ from typing import Annotated
 import typer
 
 from labctl.commands.common import WebPort
+from labctl.console.theme import Mark
 from labctl.errors import USAGE, LabError
 from labctl.execution.context import Context
 from labctl.execution.declaration import command
@@ -58,7 +59,7 @@ def site(
             build.write(files, folder)
     if folder:
         size = f"{sum(map(len, files.values())) / 1e6:.1f}"
-        console.print(Text("site.written", {"path": folder, "size": size}))
+        console.result(Mark.GOOD, Text("site.written", {"path": folder, "size": size}))
     if serves:
         address = Address(host or "127.0.0.1", port, read_only=True)
         asyncio.run(serve(files, address, console))

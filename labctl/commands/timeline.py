@@ -85,8 +85,9 @@ def undo(ctx: Context, count: Annotated[int, typer.Argument(min=1)] = 1) -> None
             rewind_journal(ctx.lab, kept_commands[-1].at_ms, count)
         with reporting_rewrites(folder, ctx.console.remark):
             simulation.rewind(script._replace(commands=kept_commands), ctx.console)
+    ctx.console.heading(Text("undo.done", {"count": count}))
     for undone_entry in reversed(script.commands[-count:]):
-        ctx.console.print(Text("undo.done", {"verb": shlex.join(undone_entry.args)}))
+        ctx.console.print(shlex.join(undone_entry.args))
     with clock.use_clock(CachedClock(folder)):
         ctx.open_lab().conclude()
 

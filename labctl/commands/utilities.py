@@ -9,6 +9,7 @@ import typer
 from labctl.commands import completers
 from labctl.commands.common import OutputFile
 from labctl.console.results import Result
+from labctl.console.theme import Mark
 from labctl.errors import DONE, USAGE, LabError
 from labctl.execution.context import Context
 from labctl.execution.declaration import (
@@ -102,8 +103,12 @@ def render(
         ctx.console.file("\n".join(show(lab, tool)))
         return
     for path in write(lab, tool, folder):
-        ctx.console.print(Text("render.written", {"path": path}))
-    ctx.console.print(Text(f"render.{tool}.next", {"folder": folder}))
+        ctx.console.field("written", str(path))
+    ctx.console.result(Mark.GOOD, Text("render.done", {"tool": tool}))
+    steps = [Text(f"render.{tool}.next", {"folder": folder})]
+    if tool != "kubernetes":  # the others use the lab's own ports
+        steps.insert(0, Text("render.stop"))
+    ctx.console.suggest(*steps)
 
 
 @admin("labctl version")

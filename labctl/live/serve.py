@@ -8,6 +8,7 @@ from errno import EADDRINUSE
 from threading import Event, Thread
 from typing import NamedTuple
 
+from labctl.console.theme import Mark
 from labctl.errors import ENVIRONMENT, LabError
 from labctl.events.cluster_state import ClusterState
 from labctl.faults import stepping
@@ -93,12 +94,12 @@ async def listen(server: HttpServer, address: Address) -> int:
 
 def _print_link(lab: OpenLab, address: Address, guard: Guard) -> None:
     link = f"{address.link(guard.port)}/?token={guard.token}"
-    lab.console.print(Text("web.link", {"link": link}))
+    lab.console.result(Mark.GOOD, Text("web.link", {"link": link}))
     if address.read_only:
         lab.console.print(Text("web.read-only"))
     elif address.exposed:
-        lab.console.print(Text("web.exposed"))
-    lab.console.print(Text("web.end"))
+        lab.console.warning(Text("web.exposed"))
+    lab.console.note(Text("web.end"))
     lab.console.pipe.flush()
 
 
@@ -120,7 +121,7 @@ async def _serve_until_lab_ends(lab: OpenLab, feed: Feed, site: Site) -> None:
             feed.set_held_messages(await asyncio.to_thread(step_mode_status, lab))
         elif feed.waiting:
             feed.set_held_messages({"stepping": False, "messages": []})
-    lab.console.print(Text("watch.over", {"lab": lab.topology.lab}))
+    lab.console.result(Mark.NONE, Text("watch.over", {"lab": lab.topology.lab}))
     with suppress(TimeoutError):
         async with asyncio.timeout(_SHUTDOWN_GRACE_S):
             await site.no_viewers.wait()  # every page learns that the lab is gone

@@ -16,6 +16,7 @@ from labctl.clients.steps import run_in_steps
 from labctl.config.topology import JAVA, LabSpec, free_base_port
 from labctl.console.console import Console
 from labctl.console.results import Json, Result
+from labctl.console.theme import Mark
 from labctl.errors import ASKED_FALSE, DONE, USAGE, LabError, root_cause_text
 from labctl.i18n.decoding import decode_text
 from labctl.i18n.text import Text
@@ -60,8 +61,9 @@ def compare(
     # n2 leads and the client talks to n1: in the mixed one each write passes both.
     layouts = {"python": "python", "java": f"java:{name}", "mixed": f"2=java:{name}"}
     outcomes = {}
+    console.heading(Text("compare.heading", {"path": path}))
     for ensemble, impl_option in layouts.items():
-        console.print(Text(f"compare.{ensemble}"))
+        console.field(ensemble, Text(f"compare.{ensemble}"))
         with _temporary_lab(spec._replace(impl=(impl_option,))) as lab:
             outcomes[ensemble] = clock.run(_run_script(lab, script, strict=strict))
     return Comparison(outcomes)
@@ -119,12 +121,15 @@ class Comparison(Result):
     def show(self, console: Console) -> None:
         """Print the differences and how much was compared."""
         mismatches = list(differences(self.outcomes))
+        console.gap()
         for kind, place, seen in mismatches:
-            console.print(Text(f"compare.{kind}", {"place": place}))
-            for ensemble, text in seen.items():
-                console.raw(f"   {ensemble:<7} {text or '-'}")
-        verdict = "compare.differ" if mismatches else "compare.same"
-        console.print(Text(verdict, {**self.counts, "count": len(mismatches)}))
+            console.item(Mark.BAD, Text(f"compare.{kind}", {"place": place}))
+            with console.indented():
+                for ensemble, text in seen.items():
+                    console.field(ensemble, text or "-")
+        key = "compare.differ" if mismatches else "compare.same"
+        params = {**self.counts, "count": len(mismatches)}
+        console.result(Mark.of(not mismatches), Text(key, params))
 
     def document(self, console: Console) -> Json:
         """Return the differences between the ensembles as JSON."""

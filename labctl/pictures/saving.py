@@ -5,6 +5,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from labctl.console.console import Console
+from labctl.console.theme import Mark
 from labctl.errors import ENVIRONMENT, LabError
 from labctl.i18n.text import Text
 from labctl.system.atomic import write_output
@@ -16,7 +17,7 @@ def save(file: Path, content: str, console: Console) -> None:
     refuse_overwrite(file)
     with reporting_write_errors(file):
         write_output(file, content.encode())
-    console.print(Text("picture.written", {"path": str(file)}))
+    console.result(Mark.GOOD, Text("picture.written", {"path": str(file)}))
 
 
 @contextmanager

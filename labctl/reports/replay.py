@@ -5,8 +5,10 @@ import time
 from typing import NamedTuple
 
 from labctl.console.console import Console
+from labctl.console.content import Content, Styled
 from labctl.console.glyphs import GLYPHS
 from labctl.console.line import STORY, Line
+from labctl.console.theme import Mark
 from labctl.events.recording import Recording
 from labctl.i18n.text import Text
 from labctl.narration.narrator.java import java_log
@@ -44,7 +46,7 @@ def replay(run: Recording, console: Console, period: TimeRange, speed: float) ->
         is_paced = speed and previous_ms
         gap_s = (line.at_ms - previous_ms) / 1000 / speed if is_paced else 0.0
         if gap_s > _IDLE_MAX_S:
-            console.print(Text("replay.idle", {"idle": f"{gap_s * speed:.0f}"}))
+            console.note(Text("replay.idle", {"idle": f"{gap_s * speed:.0f}"}))
         time.sleep(min(max(gap_s, 0.0), _IDLE_MAX_S))
         previous_ms = line.at_ms
         console.narrate(line, tag=f"e{number}")
@@ -57,7 +59,7 @@ def step(run: Recording, console: Console, period: TimeRange) -> None:
     timeline = Timeline(run)
     lines = narrated_lines(run, console, period)
     _print_header(run, console)
-    console.print(Text("replay.step"))
+    console.note(Text("replay.step"))
     index = -1
     while True:
         key = "" if index < 0 else (sys.stdin.readline() or "q").strip().lower()
@@ -66,26 +68,27 @@ def step(run: Recording, console: Console, period: TimeRange) -> None:
         if key == "b":
             index -= 1
             if index < 0:
-                console.print(Text("replay.start"))
+                console.note(Text("replay.start"))
                 index = 0
-            console.print(Text("replay.back", {"number": lines[index][0]}))
+            console.note(Text("replay.back", {"number": lines[index][0]}))
         else:
             index += 1
         if index >= len(lines):
-            console.print(Text("replay.end"))
+            console.result(Mark.NONE, Text("replay.end"))
             return
         number, line = lines[index]
         console.narrate(line, tag=f"e{number}")
-        console.print(_states_line(timeline, number))
+        with console.indented():
+            console.print(_states_line(timeline, number))
 
 
-def _states_line(timeline: Timeline, number: int) -> Text:
+def _states_line(timeline: Timeline, number: int) -> Content:
     """Return the nodes' states after an event, as one line of glyphs."""
     peers = timeline.at(number).peers
-    line = "   "
-    for sid, peer in sorted(peers.items()):
-        line += f"  n{sid} {GLYPHS[peer.status]}"
-    return Text("as-is", {"text": line})
+    return [
+        Styled(f"n{sid} {GLYPHS[peer.status]}  ", peer.status)
+        for sid, peer in sorted(peers.items())
+    ]
 
 
 def _print_header(run: Recording, console: Console) -> None:
@@ -94,4 +97,5 @@ def _print_header(run: Recording, console: Console) -> None:
     console.origin_ms = first
     duration = f"{(last - first) / 1000:.1f}"
     params = {"id": run.name, "events": len(run.records), "took": duration}
-    console.print(Text("replay.head", params))
+    console.heading(Text("replay.head", params))
+    console.gap()

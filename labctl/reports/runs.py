@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from labctl.console.console import Console
 from labctl.console.content import Content
 from labctl.console.results import Json, Result
+from labctl.console.theme import Mark
 from labctl.errors import ASKED_FALSE, DONE
 from labctl.events.recording import Recording
 from labctl.i18n.text import Text, text
@@ -23,10 +24,10 @@ class RunList(Result):
     def show(self, console: Console) -> None:
         """Print one row for each recording."""
         for name, reason in self.unread.items():
-            console.print(Text("runs.unread", {"name": name, "why": reason}))
+            console.warning(Text("runs.unread", {"name": name, "why": reason}))
         if not self.rows:
             if not self.unread:
-                console.print(Text("runs.none"))
+                console.result(Mark.NONE, Text("runs.none"))
             return
         console.table([_cells(row) for row in self.rows])
 
@@ -54,18 +55,19 @@ class RunDiff(Result):
 
     def show(self, console: Console) -> None:
         """Print each side's first differing event."""
+        params = {"steps": self.shared_milestones}
         if self.divergence is None:
-            console.print(Text("diff.same", {"steps": self.shared_milestones}))
+            console.result(Mark.GOOD, Text("diff.same", params))
             return
-        console.print(Text("diff.alike", {"steps": self.shared_milestones}))
+        console.result(Mark.WARNING, Text("diff.alike", params))
         for side, run, milestone in (
             ("A", self.a, self.divergence.a),
             ("B", self.b, self.divergence.b),
         ):
-            console.print(Text("diff.side", {"side": side, "id": run.name}))
+            console.heading(f"{side} {run.name}")
             console.origin_ms = run.records[0].at_ms
             if milestone is None:
-                console.print(Text("diff.ends"))
+                console.note(Text("diff.ends"))
             else:
                 console.narrate(milestone.line, tag=f"e{milestone.number}")
 

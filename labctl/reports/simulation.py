@@ -12,6 +12,7 @@ from typing import NamedTuple
 from labctl.console.console import Console
 from labctl.console.content import Styled
 from labctl.console.progress_bar import progress_bar
+from labctl.console.theme import Mark
 from labctl.errors import BROKEN, DONE, USAGE, LabError
 from labctl.events.lab_events import GuaranteeBroken
 from labctl.events.recording import Recording
@@ -66,9 +67,10 @@ def simulate(request: SimRequest, console: Console) -> int:
     """Run schedules until one breaks a guarantee; narrate a single schedule."""
     kinds = _parse_fault_kinds(request.faults)
     planted_bug = with_planted_bug(request.bug)
-    console.print(Text("sim.plan", {"seed": request.seed}))
+    console.heading(Text("sim.plan", {"seed": request.seed}))
     if request.bug is not None:
-        console.print(Text("sim.bug", _describe_bug(BUGS[request.bug])))
+        console.field("planted", Text("sim.bug", _describe_bug(BUGS[request.bug])))
+    console.gap()
     run = partial(_run_schedule, request, kinds, console)
     with planted_bug:
         if request.schedules == 1:
@@ -135,8 +137,8 @@ def _save_html(run: Recording, file: Path, console: Console) -> None:
 def list_bugs(console: Console) -> None:
     """Show every bug that can be planted: its name, what is wrong, where it is from."""
     for bug in BUGS.values():
-        console.raw(bug.name)
-        console.raw(console.text(Text("bug.listed", _describe_bug(bug))))
+        console.heading(bug.name)
+        console.print(Text("bug.listed", _describe_bug(bug)))
 
 
 def _describe_bug(bug: Bug) -> dict[str, object]:
@@ -180,14 +182,15 @@ def _print_conclusion(
     request: SimRequest, outcomes: Sequence[_Outcome], console: Console
 ) -> int:
     last, verdicts = outcomes[-1]
+    again = Text("sim.replay", {"command": request.command(last.seed)})
     if last.broken:
-        if request.bug is None:
-            console.print(Text("sim.broken", {"seed": last.seed, "why": last.broken}))
-        else:
+        why: str | Text = last.broken
+        if request.bug is not None:
             why = guarantee_text(verdicts[0]) if verdicts else _broken_rule(last.broken)
-            console.print(Text("sim.broken", {"seed": last.seed, "why": why}))
-            console.print(Text("sim.check", {"check": last.broken}))
-        console.print(Text("sim.replay", {"command": request.command(last.seed)}))
+        console.result(Mark.BAD, Text("sim.broken", {"seed": last.seed, "why": why}))
+        if request.bug is not None:
+            console.field("check", last.broken)
+        console.suggest(again)
         return BROKEN
     results = [outcome.result for outcome in outcomes]
     params = {
@@ -197,7 +200,8 @@ def _print_conclusion(
         "commits": sum(result.commits for result in results),
         "answers": sum(result.operations for result in results),
     }
-    console.print(Text("sim.clean", params))
+    console.result(Mark.GOOD, Text("sim.clean", params))
+    console.note(Text("sim.counts", params))
     if request.schedules == 1:
-        console.print(Text("sim.replay", {"command": request.command(last.seed)}))
+        console.suggest(again)
     return DONE

@@ -73,7 +73,7 @@ def bundle_and_contents(
     if exercises:
         _read_exercises(exercises)
     pyodide_files = pyodide.files(runtime)
-    console.print(Text("site.building"))
+    console.heading(Text("site.building"))
     code_editor = editor.load_library()
     if code_editor is None:
         console.remark(Text("site.no-editor", {"name": editor.NAME}))

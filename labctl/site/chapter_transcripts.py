@@ -4,10 +4,11 @@ import re
 
 from rich.cells import cell_len
 
+from labctl.console.printer import INDENT
 from labctl.site.chapter_blocks import Command
 
-_NOT_PRINTED = re.compile(r"…|\(exit \d+\)")
-_TABLE_ROW = re.compile(r"\S+  ")  # other lines are indented
+_NOT_SHOWN = re.compile(r"…|\(exit \d+\)|")
+_TABLE_ROW = re.compile(r"  (?!t\+)\S+  ")  # narration keeps its columns
 _COLUMN_GAP = 2
 
 
@@ -16,7 +17,7 @@ def commands_in(transcript: str) -> list[Command]:
     commands = []
     for part in re.split(r"(?m)^\$ labctl ", transcript)[1:]:
         line, *output = part.splitlines()
-        shown = [printed for printed in output if not _NOT_PRINTED.fullmatch(printed)]
+        shown = [printed for printed in output if not _NOT_SHOWN.fullmatch(printed)]
         commands.append(Command(line, _narrow_table(shown)))
     return commands
 
@@ -24,7 +25,7 @@ def commands_in(transcript: str) -> list[Command]:
 def _narrow_table(lines: list[str]) -> list[str]:
     """Remove the padding that only the omitted rows of a table needed."""
     rows = {line: _cells(line) for line in lines if _TABLE_ROW.match(line)}
-    needed: set[int] = set()
+    needed = set(range(INDENT))
     for cells in rows.values():
         for column, cell in enumerate(cells):
             if cell != " ":

@@ -7,6 +7,7 @@ from io import StringIO
 import segno
 
 from labctl.console.console import Console
+from labctl.console.theme import Mark
 from labctl.i18n.text import Text
 from labctl.live.guard import split_target
 from labctl.live.http import HttpRequest, HttpServer, Response, text_response
@@ -46,6 +47,6 @@ def print_url(address: Address, console: Console) -> None:
         qr_code = StringIO()
         segno.make_qr(link).terminal(qr_code, compact=not console.ascii)
         console.file(qr_code.getvalue())
-    console.print(Text("web.link", {"link": link}))
+    console.result(Mark.GOOD, Text("web.link", {"link": link}))
     console.print(Text("site.serving"))
     console.pipe.flush()

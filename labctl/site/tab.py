@@ -191,7 +191,9 @@ class Tab:
             raise _file_error(error) from None
         if command == "clear":
             return _text_response("") | {"clear": True}
-        return _text_response(text(Text("site.help"), self.lang))
+        display = SpanStream()
+        terminal.print_help(Console(self.lang, out=display))
+        return _output_response(display, DONE)
 
     def _write(self, request: Json) -> Json:
         self.saved = {}

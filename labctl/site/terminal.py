@@ -7,11 +7,15 @@ import re
 import shlex
 from collections.abc import Sequence
 
+from labctl.console.console import Console
+from labctl.console.content import Content, Styled
 from labctl.console.spans import Span, SpanStream
 from labctl.errors import USAGE, LabError
 from labctl.execution import completion
 from labctl.execution.pasted import repair
 from labctl.execution.sandbox import Sandbox
+from labctl.i18n.markup import COMMAND
+from labctl.i18n.text import Text
 
 OUTPUT_CHARS_MAX = 200_000  # characters of one command's output
 _QUOTED = re.compile(r""""(?:\\.|[^"\\])*"|'[^']*'|\\.""")
@@ -22,6 +26,12 @@ _ADVICE_KEYS = (
     *("ex.leave.offer", "fault.in-force", "data.silent.hint"),
     *("ex.restore", "ex.retry.runs"),
 )
+_HELP = {
+    "labctl --help": "site.help.commands",
+    "undo": "site.help.undo",
+    "ls, cat, edit": "site.help.files",
+    "clear": "site.help.clear",
+}
 
 
 class Keyboard(io.StringIO):
@@ -82,6 +92,17 @@ def hidden_keys(*, on_card: bool | None) -> frozenset[str]:
     if not on_card:
         return frozenset(_MACHINE_KEYS)
     return frozenset((*_MACHINE_KEYS, "next.*", *_ADVICE_KEYS))
+
+
+def print_help(console: Console) -> None:
+    """Print what can be typed in this terminal."""
+    rows: list[dict[str, Content]] = [
+        {"command": Styled(command, COMMAND), "purpose": Text(key)}
+        for command, key in _HELP.items()
+    ]
+    console.table(rows, headings=False)
+    console.gap()
+    console.note(Text("site.help"))
 
 
 def complete(box: Sandbox, line: str) -> tuple[str, list[str]]:

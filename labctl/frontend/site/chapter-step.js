@@ -7,11 +7,11 @@ import { printout, spanElement } from "./terminal.js";
 
 /**
  * The book's lines are wider than the page, so each wraps within its last column.
- * @param {string} line A table's rows are the ones that are not indented.
+ * @param {string} line Indented columns are a table's, unless they narrate. A result has no columns.
  */
 function outputLine(line) {
-  const [, columns = "", lastColumn] = /^ ?(.*\S {2,})?(.*)$/.exec(line) ?? [];
-  const isTableRow = columns && !line.startsWith(" ");
+  const [, columns = "", lastColumn] = /^ {0,2}((?![✓✗!]).*\S {2,})?(.*)$/.exec(line) ?? [];
+  const isTableRow = columns && /^ {2}(?!t\+)\S/.test(line);
   return el("div", { class: isTableRow ? "line row" : "line" }, spanElement([columns, "columns"]), el("span", {}, lastColumn));
 }
 

@@ -40,7 +40,7 @@ export function revealPositions(lines, timeline, from) {
   for (const [index, text] of lines.entries()) {
     let match = narrated.findIndex(({ node, what }) => text.includes(node) && text.includes(what));
     // A row of the summary has its own words, so go by its time and its servers.
-    const row = /^ t\+([\d.]+) +((?:n\d+ )+)/.exec(text);
+    const row = /^ +t\+([\d.]+) +((?:n\d+ )+)/.exec(text);
     if (row) {
       const rowMs = (timeline.entry(from + 1)?.ms ?? 0) + Number(row[1]) * 1000;
       const isThen = (/** @type {number} */ ms) => Math.abs(ms - rowMs) <= ROUNDING_MS;

@@ -49,7 +49,7 @@ test("a terminal line appears with its event, and the conclusion at the end", ()
 test("a row of the summary appears at its time", () => {
   const narrated = (ms, node) => ({ ms, line: { node, depth: 1, what: ["other words"] } });
   const timeline = timelineOf([narrated(500, 2), narrated(500, 1), narrated(703, 3), { ms: 710 }]);
-  const rows = [" t+0.00  n2    killed", " t+0.00  n1 n3 LOOKING", " t+0.20  n3    LEADING", " quorum: yes"];
+  const rows = ["  t+0.00  n2     killed", "  t+0.00  n1 n3  LOOKING", "  t+0.20  n3     LEADING", "✓ quorum: yes"];
   assert.deepEqual(revealPositions(rows, timeline, 0), [1, 2, 3, 4]);
 });
 

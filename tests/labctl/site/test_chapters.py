@@ -282,6 +282,6 @@ def test_build_fails_if_a_step_lacks_its_key_moment(moment, recorder, tmp_path):
 
 def test_table_loses_the_padding_of_its_omitted_rows():
     (log,) = commands_in(
-        "$ labctl log\n路径        n1\n…\n/x          -\n a     remark"
+        "$ labctl log\n  路径        n1\n…\n  /x          -\n\n  t+0.01     n1"
     )
-    assert log.shown == ["路径  n1", "/x    -", " a     remark"]
+    assert log.shown == ["  路径  n1", "  /x    -", "  t+0.01     n1"]

@@ -3,11 +3,15 @@
 import base64
 import json
 from contextlib import closing
+from pathlib import Path
 from unittest.mock import patch
 
 import pytest
 
 from labctl.console.console import Console
+from labctl.console.content import Styled
+from labctl.console.spans import SpanStream
+from labctl.console.theme import THEME
 from labctl.errors import CONFLICT, ENVIRONMENT, NO_MATCH, USAGE
 from labctl.events import recording as run
 from labctl.events.cluster_state import initial_state
@@ -199,7 +203,24 @@ def test_link_with_an_invalid_part_runs_nothing(tab, part):
 
 @pytest.mark.parametrize("line", ["status | less", 'do "get', "cat none", "doctor"])
 def test_unsupported_terminal_input_prints_an_error(tab, line):
-    assert run_command(tab, line).startswith("✕")
+    assert run_command(tab, line).startswith("✗")
+
+
+def test_help_shows_commands_in_their_colour(tab):
+    assert ["labctl --help", "cyan"] in ask(tab, "do", line="help")["spans"]
+
+
+def test_page_has_a_rule_for_every_style_of_the_theme(monkeypatch):
+    monkeypatch.setenv("TERM", "xterm")
+    display = SpanStream()
+    Console("en", out=display).print([Styled("x", role) for role in THEME])
+    styles = {name for span in display.spans() for name in span.style.split()}
+    css = (Path(terminal.__file__).parents[1] / "frontend/site/site.css").read_text(
+        "utf-8"
+    )
+    rules = "".join(line for line in css.splitlines() if ".printout)" in line)
+    assert "cyan" in styles
+    assert [name for name in styles if f".{name}" not in rules] == []
 
 
 def test_terminal_splits_arguments_colours_output_and_completes(tab):
@@ -208,7 +229,7 @@ def test_terminal_splits_arguments_colours_output_and_completes(tab):
         "n1>n2#3",
         "a; *",
     ]
-    assert ["✕ ", "bold red"] in ask(tab, "do", line="kill 1")["spans"]
+    assert ["✗", "bold red"] in ask(tab, "do", line="kill 1")["spans"]
     assert ask(tab, "complete", line="labctl ki") == ["labctl kill ", []]
     assert ask(tab, "complete", line="kill f")[1] == ["follower", "followers"]
 

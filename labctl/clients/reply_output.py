@@ -1,0 +1,120 @@
+"""Prints the replies that `do` and `sh` get, and says how each came about.
+
+Scripts read a pipe, so there the replies to reads, and all lines of `sh`, keep the
+words and the margins that they were released with.
+"""
+
+import shlex
+
+from labctl.clients.execute import CommandResult, follows_zab, result_text
+from labctl.config.starts import started_configs
+from labctl.console.console import Console
+from labctl.console.theme import Mark
+from labctl.i18n.text import Text
+from labctl.lab.open_lab import OpenLab
+from node.zxid import counter_of, epoch_of, show
+
+_DATA_MARGIN = " "
+_DETAIL_MARGIN = "   "
+
+
+def is_piped(console: Console) -> bool:
+    """Return whether the text goes to a program or a file."""
+    return not (console.is_mute or console.prints_json or console.out.is_terminal)
+
+
+def print_line(console: Console, message: Text) -> None:
+    """Print a line of a session, such as a watch event; in a pipe, as data."""
+    if is_piped(console):
+        _print_data(console, _DATA_MARGIN, message)
+    else:
+        console.print(message)
+
+
+def print_reply(lab: OpenLab, result: CommandResult, leader: int | None = None) -> None:
+    """Print a reply of `do`; `leader` is the server that ordered a write, if known."""
+    if is_piped(lab.console) and not result.command.writes:
+        _print_reply_as_data(lab, result, has_detail=True)
+        return
+    lab.console.result(Mark.of(result.ok), result_text(result))
+    _explain(lab, result, leader)
+
+
+def print_shell_reply(lab: OpenLab, result: CommandResult) -> None:
+    """Print a reply of `sh`, which does not explain reads."""
+    has_detail = result.command.writes or result.is_expired
+    if is_piped(lab.console):
+        _print_reply_as_data(lab, result, has_detail=has_detail)
+        return
+    lab.console.item(Mark.of(result.ok), result_text(result))
+    if has_detail:
+        with lab.console.indented():
+            _explain(lab, result, None)
+
+
+def suggest_after(console: Console, result: CommandResult) -> None:
+    """Suggest how to see what the last request of `do` has done, or why it failed."""
+    command = result.command
+    if result.is_expired or (is_piped(console) and not command.writes):
+        return
+    if result.ok and command.kind in ("create", "set") and not command.create_flags:
+        request = shlex.join(("get", command.path))
+        console.suggest(Text("next.call", {"request": request}))
+    elif command.writes or not result.ok:
+        console.suggest(Text("next.tree"))
+
+
+def _explain(lab: OpenLab, result: CommandResult, leader: int | None) -> None:
+    console, kind, params = lab.console, _kind(lab, result), _params(result)
+    if result.command.kind == "children" and result.call.names:
+        console.print(Text("data.how.listed", {"path": result.command.path}))
+    how = kind
+    if kind == "write" and leader is not None:
+        how = "leader" if leader == result.node else "forwarded"
+    console.print(Text(f"data.how.{how}", params | {"leader": leader}))
+    if result.command.writes and result.ok:
+        console.note(Text("data.zxid.write", params))
+    if console.summarizes or result.is_expired:
+        return
+    if kind in ("read", "refused"):
+        console.note(Text(f"data.zxid.{kind}", params))
+    console.note(Text("data.zxid.parts", params))
+
+
+def _print_reply_as_data(
+    lab: OpenLab, result: CommandResult, *, has_detail: bool
+) -> None:
+    _print_data(lab.console, _DATA_MARGIN, result_text(result))
+    if has_detail:
+        detail = Text(f"data.place.{_kind(lab, result)}", _params(result))
+        _print_data(lab.console, _DETAIL_MARGIN, detail)
+
+
+def _print_data(console: Console, margin: str, message: Text) -> None:
+    for line in (margin + console.text(message)).splitlines():
+        console.raw(line.expandtabs())
+
+
+def _kind(lab: OpenLab, result: CommandResult) -> str:
+    """Return what can be said of a reply; "unproven" is a write without a quorum."""
+    if result.is_expired:
+        return "expired"
+    only_listed = result.call.kind == "children"  # a `deleteall` may get no further
+    if not result.command.writes or only_listed:
+        return "read"
+    if not result.ok:
+        return "refused"
+    config = started_configs(lab.folder, [result.node]).get(result.node)
+    is_standalone = config is not None and config.is_standalone
+    return "write" if follows_zab(lab.topology) and not is_standalone else "unproven"
+
+
+def _params(result: CommandResult) -> dict[str, object]:
+    zxid = result.call.zxid
+    return {
+        "zxid": show(zxid),
+        "epoch": epoch_of(zxid),
+        "counter": counter_of(zxid),
+        "node": result.node,
+        "ms": f"{result.took_ms:.0f}",
+    }

@@ -1,0 +1,71 @@
+"""A terminal gets a result and plain sentences; a pipe gets reads as released."""
+
+from collections.abc import Iterator
+
+import pytest
+
+from labctl.console.spans import SpanStream
+from labctl.execution.sandbox import Sandbox
+from labctl.system.home import environment
+
+
+@pytest.fixture
+def lab() -> Iterator[Sandbox]:
+    with Sandbox() as sandbox:
+        sandbox.run("up", mute=True)
+        sandbox.run("do 'create /a 1'", mute=True)
+        yield sandbox
+
+
+def on_terminal(lab: Sandbox, line: str) -> SpanStream:
+    display = SpanStream()
+    with environment(COLUMNS="80", TERM="xterm"):
+        lab.run(line, out=display)
+    return display
+
+
+def test_reads_in_a_pipe_keep_their_released_form(lab: Sandbox) -> None:
+    detail = (
+        "   n1 answered in 1 ms from its own copy of the data,"
+        " as of zxid 0x100000004 = epoch 1, counter 4"
+    )
+    assert lab.run("do 'get /a' 'ls /' 'get /b'").out.splitlines() == [
+        " /a = 1  (version 0)",
+        detail,
+        " /: a  zookeeper",
+        detail,
+        " NO_NODE: there is no /b",
+        detail,
+    ]
+
+
+def test_shell_in_a_pipe_keeps_its_released_form(lab: Sandbox) -> None:
+    assert lab.run("sh", stdin="get -w /a\nset /a 2").out.splitlines() == [
+        " /a = 1  (version 0)",
+        " ◇ watch: /a has new data; it fired and is gone",
+        " set /a: its data is now version 1",
+        "   zxid 0x100000005 = epoch 1, counter 5"
+        " · n1 answered in 4 ms, after a quorum had it on disk",
+    ]
+
+
+@pytest.mark.parametrize(
+    ("line", "result", "style", "step"),
+    [
+        ("do 'set /a 2'", "✓ set /a", "bold green", 'labctl call "get /a"'),
+        ("do 'create /a 2'", "✗ NODE_EXISTS", "bold red", "labctl tree"),
+        ("do 'get /b'", "✗ NO_NODE", "bold red", "labctl tree"),
+    ],
+)
+def test_terminal_gets_the_result_first_and_a_next_step(
+    lab: Sandbox, line: str, result: str, style: str, step: str
+) -> None:
+    display = on_terminal(lab, line)
+    assert display.getvalue().startswith(result)
+    assert display.spans()[0].style == style
+    assert (step, "cyan") in display.spans()
+
+
+def test_only_verbose_output_takes_a_zxid_apart(lab: Sandbox) -> None:
+    assert "of epoch 1" not in on_terminal(lab, "do 'set /a 2'").getvalue()
+    assert "of epoch 1" in on_terminal(lab, "do -v 'set /a 3'").getvalue()
