@@ -25,7 +25,7 @@ def points(
         raise ValueError(f"{file}: {console.text(result.why)}")
     if result.exercise not in (exercise, id_of(exercise)):
         raise ValueError(f"{file} is a submission of {result.exercise}, not {exercise}")
-    print_result(result, Path(file), console, full=True)
+    print_result(result, Path(file), console)
     if out_of is None or not result.max_score:
         return float(result.score)
     return out_of * (result.score / result.max_score)

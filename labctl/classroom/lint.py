@@ -37,6 +37,7 @@ from labctl.classroom.solutions import (
 )
 from labctl.console.console import Console
 from labctl.console.progress_bar import progress_bar
+from labctl.console.theme import Mark
 from labctl.errors import USAGE, InvalidFile, LabError
 from labctl.events.lab_events import VerbGiven
 from labctl.execution.recorded import invocation_of
@@ -304,7 +305,7 @@ def _validate(path: Path, console: Console) -> None:
         unreadable.hint = Text("lint.reference")  # its own advice is to run lint
         raise
     for warning in warnings:
-        console.print(warning)
+        console.warning(warning)
     if errors:
         for error in errors[:-1]:
             console.fail(LabError(error, None, USAGE))
@@ -318,14 +319,16 @@ def _report(
     parent = path.absolute().parent.name
     folder = f"{parent}/" if parent == f"v{version_of(path)}" else ""
     name = folder + path.stem
-    console.print(Text("lint.scoring", {"name": name, "rule": load(path).scoring_rule}))
+    console.heading(Text("lint.head", {"name": name}))
+    console.note(Text("lint.scoring", {"name": name, "rule": load(path).scoring_rule}))
     passed = True
     for problem in _problems(path, runs, real=real):
         summary = problem.what
         if problem.case:
             summary = Text("lint.case", {"number": problem.case, "what": summary})
-        params = {"name": folder + problem.exercise, "what": summary}
-        console.print(Text("lint.problem" if problem.warning else "lint.error", params))
+        _print_problem(
+            folder + problem.exercise, summary, _mark_of(problem.what), console
+        )
         passed = passed and problem.warning
     if passed and search_seeds:
         _report_paster(path, runs, folder, console)
@@ -334,13 +337,25 @@ def _report(
     if passed and search_seeds and _report_search(path, runs, folder, console):
         # An older format allows these marks, and scripts rely on its passing.
         passed = not load(path).is_strict
-        console.print(Text("lint.upgrade" if passed else "lint.failed", {"name": name}))
-    elif passed:
-        _, warnings = validate_file(path)
-        console.print(Text("lint.warned" if warnings else "lint.ok", {"name": name}))
+        sign, key = Mark.WARNING, "lint.upgrade"
+    elif validate_file(path)[1]:
+        sign, key = Mark.WARNING, "lint.warned"
     else:
-        console.print(Text("lint.failed", {"name": name}))
+        sign, key = Mark.GOOD, "lint.ok"
+    if not passed:
+        sign, key = Mark.BAD, "lint.failed"
+    console.result(sign, Text(key, {"name": name}))
     return passed
+
+
+def _mark_of(finding: Text) -> Mark:
+    if isinstance(finding, Note):
+        return Mark.PENDING
+    return Mark.WARNING if isinstance(finding, Doubt) else Mark.BAD
+
+
+def _print_problem(name: str, what: Text, sign: Mark, console: Console) -> None:
+    console.item(sign, Text("lint.problem", {"name": name, "what": what}))
 
 
 def _report_paster(path: Path, runs: _Runs, folder: str, console: Console) -> None:
@@ -353,7 +368,7 @@ def _report_paster(path: Path, runs: _Runs, folder: str, console: Console) -> No
             percents[exercise.name].append(marks.percent)
     for name, each in percents.items():
         params = {"name": folder + name, "percent": f"{max(each):g}"}
-        console.print(Text("lint.paster", params))
+        console.note(Text("lint.paster", params))
 
 
 def _report_level_search(
@@ -363,8 +378,7 @@ def _report_level_search(
     with progress_bar(console) as progress:
         findings = search_level(level, seeds, progress)
     for finding in findings:
-        key = "lint.problem" if Problem(name, finding).warning else "lint.error"
-        console.print(Text(key, {"name": name, "what": finding}))
+        _print_problem(name, finding, _mark_of(finding), console)
     return all(Problem(name, finding).warning for finding in findings)
 
 
@@ -386,13 +400,14 @@ def _report_search(path: Path, runs: _Runs, folder: str, console: Console) -> bo
         ]
         with progress_bar(console) as progress:
             result = search(cases, console.lang, progress, own_steps, performances)
-        console.print(Text("lint.searched", {"name": name, "runs": result.runs}))
+        console.note(Text("lint.searched", {"name": name, "runs": result.runs}))
         for finding in result.findings:
             has_findings = True
-            line = "lint.error" if base.is_strict else "lint.problem"
-            console.print(Text(line, {"name": name, "what": _describe(finding)}))
-            for command in finding.commands:
-                console.print(Text("lint.command", {"command": command}))
+            sign = Mark.BAD if base.is_strict else Mark.WARNING
+            _print_problem(name, _describe(finding), sign, console)
+            with console.indented():
+                for command in finding.commands:
+                    console.command(command)
     return has_findings
 
 

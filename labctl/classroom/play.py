@@ -11,6 +11,7 @@ from labctl.clients.grammar import parse_command
 from labctl.clients.node_reads import read
 from labctl.config.topology import LabSpec, free_base_port
 from labctl.console.console import Console
+from labctl.console.theme import Mark
 from labctl.console.typed import plain_answer, yes_or_no
 from labctl.errors import TIMED_OUT, USAGE, LabError, ServerSilent
 from labctl.i18n.text import Text
@@ -47,6 +48,7 @@ def play(prediction: str, base_port: int | None, console: Console) -> None:
 
     for exit_signal in _EXIT_SIGNALS:
         signal.signal(exit_signal, on_signal)
+    console.heading(Text("play.head"))
     console.print(Text("play.intro"))
     spec = LabSpec(3, 0, "process", base_port or free_base_port(), None)
     try:
@@ -67,7 +69,7 @@ def play(prediction: str, base_port: int | None, console: Console) -> None:
         shutting_down = True  # set first: a closed terminal sends several signals
         if lab_folder(lab).exists():
             down(lab, console, sure=True)
-    console.print(Text("play.next"))
+    console.suggest(Text("play.next"))
 
 
 def _leader_of(lab: OpenLab) -> int:
@@ -100,13 +102,14 @@ def _write(lab: OpenLab, leader: int) -> None:
             "data.silent", TIMED_OUT, nodes=sids, limit=f"{TIMEOUT_S:g}"
         )
     params = {"path": _PATH, "value": _VALUE, "nodes": sids}
+    lab.console.gap()
     lab.console.print(Text("play.written", params))
 
 
 def _read_back(lab: OpenLab, old_leader: int, leader: int, *, ask: bool) -> None:
     """Ask whether the write has survived its server, then read it."""
     console = lab.console
-    console.print(Text("play.ask.survives", {"leader": old_leader, "path": _PATH}))
+    console.heading(Text("play.ask.survives", {"leader": old_leader, "path": _PATH}))
     guess = None
     if ask and console.is_interactive:  # a script that gives --answer types nothing
         guess = _ask_survival(console)
@@ -114,8 +117,9 @@ def _read_back(lab: OpenLab, old_leader: int, leader: int, *, ask: bool) -> None
     console.print(Text("play.read", {"node": reply.node, "answer": result_text(reply)}))
     if guess is not None:
         is_right = guess == reply.ok
-        console.print(
-            Text("play.survives.right" if is_right else "play.survives.wrong")
+        console.result(
+            Mark.of(is_right),
+            Text("play.survives.right" if is_right else "play.survives.wrong"),
         )
     if reply.ok:
         console.print(Text("play.survived"))
@@ -125,32 +129,32 @@ def _ask_prediction(prediction: str, leader: int, console: Console) -> str:
     """Prompt for the next leader; ask again if the answer is no surviving node."""
     first, second = (sid for sid in (1, 2, 3) if sid != leader)
     params = {"leader": leader, "one": first, "other": second}
-    console.print(Text("play.ask", params))
+    console.heading(Text("play.ask", params))
     survivors = (str(first), str(second))
     for _ in range(_TRIES):
         if not prediction and console.is_interactive:
-            console.print(Text("play.type", params))
+            console.prompt(Text("play.type", params))
             prediction = sys.stdin.readline().strip()
         if _sid(prediction) in survivors:
             return _sid(prediction)
         if not prediction:
             break
         key = "play.is-killed" if _sid(prediction) == str(leader) else "play.not-a-node"
-        console.print(Text(key, {**params, "said": prediction}))
+        console.warning(Text(key, {**params, "said": prediction}))
         prediction = ""
-    console.print(Text("play.unsaid"))
+    console.note(Text("play.unsaid"))
     return ""
 
 
 def _ask_survival(console: Console) -> bool | None:
     """Prompt for yes or no; None if the player only wants to watch."""
     for _ in range(_TRIES):
-        console.print(Text("play.type.survives"))
+        console.prompt(Text("play.type.survives"))
         entry = sys.stdin.readline().strip()
         guess = yes_or_no(entry)
         if guess is not None or not entry:
             return guess
-        console.print(Text("play.not-yes-or-no", {"said": entry}))
+        console.warning(Text("play.not-yes-or-no", {"said": entry}))
     return None
 
 
@@ -162,5 +166,8 @@ def _sid(answer: str) -> str:
 def _print_outcome(guess: str, leader: int, console: Console) -> None:
     key = "play.right" if guess == str(leader) else "play.wrong"
     params = {"said": guess, "leader": leader}
-    console.print(Text(key if guess else "play.was", params))
+    if guess:
+        console.result(Mark.of(guess == str(leader)), Text(key, params))
+    else:
+        console.result(Mark.NONE, Text("play.was", params))
     console.print(Text("play.why"))

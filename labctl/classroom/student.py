@@ -7,24 +7,29 @@ from pathlib import Path
 
 from labctl.classroom.attempts import attempt, earlier_work, partners, submission
 from labctl.classroom.attempts.attempt import Attempt, StartOptions
+from labctl.classroom.attempts.checklist import (
+    answer_text,
+    evidence_of,
+    show_marks,
+    show_total,
+    shows_evidence,
+    total_of,
+)
 from labctl.classroom.attempts.earned import reporting_loss, settled_marks
 from labctl.classroom.attempts.feedback import (
+    CHECK_COMMAND,
     answer_command,
-    evidence_of,
+    duration_of,
     for_lab,
-    heading_params,
-    hint_offer,
+    offer_hint,
     print_commands,
     print_text,
     repair_commands,
-    repeat_predictions,
-    show_marks,
     show_obstacle,
     show_question,
     show_step,
     show_task,
     show_title,
-    show_total,
 )
 from labctl.classroom.attempts.obstacles import Obstacle, find_obstacle
 from labctl.classroom.attempts.pending import as_pending, without_early_verdicts
@@ -33,6 +38,7 @@ from labctl.classroom.exercises import library
 from labctl.classroom.exercises.course import CHAPTER_OF, next_exercise
 from labctl.classroom.exercises.exercise import (
     DEFAULT_STUDENT,
+    Exercise,
     Question,
     Step,
     seed_of,
@@ -53,7 +59,9 @@ from labctl.classroom.scoring.mark import Mark
 from labctl.classroom.scoring.marking import Marks, split
 from labctl.classroom.scoring.moments import numbers
 from labctl.classroom.scoring.verdicts import is_action
+from labctl.console import theme
 from labctl.console.console import Console
+from labctl.console.content import Content, Styled
 from labctl.errors import ASKED_FALSE, CONFLICT, DONE, NO_MATCH, USAGE, LabError
 from labctl.events.lab_events import LabOpened
 from labctl.i18n.quoting import lab_option
@@ -68,20 +76,49 @@ def ls(console: Console) -> None:
     """List the exercises, easiest first, with the student's progress."""
     attempts = attempt.stored_attempts()
     finished = _finished_ids(attempts, console)
-    for path in [*library.files(), *library.code_files()]:
-        exercise = library.find(str(path))
-        params = heading_params(exercise, console.lang)
-        key = "ex.ls.begun" if exercise.id in attempts else "ex.ls"
-        if exercise.id in finished:
-            marks = _final_marks(attempts[exercise.id], console)
-            params |= {"score": f"{marks.score:g}", "most": f"{marks.max_score:g}"}
-            key = "ex.ls.finished"
-        console.print(Text(key, params))
+    exercises = _all_exercises()
+    counts = {
+        "finished": sum(x.id in finished for x in exercises),
+        "all": len(exercises),
+    }
+    console.heading(Text("ex.ls.head", counts))
+    rows = [
+        _row_of(exercise, attempts.get(exercise.id), finished, console)
+        for exercise in exercises
+    ]
+    console.table(rows, shortened="title", headings=False)
+    for exercise in exercises:
         for variant in exercise.variants:
-            title = variant.title.render(console.lang, {})
-            console.print(Text("ex.ls.variant", {"id": variant.id, "title": title}))
+            params = {"name": exercise.public_name, "id": variant.id}
+            params["title"] = variant.title.render(console.lang, {})
+            console.note(Text("ex.ls.variant", params))
     levels.show_map(finished, console)
-    _recommend(attempts, finished, console)
+    recommended = _recommendation(exercises, attempts, finished)
+    console.suggest(recommended, *levels.recommendations(finished))
+
+
+def _all_exercises() -> list[Exercise]:
+    paths = [*library.files(), *library.code_files()]
+    return [library.find(str(path)) for path in paths]
+
+
+def _row_of(
+    exercise: Exercise, active: Attempt | None, finished: set[str], console: Console
+) -> dict[str, Content]:
+    """Return an exercise's row, which ends in its points, or else its duration."""
+    mark = theme.Mark.NONE
+    progress: Content = Styled(duration_of(exercise), theme.NOTE)
+    if active and exercise.id in finished:
+        marks = _final_marks(active, console)
+        points = {"score": f"{marks.score:g}", "most": f"{marks.max_score:g}"}
+        mark, progress = theme.Mark.GOOD, Text("ex.points", points)
+    elif active:
+        mark, progress = theme.Mark.PENDING, Text("ex.ls.begun")
+    return {
+        "name": [Styled(mark.glyph, mark.role), " ", exercise.public_name],
+        "title": exercise.title.render(console.lang, {}),
+        "progress": progress,
+    }
 
 
 def _final_marks(active: Attempt, console: Console) -> Marks:
@@ -108,42 +145,54 @@ def _finished_ids(attempts: Mapping[str, Attempt], console: Console) -> set[str]
     return finished
 
 
-def _recommend(
-    stored: Container[str], finished: set[str], console: Console, after: str = ""
-) -> None:
+def _recommendation(
+    exercises: Sequence[Exercise],
+    stored: Container[str],
+    finished: set[str],
+    after: str = "",
+) -> Text:
     """Offer the next exercise, and name the chapter that prepares for it."""
-    paths = [*library.files(), *library.code_files()]
-    exercises = [library.find(str(path)) for path in paths]
     exercise = next_exercise(exercises, stored, finished, after)
     if exercise is None:
-        console.print(Text("ex.ls.all-finished"))
-    elif exercise.id in stored:
-        console.print(Text("ex.ls.next.unfinished", {"id": exercise.public_name}))
-    elif chapter := CHAPTER_OF.get(exercise.id):
+        return Text("ex.ls.all-finished")
+    if exercise.id in stored:
+        return Text("ex.ls.next.unfinished", {"id": exercise.public_name})
+    if chapter := CHAPTER_OF.get(exercise.id):
         is_same = chapter == CHAPTER_OF.get(after)
         key = "ex.ls.next.same-chapter" if is_same else "ex.ls.next.chapter"
-        console.print(Text(key, {"id": exercise.public_name, "chapter": chapter}))
+        return Text(key, {"id": exercise.public_name, "chapter": chapter})
+    return Text("ex.ls.next", {"id": exercise.public_name})
+
+
+def _show_ending(active: Attempt, marks: Marks, console: Console) -> None:
+    """Print the points after the last step, and offer the next exercise."""
+    exercise = active.exercise
+    params = {"id": exercise.public_name, "total": total_of(marks)}
+    is_complete = attempt.is_complete(active)
+    if is_complete:
+        console.result(
+            _mark_of(marks.score, marks.max_score), Text("ex.after.last", params)
+        )
     else:
-        console.print(Text("ex.ls.next", {"id": exercise.public_name}))
-
-
-def _print_closing_hints(active: Attempt, console: Console) -> None:
-    params = {"id": active.exercise.public_name, "lab": lab_option(active.lab)}
-    if active.exercise.tracks:
-        console.print(Text("ex.after.code"))
+        console.result(theme.Mark.NONE, Text("ex.after.skipped", params))
+    if active.lab_is_up and not exercise.tracks:
+        console.note(Text("ex.after.down", {"lab": lab_option(active.lab)}))
+    steps = [Text("ex.after.code" if exercise.tracks else "ex.after.submit")]
+    if is_complete or exercise.tracks:
         attempts = attempt.stored_attempts()
-        finished = _finished_ids(attempts, console) | {active.exercise.id}
-        _recommend(attempts, finished, console, active.exercise.id)
-    elif attempt.is_complete(active):
-        console.print(Text("ex.after.last", params))
-        attempts = attempt.stored_attempts()
-        finished = _finished_ids(attempts, console)
-        if active.exercise.puzzle:
-            levels.recommend_level(finished, console)
+        finished = _finished_ids(attempts, console) | {exercise.id}
+        if exercise.puzzle:
+            steps += levels.recommendations(finished)
         else:
-            _recommend(attempts, finished, console, active.exercise.id)
-    else:
-        console.print(Text("ex.after.skipped", params))
+            steps.append(
+                _recommendation(_all_exercises(), attempts, finished, exercise.id)
+            )
+    console.suggest(*steps)
+
+
+def _mark_of(score: float, max_score: float) -> theme.Mark:
+    """Return a tick for full points; fewer are no failure, so they get no cross."""
+    return theme.Mark.GOOD if score == max_score else theme.Mark.NONE
 
 
 def show(name: str, variant: str, console: Console) -> None:
@@ -157,18 +206,16 @@ def show(name: str, variant: str, console: Console) -> None:
     variables = exercise.variables_for(seed_of(DEFAULT_STUDENT, exercise.id))
     variables["files"] = attempt.files_folder(exercise)
     for number, step in enumerate(exercise.steps, start=1):  # an id may be a spoiler
-        params = {"number": number, "text": step.say.render(console.lang, variables)}
-        console.print(Text("ex.show.step", params))
-    concepts = {"terms": " · ".join(exercise.concepts), "id": exercise.public_name}
-    console.print(
-        Text("ex.show.concepts" if exercise.concepts else "ex.ls.next", concepts)
-    )
-    if exercise.requires:
-        console.print(
-            Text(
-                "ex.show.requires", {"ids": tuple(map(public_name, exercise.requires))}
-            )
+        console.heading(Text("ex.show.step", {"number": number}))
+        print_text(console, step.say, variables)
+    console.gap()
+    if exercise.concepts:
+        console.field(
+            "terms", Text("ex.show.concepts", {"terms": tuple(exercise.concepts)})
         )
+    if exercise.requires:
+        console.field("requires", ", ".join(map(public_name, exercise.requires)))
+    console.suggest(Text("ex.ls.next", {"id": exercise.public_name}))
 
 
 def start(
@@ -186,26 +233,26 @@ def start(
         with reporting_loss(active, console):
             levels.set_up(active, perform, console)
         if active.exercise.puzzle.was_solution_seen:
-            console.print(Text("level.solution-seen"))
+            console.warning(Text("level.solution-seen"))
     elif attempt.is_complete(active) and not active.exercise.tracks:
         _print_already_finished(active, options.name, console)
         return
     if not is_new:
-        console.print(Text("ex.resumed", {"student": active.student}))
+        console.note(Text("ex.resumed", {"student": active.student}))
     elif not options.student and active.student != DEFAULT_STUDENT:
-        console.print(Text("ex.same-name", {"student": active.student}))
+        console.note(Text("ex.same-name", {"student": active.student}))
     marks, records = attempt.marks(active, console)
     if attempt.can_reseed(active) and library.has_cases(options.name):
-        console.print(Text("ex.common", {"id": options.name}))
+        console.note(Text("ex.common"))
     if is_new and active.lab_is_up and active.exercise.steps[0].starts_lab:
-        console.print(Text("ex.lab-is-up", {"name": active.lab}))
+        console.warning(Text("ex.lab-is-up", {"name": active.lab}))
     _show_progress(active, marks, records, console)
 
 
 def _note_if_outdated(active: Attempt, console: Console) -> None:
     if active.is_outdated:
         name = active.path or active.exercise.public_name
-        console.print(Text("ex.outdated", {"id": name}))
+        console.warning(Text("ex.outdated", {"id": name}))
 
 
 def _show_progress(
@@ -223,40 +270,43 @@ def _show_progress(
     print_text(console, step.say, marks.variables)
     if marks.is_done(step):
         attempt.finish(active, step, records)
-        console.print(Text("ex.step-done"))
-        console.print(Text("ex.after.next"))
+        console.result(theme.Mark.GOOD, Text("ex.step-done"))
+        console.suggest(Text("ex.after.next"))
         return
     has_lab = attempt.has_lab(active, console)
     blocker = find_obstacle(step, window, marks, has_lab=has_lab)
     if blocker.is_on_track:
-        print_commands(console, "ex.do.now", repair_commands(active, blocker))
-        console.print(Text("ex.then", {"hint": hint_offer(active, step)}))
+        lines = [*repair_commands(active, blocker), CHECK_COMMAND]
+        print_commands(console, "ex.do.now", lines)
+        offer_hint(active, step, console)
     else:
         show_obstacle(active, blocker, console)
 
 
 def _print_already_finished(active: Attempt, name: str, console: Console) -> None:
-    console.print(Text("ex.finished", {"id": active.exercise.public_name}))
+    console.result(
+        theme.Mark.GOOD, Text("ex.finished", {"id": active.exercise.public_name})
+    )
     if not active.origin.personal and library.has_cases(name):
         student = "NAME" if active.student == DEFAULT_STUDENT else active.student
-        console.print(Text("ex.finished.common", {"id": name, "student": student}))
+        again = Text("ex.finished.common", {"id": name, "student": student})
     else:
-        console.print(Text("ex.finished.again", {"id": name}))
+        again = Text("ex.finished.again", {"id": name})
+    console.suggest(Text("ex.offer.check"), again)
 
 
 def predict(entry: str, name: str, console: Console) -> int:
     """Record a prediction; it scores only if the step has had no action yet."""
     active, step, marks, records = attempt.current_state(console)
     question = _select_question(active, step, name)
-    params: dict[str, object] = {
-        "ask": question.ask.render(console.lang, marks.variables)
-    }
+    prompt = question.ask.render(console.lang, marks.variables)
+    params: dict[str, object] = {"ask": prompt}
     for prediction in events_of(PredictionLocked, attempt.journal_of_step(active)):
         if prediction.question == question.id:
-            params["said"] = question.shown(
-                prediction.answer, console.lang, marks.variables
+            params["said"] = answer_text(
+                question, prediction.answer, console.lang, marks.variables
             )
-            console.print(Text("ex.locked.already", params))
+            console.result(theme.Mark.WARNING, Text("ex.locked.already", params))
             return DONE if prediction.answer == entry.strip() else ASKED_FALSE
     sids = step.started_sids or _server_ids(records)
     try:
@@ -272,13 +322,19 @@ def predict(entry: str, name: str, console: Console) -> int:
     attempt.note(active, PredictionLocked(step.id, question.id, answer, ""))
     tries = split(active.exercise, records)[step.id].tries
     is_late = any(is_action(record) for record in tries)
-    params["said"] = question.shown(answer, console.lang, marks.variables)
-    console.print(Text("ex.locked.late" if is_late else "ex.locked", params))
+    params["said"] = answer_text(question, answer, console.lang, marks.variables)
+    if is_late:
+        console.result(theme.Mark.WARNING, Text("ex.locked.late", params))
+    else:
+        console.result(theme.Mark.NONE, Text("ex.locked", params))
+    console.note(prompt)
     open_questions = attempt.unanswered(active, step)
     if open_questions:
         show_question(step, open_questions[0], marks.variables, console)
     elif step.is_goal or not is_late:
         show_task(active, step, marks.variables, console)
+    else:
+        console.suggest(Text("ex.offer.check"))
     return DONE
 
 
@@ -293,6 +349,7 @@ def check(console: Console) -> int:
         blocker = find_obstacle(step, window, marks, has_lab=has_lab)
     if console.prints_json:
         _print_document(active, marks, blocker, console)
+    is_done = marks.is_done(step)
     marks = without_early_verdicts(marks, step)
     step_marks = as_pending(step, marks.of(step.id), blocker)
     open_questions = []
@@ -302,53 +359,69 @@ def check(console: Console) -> int:
         step_marks = []
     _note_if_outdated(active, console)
     show_title(active.exercise, console, step)
-    evidence = evidence_of(
-        step_marks, records, _event_numbers(active, console), console
-    )
-    show_marks(step_marks, marks, evidence, console)
-    if any(item.name.startswith("e") for item in evidence.values()):
-        console.print(Text("ex.evidence.how", {"lab": lab_option(active.lab)}))
-    if is_playable_level and not marks.is_done(step):
-        for question in open_questions:
-            show_question(step, question, marks.variables, console)
-        console.print(Text("level.how"))
-        return ASKED_FALSE
-    if not blocker:
+    _show_checklist(active, step_marks, marks, records, console)
+    if is_done:
         attempt.finish(active, step, records)
         attempt.set_reviewed(active)
-        print_text(
-            console, step.explanation(marks.variables), marks.variables, "ex.explain"
-        )
-        repeat_predictions(step_marks, marks, console)
-    _show_totals(marks, step_marks, console)
-    if blocker:
-        for question in open_questions:
-            show_question(step, question, marks.variables, console)
-        if open_questions and blocker.is_on_track:
-            # Offered as a repair, the commands would be run before the prediction.
-            show_task(active, step, marks.variables, console)
-        else:
-            show_obstacle(active, blocker, console)
-            console.print(Text("ex.after.more", {"hint": hint_offer(active, step)}))
-        return ASKED_FALSE
-    _show_what_follows(active, step, console)
-    return DONE
-
-
-def _show_what_follows(active: Attempt, step: Step, console: Console) -> None:
-    if step is active.exercise.steps[-1]:
-        _print_closing_hints(active, console)
-    else:
-        console.print(Text("ex.after.next"))
-
-
-def _show_totals(marks: Marks, step_marks: Sequence[Mark], console: Console) -> None:
-    """Print the exercise's points, and those of the step if there are several."""
+        _show_explanation(step, marks, console)
+        _show_step_result(active, step, marks, console)
+        return DONE
+    console.gap()
     show_total(marks, console)
-    if len(marks.exercise.steps) > 1 and step_marks:
-        step_total = {"score": f"{sum(mark.score for mark in step_marks):g}"}
-        step_total["most"] = f"{sum(mark.max_score for mark in step_marks):g}"
-        console.print(Text("ex.sum.step", step_total))
+    for question in open_questions:
+        show_question(step, question, marks.variables, console)
+    if blocker is None:
+        console.result(theme.Mark.WARNING, Text("level.not-reached"))
+        console.note(Text("level.how"))
+        console.suggest(Text("ex.offer.show"))
+        offer_hint(active, step, console)
+    elif open_questions and blocker.is_on_track:
+        # Offered as a repair, the commands would be run before the prediction.
+        show_task(active, step, marks.variables, console)
+    else:
+        show_obstacle(active, blocker, console)
+        offer_hint(active, step, console)
+    return ASKED_FALSE
+
+
+def _show_checklist(
+    active: Attempt,
+    lines: Sequence[Mark],
+    marks: Marks,
+    records: Sequence[Record],
+    console: Console,
+) -> None:
+    evidence = evidence_of(lines, records, _event_numbers(active, console), console)
+    show_marks(lines, marks, evidence, console)
+    if evidence and not shows_evidence(console):
+        console.note(Text("ex.evidence.more"))
+    elif any(item.name for item in evidence.values()):
+        console.note(Text("ex.evidence.how", {"lab": lab_option(active.lab)}))
+
+
+def _show_explanation(step: Step, marks: Marks, console: Console) -> None:
+    console.gap()
+    print_text(console, step.explanation(marks.variables), marks.variables)
+
+
+def _show_step_result(
+    active: Attempt, step: Step, marks: Marks, console: Console
+) -> None:
+    """Print the points of a finished step, and what follows it."""
+    steps = active.exercise.steps
+    if step is steps[-1]:
+        _show_ending(active, marks, console)
+        return
+    score = sum(mark.score for mark in marks.of(step.id))
+    most = sum(mark.max_score for mark in marks.of(step.id))
+    params = {
+        "number": steps.index(step) + 1,
+        "score": f"{score:g}",
+        "most": f"{most:g}",
+    }
+    console.result(_mark_of(score, most), Text("ex.sum.step", params))
+    show_total(marks, console)
+    console.suggest(Text("ex.after.next"))
 
 
 def _print_document(
@@ -380,8 +453,7 @@ def advance(console: Console, *, skip: bool) -> int:
         attempt.set_reviewed(active)
     next_index = active.exercise.steps.index(step) + 1
     if next_index == len(active.exercise.steps):
-        show_total(marks, console)
-        _print_closing_hints(active, console)
+        _show_ending(active, marks, console)
         return DONE
     next_step = active.exercise.steps[next_index]
     attempt.note(active, StepBegan(active.exercise.id, next_step.id, ""))
@@ -397,8 +469,7 @@ def _show_verdicts(step: Step, marks: Marks, console: Console) -> None:
     show_title(marks.exercise, console, step)
     show_marks(verdicts, marks, {}, console)
     if marks.is_done(step):
-        explanation = step.explanation(marks.variables)
-        print_text(console, explanation, marks.variables, "ex.explain")
+        _show_explanation(step, marks, console)
 
 
 def hint(console: Console) -> None:
@@ -406,7 +477,7 @@ def hint(console: Console) -> None:
     active, step, marks, records = attempt.current_state(console)
     count = attempt.hints_taken(active)
     if count == len(step.hints):
-        console.print(Text("ex.hint.none"))
+        console.result(theme.Mark.NONE, Text("ex.hint.none"))
         return
     new_hint = step.hints[count]
     if attempt.is_solved(active, marks):  # the points were earned without the hint
@@ -415,8 +486,9 @@ def hint(console: Console) -> None:
     attempt.note(active, HintTaken(step.id, count + 1, ""))
     params = {"number": count + 1, "all": len(step.hints), "cost": f"{new_hint.cost:g}"}
     key = "ex.hint" if new_hint.cost else "ex.hint.no-cost"
-    console.print(Text("ex.hint.free" if free else key, params))
+    console.heading(Text("ex.hint.free" if free else key, params))
     print_text(console, new_hint.text, marks.variables)
+    console.suggest(Text("ex.offer.show"))
 
 
 def solve(console: Console, *, sure: bool) -> None:
@@ -435,12 +507,10 @@ def solve(console: Console, *, sure: bool) -> None:
         ):
             raise LabError.of("ex.solve.predict", CONFLICT, hint="ex.solve.hint")
         attempt.note(active, SolutionShown(step.id, ""))
-    for command in split_commands(step.solution, marks.variables):
-        line = for_lab(active.exercise, command, active.lab)
-        console.print(Text("ex.solve", {"command": line}))
-    print_text(
-        console, step.explanation(marks.variables), marks.variables, "ex.explain"
-    )
+    solution = split_commands(step.solution, marks.variables)
+    lines = [for_lab(active.exercise, command, active.lab) for command in solution]
+    print_commands(console, "ex.solve", lines)
+    _show_explanation(step, marks, console)
 
 
 def submit(
@@ -465,14 +535,14 @@ def submit(
     content, marks = _verified_submission(active, records, console.page_lang)
     earlier_work.keep_submission(path, active, marks, console)
     submission.save(path, content)
+    console.result(theme.Mark.GOOD, Text("ex.submitted", {"path": path}))
     show_total(marks, console)
-    console.print(Text("ex.submitted", {"path": path, "events": len(records)}))
     if names := partners.partners_of(active):
-        console.print(Text("ex.partners", {"names": names}))
+        console.field("partners", Text("ex.partners", {"names": names}))
     if active.student == DEFAULT_STUDENT:
-        console.print(Text("ex.unnamed"))
+        console.warning(Text("ex.unnamed"))
     if not marks.is_done(exercise.steps[-1]):
-        console.print(Text("ex.unfinished"))
+        console.warning(Text("ex.unfinished"))
     return DONE
 
 
@@ -502,8 +572,7 @@ def _verified_submission(
 def _select_question(active: Attempt, step: Step, name: str) -> Question:
     """Return the named question, or else the next unanswered one."""
     if not step.questions:
-        next_hint = Text("ex.then", {"hint": hint_offer(active, step)})
-        raise LabError(Text("ex.no-questions"), next_hint, NO_MATCH)
+        raise LabError(Text("ex.no-questions"), Text("ex.offer.show"), NO_MATCH)
     if not name:
         unanswered = attempt.unanswered(active, step)
         return unanswered[0] if unanswered else step.questions[-1]

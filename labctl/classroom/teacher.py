@@ -1,15 +1,14 @@
 """`labctl grade`: grade submissions, folders and LMS downloads, and report."""
 
 import io
+import sys
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, redirect_stdout
 from pathlib import Path
 from typing import NamedTuple
 
-from rich.cells import cell_len
-
-from labctl.classroom.attempts.feedback import show_marks
+from labctl.classroom.attempts.checklist import show_marks, shows_evidence
 from labctl.classroom.exercises import library
 from labctl.classroom.grader import unknown_copies
 from labctl.classroom.grader.grading import Graded, flag_duplicates, grade
@@ -21,6 +20,8 @@ from labctl.classroom.lms.layouts import LAYOUTS
 from labctl.classroom.lms.roster import Roster, read_roster
 from labctl.classroom.reports import documents, formats, page
 from labctl.console.console import Console
+from labctl.console.content import Content, Styled
+from labctl.console.theme import ATTENTION, NOTE, Mark
 from labctl.errors import ASKED_FALSE, DONE, INCONCLUSIVE, NO_MATCH, USAGE, LabError
 from labctl.i18n.text import Text
 from labctl.system.atomic import write_output
@@ -39,8 +40,6 @@ FORMATS = {
 }
 SINGLE_SUBMISSION_FORMATS = ("gradescope", "github", "nbgrader")
 TEXT_FORMAT = "text"
-_WIDTHS_MIN = (16, 18)  # of the table's student and exercise columns, in cells
-_NAME_CELLS_MAX = 40  # a longer name shifts only its own row
 
 
 class GradeOptions(NamedTuple):
@@ -61,7 +60,7 @@ def grade_all(paths: Sequence[Path], options: GradeOptions, console: Console) ->
     file_format, output = options.file_format, options.output
     roster = _checked_roster(options)
     prints_table = file_format == TEXT_FORMAT and not (output or roster)
-    report = console.print if prints_table else console.remark
+    report = console if prints_table else _on_stderr(console)
     with _gradescope_told_of_errors(options, console):
         downloads = Downloads(paths)
     with downloads:
@@ -92,11 +91,17 @@ def grade_all(paths: Sequence[Path], options: GradeOptions, console: Console) ->
         all_graded = all_graded and book.has_every_score and book.is_importable
     else:
         _write_report(graded, downloads, options, console)
-    for message in unknown_copies.differences(graded, regrade=options.regrade):
-        report(message)
+    unknown_copies.show_differences(graded, report, regrade=options.regrade)
     for message in _doubtful_scores(graded):
-        report(message)
+        report.warning(message)
     return DONE if all_graded else INCONCLUSIVE
+
+
+def _on_stderr(console: Console) -> Console:
+    """Return a console for the teacher, while a program reads standard output."""
+    return Console(
+        console.page_lang, plain=console.plain, bare=console.bare, out=sys.stderr
+    )
 
 
 def _doubtful_scores(graded: Sequence[Graded]) -> Iterator[Text]:
@@ -126,7 +131,8 @@ def _write_report(
     if file_format == TEXT_FORMAT and output:
         report = io.TextIOWrapper(io.BytesIO(), "utf-8", "replace", newline="")
         with redirect_stdout(report):
-            _print_all(graded, path, skipped, Console(console.page_lang, plain=True))
+            to_file = Console(console.page_lang, console.level, plain=True)
+            _print_all(graded, path, skipped, to_file)
         report.seek(0)
         _write(report.read(), output, console)
     elif file_format == TEXT_FORMAT:
@@ -143,14 +149,16 @@ def _write_feedback(graded: Sequence[Graded], folder: Path, console: Console) ->
     for result in graded:
         if result.why:
             params = {"file": result.file, "why": result.why}
-            console.print(Text("feedback.none", params))
+            console.item(Mark.BAD, Text("feedback.none", params))
     for remark in _archived_regrades(graded):
-        console.print(remark)
+        console.warning(remark)
     if pages:
-        console.print(Text("feedback.written", {"count": len(pages), "folder": folder}))
+        console.result(
+            Mark.GOOD, Text("feedback.written", {"count": len(pages), "folder": folder})
+        )
     if others := sorted({*folder.glob("*.html")} - {*pages}):
         found = {"count": len(others), "first": others[0]}
-        console.print(Text("feedback.others", found))
+        console.warning(Text("feedback.others", found))
 
 
 def _archived_regrades(graded: Sequence[Graded]) -> Iterator[Text]:
@@ -223,15 +231,17 @@ def _write_gradebook(
 ) -> None:
     """Write the gradebook file, and print warnings for the teacher."""
     _write(layouts.render(book, console.page_lang), options.output, console)
-    report = console.print if options.output else console.remark
+    report = console if options.output else _on_stderr(console)
     problems = [*book.files.unassigned, *book.files.uncredited]
     remarks = [(row.student, remark) for row in book.rows for remark in row.remarks]
     remarks.sort(key=lambda pair: pair[1] in book.changes)  # last, where they are seen
     for student, remark in remarks:
         if remark not in problems:
-            report(Text("book.row", {"student": student.label, "what": remark}))
-    for message in (*problems, *_scoring_rules(graded), *book.notices()):
-        report(message)
+            report.print(Text("book.row", {"student": student.label, "what": remark}))
+    for message in _scoring_rules(graded):
+        report.note(message)
+    for message in (*problems, *book.notices()):
+        report.warning(message)
     params = {
         "students": len(book.rows),
         "graded": sum(bool(row.exercises & {*book.exercises}) for row in book.rows),
@@ -248,7 +258,7 @@ def _write_gradebook(
             "lowered": book.lowered_count,
         }
         summary = Text("book.sum.compared", {"summary": summary, **counts})
-    report(summary)
+    report.result(Mark.of(book.has_every_score and book.is_importable), summary)
 
 
 def _skipped_message(file: Skipped) -> Text:
@@ -272,58 +282,75 @@ def _print_all(
     graded: Sequence[Graded], path: str, skipped: Sequence[Skipped], console: Console
 ) -> None:
     """Print every result, the skipped files, and duplicate submissions."""
-    files: dict[tuple[str, str], list[str]] = {}
-    rows = [result for result in graded if result.marks]
-    widths = (
-        min(
-            max([_WIDTHS_MIN[0], *(cell_len(row.student) for row in rows)]),
-            _NAME_CELLS_MAX,
-        ),
-        max([_WIDTHS_MIN[1], *(cell_len(row.exercise) for row in rows)]),
-    )
-    for result in graded:
-        print_result(result, Path(path), console, full=len(graded) == 1, widths=widths)
-        files.setdefault((result.student, result.exercise), []).append(result.file)
+    if len(graded) == 1 and graded[0].marks:
+        print_result(graded[0], Path(path), console)
+    else:
+        _print_class(graded, console)
     for message in (*map(_skipped_message, skipped), *_scoring_rules(graded)):
-        console.print(message)
+        console.note(message)
+    files: dict[tuple[str, str], list[str]] = defaultdict(list)
+    for result in graded:
+        files[result.student, result.exercise].append(result.file)
     for (student, _), names in files.items():
         if student and len(names) > 1:
-            console.print(
-                Text("grade.twice", {"student": student, "files": tuple(names)})
-            )
+            params = {"student": student, "files": tuple(names)}
+            console.warning(Text("grade.twice", params))
 
 
-def print_result(
-    result: Graded,
-    path: Path,
-    console: Console,
-    *,
-    full: bool,
-    widths: tuple[int, int] = _WIDTHS_MIN,
-) -> None:
-    """Print a submission's score; with `full`, print each scored item too."""
-    if result.marks is None:
-        console.print(Text("grade.refused", {"file": result.file, "why": result.why}))
-        return
-    params: dict[str, object] = {
-        "student": _padded(result.student, widths[0]),
-        "file": result.file,
-        "exercise": _padded(result.exercise, widths[1]),
+def _print_class(graded: Sequence[Graded], console: Console) -> None:
+    """Print a row for each submission, and how many were graded."""
+    accepted = [result for result in graded if result.marks]
+    console.table([_row_of(x, console) for x in accepted], optional=["submission"])
+    console.gap()
+    for result in graded:
+        if result.marks is None:
+            params = {"file": result.file, "why": result.why}
+            console.item(Mark.BAD, Text("grade.refused", params))
+    counts = {"count": len(accepted), "all": len(graded)}
+    if not accepted:
+        console.result(Mark.BAD, Text("grade.sum.none"))
+    elif len(accepted) < len(graded):
+        console.result(Mark.BAD, Text("grade.sum.refused", counts))
+    else:
+        average = round(sum(result.percent for result in graded) / len(graded), 1)
+        console.result(
+            Mark.GOOD, Text("grade.sum", {**counts, "percent": f"{average:g}"})
+        )
+
+
+def _row_of(result: Graded, console: Console) -> dict[str, Content]:
+    remarks = "; ".join(map(console.text, result.remarks()))
+    return {
+        "student": result.student,
+        "exercise": result.exercise,
+        "points": Text("ex.points", _points_of(result)),
+        "%": f"{result.percent:g}",
+        "submission": result.file,
+        "remarks": Styled(remarks, ATTENTION if result.why or result.copies else NOTE),
+    }
+
+
+def _points_of(result: Graded) -> dict[str, str]:
+    return {
         "score": f"{result.score:g}",
         "most": f"{result.max_score:g}",
         "percent": f"{result.percent:g}",
-        "why": "; ".join(map(console.text, result.remarks())),
     }
-    console.print(Text("grade.row", params))
-    if full:
-        show_marks(result.lines, result.marks, result.evidence, console, result.moments)
-        if any(event.name for event in result.evidence.values()):
-            console.print(Text("grade.why", {"file": path}))
 
 
-def _padded(content: str, cells: int) -> str:
-    """Fill a column; a Chinese character takes two cells, a combining accent none."""
-    return content + " " * (cells - cell_len(content))
+def print_result(result: Graded, path: Path, console: Console) -> None:
+    """Print a graded submission's scored items, and its points."""
+    assert result.marks is not None
+    names = {"student": result.student, "exercise": result.exercise}
+    console.heading(Text("grade.head", names))
+    console.field("submission", result.file)
+    for remark in result.remarks():
+        console.field("remarks", remark)
+    show_marks(result.lines, result.marks, result.evidence, console, result.moments)
+    if shows_evidence(console) and any(x.name for x in result.evidence.values()):
+        console.note(Text("grade.why", {"file": path}))
+    sign = Mark.GOOD if result.score == result.max_score else Mark.NONE
+    console.result(Mark.BAD if result.why else sign, Text("ex.sum", _points_of(result)))
 
 
 def report_check(path: Path, name: str, options: GradeOptions, console: Console) -> int:

@@ -10,6 +10,7 @@ import typer
 
 from labctl.commands import completers
 from labctl.commands.common import TEXT_RE, BasePort, OutputFile, WebPort, format_of
+from labctl.console.theme import Mark
 from labctl.errors import ASKED_FALSE, DONE, USAGE, LabError
 from labctl.execution.context import Context
 from labctl.execution.declaration import Command, command
@@ -182,7 +183,7 @@ def ex_leave(ctx: Context) -> None:
     """Leave the exercise, keeping the work."""
     from labctl.classroom.attempts import attempt
 
-    ctx.console.print(attempt.leave())
+    ctx.console.result(Mark.GOOD, attempt.leave())
 
 
 @command("labctl ex solve", name="ex solve", locks_attempt=True)

@@ -6,11 +6,11 @@ from typing import Any
 
 from labctl.classroom.attempts import attempt
 from labctl.classroom.attempts.attempt import Attempt
+from labctl.classroom.attempts.checklist import outcome
 from labctl.classroom.attempts.feedback import (
     commands,
     goal_of,
     mismatch_params,
-    outcome,
     repair_commands,
 )
 from labctl.classroom.attempts.obstacles import find_obstacle
@@ -28,6 +28,7 @@ from labctl.classroom.scoring.marking import Marks, split
 from labctl.classroom.scoring.moments import numbers
 from labctl.classroom.scoring.verdicts import is_action
 from labctl.console.console import Console
+from labctl.console.content import plain, resolve
 from labctl.errors import LabError
 from labctl.i18n.quoting import join_command
 from labctl.i18n.text import Text, text
@@ -124,7 +125,10 @@ def _goal(active: Attempt, step: Step, params: Variables, lang: str) -> list[str
     """Return the lines of a step's goal, each with a label; none if it has commands."""
     if not step.is_goal:
         return []
-    return [text(line, lang) for line in goal_of(active, step, params, lang)]
+    return [
+        plain(resolve([Text(f"label.{label}"), " ", content], lang, ""))
+        for label, content in goal_of(active, step, params, lang)
+    ]
 
 
 def _editable_files(folder: Path) -> list[tuple[str, str]]:
@@ -146,7 +150,7 @@ def _obstacle(active: Attempt, marks: Marks, records: list[Record], lang: str) -
         cause = Text("ex.left-scenario", mismatch_params(obstacle))
     has_changed = any(map(is_action, window.records)) or window.was_upgraded(step)
     return {
-        "why": text(cause, lang).strip(),
+        "why": text(cause, lang),
         "repair": repair_commands(active, obstacle) if obstacle.repair else [],
         "isOffTrack": has_changed and not obstacle.is_on_track,
     }
@@ -166,14 +170,14 @@ def _mark_to_json(
     mark: Mark, params: Variables, lang: str, positions: Mapping[str, int]
 ) -> Json:
     """Return a scored item; a prediction's also says what happened, and why."""
-    details = (text(part, lang).strip() for part in outcome(mark, lang, params))
+    details = (text(part, lang) for part in outcome(mark, lang, params))
     evidence = [positions[name] for name in mark.evidence if name in positions]
     return {
         "passed": mark.passed,
         "title": mark.title.render(lang, params),
         "score": mark.score,
         "most": mark.max_score,
-        "details": " · ".join(details),
+        "details": " ".join(details),
         "reply": mark.reply.render(lang, params) if mark.reply else "",
         "isWrong": mark.passed is False and bool(mark.predicted),
         "position": max(evidence, default=None),

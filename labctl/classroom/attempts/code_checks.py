@@ -10,8 +10,9 @@ from labctl.assignments.rules.track import TRACK as RULES_TRACK
 from labctl.assignments.track import filename_of
 from labctl.classroom.attempts import attempt
 from labctl.classroom.attempts.attempt import Attempt
+from labctl.classroom.attempts.checklist import show_marks, show_total
 from labctl.classroom.attempts.code_files import CheckedFile, store
-from labctl.classroom.attempts.feedback import show_marks, show_total
+from labctl.classroom.attempts.feedback import CHECK_COMMAND, next_action, show_title
 from labctl.classroom.exercises.exercise import Step
 from labctl.classroom.journal import CodeChecked
 from labctl.classroom.scoring.marking import Marks
@@ -74,18 +75,19 @@ def record_and_show(console: Console, source: Source, report: Report) -> None:
     step = attempt.step_of(active)
     track = _track_name(source)
     if track != step.track:
-        console.print(_other_step_notice(active, track))
+        console.warning(_other_step_notice(active, track))
         return
     marks, _ = attempt.marks(active, console)
+    show_title(active.exercise, console, step)
     show_marks(marks.of(step.id), marks, {}, console)
     is_done = all(mark.passed for mark in marks.of(step.id))
     if report.failure and track == RULES_TRACK.name and not is_done:
-        console.print(Text("ex.code.whole-file"))
+        console.note(Text("ex.code.whole-file"))
     if _has_regressed_stage(step, marks, report):
-        console.print(Text("ex.code.earlier"))
+        console.note(Text("ex.code.earlier"))
     show_total(marks, console)
     if is_done:
-        console.print(Text("ex.next-action", {"command": "labctl ex check"}))
+        console.suggest(next_action(CHECK_COMMAND, "check"))
 
 
 def _has_regressed_stage(step: Step, marks: Marks, report: Report) -> bool:

@@ -77,7 +77,7 @@ def keep_submission(
     else:
         return
     copy = _write_numbered(path, path.read_bytes())
-    console.print(notice.with_params(copy=copy))
+    console.warning(notice.with_params(copy=copy))
 
 
 def _stored_score(path: Path, active: Attempt) -> float:
@@ -105,7 +105,7 @@ def keep_attempt(exercise_id: str, console: Console) -> None:
         name = submission.file_name(exercise_id, earlier.student)
         params = {"score": f"{marks.score:g}", "most": f"{marks.max_score:g}"}
         params["path"] = str(_write_numbered(folder / name, content))
-        console.print(Text("ex.kept.attempt", params))
+        console.note(Text("ex.kept.attempt", params))
 
 
 def _continues(active: Attempt, path: Path) -> bool:

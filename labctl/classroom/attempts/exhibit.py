@@ -12,7 +12,7 @@ from typing import Any, NamedTuple
 
 from labctl.classroom.attempts import attempt
 from labctl.classroom.attempts.attempt import Attempt
-from labctl.classroom.attempts.feedback import hint_offer
+from labctl.classroom.attempts.feedback import answer_command, next_action
 from labctl.classroom.attempts.guidance import confirm_forfeit
 from labctl.classroom.attempts.scripted_lab import ScriptedLab
 from labctl.classroom.exercises.exercise import (
@@ -26,6 +26,7 @@ from labctl.classroom.exercises.exercise import (
 from labctl.classroom.journal import LogChange, LogRead, RunJudged
 from labctl.classroom.scoring.marking import replay_states
 from labctl.console.console import Console
+from labctl.console.theme import Mark
 from labctl.diagnosis.logs.report import LineFilter, LogReport, read_files
 from labctl.errors import NO_MATCH, LabError
 from labctl.events.lab_events import (
@@ -49,7 +50,7 @@ def show_exhibit(console: Console) -> None:
     """Print the step's raw logs, or its simulated run without the verdict."""
     active, step, variables = _current_exhibit(console)
     for path in log_files(active.exercise, step, variables):
-        console.print(Text("ex.look.log", {"file": path.name}))
+        console.heading(path.name)
         lines = decode_text(path.read_bytes()).splitlines()
         for number, line in enumerate(lines, start=1):
             console.raw(f"{number:>4} {line}")
@@ -58,8 +59,13 @@ def show_exhibit(console: Console) -> None:
         path = active.folder / "run.jsonl.gz"
         runs.write(path, tuple(record for part in parts for record in part.records))
         _show_parts(parts, console)
-        console.print(Text("ex.look.replay", {"path": path}))
-    console.print(Text("ex.look.next"))
+        console.gap()
+        console.note(Text("ex.look.replay", {"path": path}))
+    steps = [
+        next_action(answer_command(step, question), "predict")
+        for question in attempt.unanswered(active, step)[:1]
+    ]
+    console.suggest(*steps, next_action("labctl ex reveal", "reveal"))
 
 
 def reveal_exhibit(console: Console, *, sure: bool = False) -> None:
@@ -70,14 +76,16 @@ def reveal_exhibit(console: Console, *, sure: bool = False) -> None:
     files = log_files(active.exercise, step, variables)
     if files:
         file_names = tuple(map(str, files))
-        console.print(Text("ex.reveal.read", {"files": file_names}))
+        console.note(Text("ex.reveal.read", {"files": file_names}))
         entries = read_files(file_names)
         console.render(LogReport(entries, LineFilter(transitions=len(files) > 1)))
     for event in events:
         attempt.note(active, event)
         if isinstance(event, RunJudged):
-            console.print(Text("ex.reveal.broken", {"verdict": event.verdict}))
-    console.print(Text("ex.then", {"hint": hint_offer(active, step)}))
+            console.result(
+                Mark.NONE, Text("ex.reveal.broken", {"verdict": event.verdict})
+            )
+    console.suggest(Text("ex.offer.check"))
 
 
 def reveal_events(
@@ -157,7 +165,7 @@ def _show_parts(parts: Sequence[RunPart], console: Console) -> None:
     states = replay_states(record for part in parts for record in part.records)
     console.origin_ms = EPOCH_MS
     for part in parts:
-        console.print(Text("ex.look.command", {"command": requote(part.command)}))
+        console.heading(f"$ {requote(part.command)}")
         for cluster, record, _ in islice(states, len(part.records)):
             event = record.event
             if isinstance(event, ClientDid):

@@ -1,8 +1,7 @@
-"""Prints an exercise for the student: steps, scores, and the evidence for each."""
+"""Prints an exercise for the student: its steps, questions and commands."""
 
 import os
-from collections.abc import Iterator, Mapping, Sequence
-from typing import NamedTuple
+from collections.abc import Iterator, Sequence
 
 from labctl.classroom.attempts.attempt import (
     Attempt,
@@ -21,46 +20,36 @@ from labctl.classroom.exercises.exercise import (
     Variables,
     split_command,
 )
-from labctl.classroom.journal import LogChange, LogRead, RunJudged
-from labctl.classroom.scoring.mark import Mark
-from labctl.classroom.scoring.marking import PREDICTION, Marks, replay_states
-from labctl.classroom.scoring.moments import Moment
 from labctl.classroom.scoring.plan import Command
+from labctl.console import theme
 from labctl.console.console import Console
-from labctl.events.cluster_state import ClusterState
+from labctl.console.content import Content, Styled
 from labctl.execution.recorded import shell_invocation
+from labctl.i18n.markup import COMMAND
 from labctl.i18n.quoting import join_command, lab_option
-from labctl.i18n.text import CATALOG, Text, text_or_literal
-from labctl.narration.narrator.narrate import narrate
-from node.events import Record
+from labctl.i18n.text import Text
 
-SYMBOLS = {True: "✓", False: "✗", None: "·"}
-_LOG_STATES = ("looking", "following", "leading", "observing")
-_SYNC_MODES = ("diff", "snap", "trunc")
-_EVIDENCE_SHOWN_MAX = 3  # events per mark
-_CLOSING_LINES_MAX = 8  # the points, what to do next, and the shell's prompt
+_MINUTES_MAX = 90  # a longer exercise is measured in hours
+CHECK_COMMAND = "labctl ex check"
 
 
-class Evidence(NamedTuple):
-    """An event cited as evidence for a score: its label (e12) and description."""
-
-    name: str
-    words: str
-
-
-def print_text(
-    console: Console, text: Bilingual, variables: Variables, key: str = "ex.text"
-) -> None:
+def print_text(console: Console, text: Bilingual, variables: Variables) -> None:
     """Print a bilingual text of the exercise, line by line."""
     for line in text.render(console.lang, variables).splitlines():
-        console.print(Text(key, {"text": line}))
+        console.print(line)
 
 
 def print_commands(console: Console, key: str, lines: Sequence[str]) -> None:
-    """Print one command per line; the text `key` introduces the first."""
-    for index, command in enumerate(lines):
-        message = Text("ex.do.more" if index else key, {"command": command})
-        console.print(message)
+    """Print one command per line, under the heading `key`."""
+    console.heading(Text(key))
+    for line in lines:
+        console.command(line)
+
+
+def next_action(command: str, purpose: str) -> Text:
+    """Return a suggestion that the browser leaves out, since its card has a button."""
+    params = {"command": command, "purpose": Text(f"ex.purpose.{purpose}")}
+    return Text("ex.next-action", params)
 
 
 def show_step(
@@ -70,8 +59,8 @@ def show_step(
     show_title(attempt.exercise, console, step)
     print_text(console, step.say, variables)
     if step.puzzle and step.puzzle.bug:
-        for line in (f"- {step.puzzle.bug.correct}", f"+ {step.puzzle.bug.planted}"):
-            console.print(Text("ex.text", {"text": line}))
+        console.print(Styled(f"- {step.puzzle.bug.correct}", theme.GOOD))
+        console.print(Styled(f"+ {step.puzzle.bug.planted}", theme.BAD))
     if step.is_exhibit:
         console.print(Text("ex.look.first"))
     for question in unanswered(attempt, step):
@@ -92,51 +81,59 @@ def show_task(
     if needs_retry_after_upgrade(attempt, console):
         show_obstacle(attempt, Obstacle(Text("blocked.upgraded")), console)
         return
-    if step.limit:
-        print_text(console, step.limit, variables, "ex.limit")
     if step.is_goal:
-        for message in goal_of(attempt, step, variables, console.lang):
-            console.print(message)
+        console.gap()
+        for label, content in goal_of(attempt, step, variables, console.lang):
+            console.field(label, content)
     else:
         lines = commands(attempt.exercise, step, variables, attempt.lab)
-        print_commands(console, "ex.do" if step.questions else "ex.do.now", lines)
+        key = "ex.do" if unanswered(attempt, step) else "ex.do.now"
+        print_commands(console, key, [*lines, CHECK_COMMAND])
+    if step.limit:
+        limit = step.limit.render(console.lang, variables).strip()
+        console.warning(Text("ex.limit", {"text": limit}))
     if step.puzzle:
-        console.print(Text("level.how"))
-    else:
-        console.print(Text("ex.then", {"hint": hint_offer(attempt, step)}))
+        console.note(Text("level.how"))
+    if step.is_goal:
+        console.suggest(Text("ex.offer.check.goal"))
+    offer_hint(attempt, step, console)
 
 
 def goal_of(
     attempt: Attempt, step: Step, variables: Variables, lang: str
-) -> Iterator[Text]:
-    """Yield a goal's conditions and allowed moves, once they give no answer away."""
+) -> Iterator[tuple[str, Text | str]]:
+    """Yield a goal's conditions and moves by label, once they give no answer away."""
     if unanswered(attempt, step):
-        yield Text("ex.goal.later")
+        yield "goal", Text("ex.goal.later")
         return
     for check in step.checks:
         for line in check.say.render(lang, variables).splitlines():
-            yield Text("level.goal", {"text": line})
+            yield "goal", line
     if step.puzzle is None:
-        yield Text("ex.goal.new-lab" if step.starts_lab else "ex.goal.free")
+        yield "how", Text("ex.goal.new-lab" if step.starts_lab else "ex.goal.free")
         return
     for name in step.puzzle.moves:
-        params = {"command": Text(f"level.command.{name}")}
+        move = Text(f"level.command.{name}")
         if limit := step.puzzle.limits.get(name):
-            yield Text("level.move.limited", {**params, "limit": limit})
-        else:
-            yield Text("level.move", params)
+            move = Text("level.move.limited", {"command": move, "limit": limit})
+        yield "move", move
 
 
 def show_obstacle(attempt: Attempt, obstacle: Obstacle, console: Console) -> None:
     """Print what blocks the step, and how to proceed."""
-    console.print(Text("ex.blocked", {"cause": obstacle.cause}))
+    params = {"cause": obstacle.cause}
+    if obstacle.is_on_track or attempt.exercise.tracks:
+        console.result(theme.Mark.WARNING, Text("ex.incomplete", params))
+    else:
+        console.result(theme.Mark.BAD, Text("ex.blocked", params))
+    if obstacle.left_with:
+        console.print(Text("ex.left-scenario.line", mismatch_params(obstacle)))
     if obstacle.is_on_track and not obstacle.repair:
         return
-    if obstacle.left_with:
-        console.print(Text("ex.left-scenario", mismatch_params(obstacle)))
-    print_commands(console, "ex.repair", repair_commands(attempt, obstacle))
-    if not attempt.exercise.tracks:
-        console.print(Text("ex.or-retry" if obstacle.repair else "ex.retry.means"))
+    key = "ex.repair" if obstacle.repair else "ex.do.now"
+    print_commands(console, key, repair_commands(attempt, obstacle))
+    if not (obstacle.is_on_track or attempt.exercise.tracks):
+        console.note(Text("ex.or-retry" if obstacle.repair else "ex.retry.means"))
 
 
 def mismatch_params(obstacle: Obstacle) -> dict[str, object]:
@@ -152,32 +149,31 @@ def repair_commands(attempt: Attempt, obstacle: Obstacle) -> list[str]:
     return lines or ["labctl ex retry --yes"]
 
 
-def hint_offer(attempt: Attempt, step: Step) -> Text:
-    """Return the text that offers `ex check`, and `ex hint` if a hint remains."""
+def offer_hint(attempt: Attempt, step: Step, console: Console) -> None:
+    """Offer `ex hint` with its cost, if a hint remains."""
     hint_count = hints_taken(attempt)
-    if hint_count >= len(step.hints) or is_finished(attempt.journal):
-        return Text("as-is", {"text": "labctl ex check"})
-    cost = step.hints[hint_count].cost
-    return Text("ex.offer", {"cost": f"{cost:g}"}) if cost else Text("ex.offer.free")
+    if hint_count < len(step.hints) and not is_finished(attempt.journal):
+        cost = step.hints[hint_count].cost
+        offer = Text("ex.offer" if cost else "ex.offer.free", {"cost": f"{cost:g}"})
+        console.suggest(offer, label="hint")
 
 
 def show_title(exercise: Exercise, console: Console, step: Step | None = None) -> None:
     """Print the exercise's title and the step's number."""
-    params = heading_params(exercise, console.lang)
-    if step is not None:
+    params: dict[str, object] = {"title": exercise.title.render(console.lang, {})}
+    if step is None:
+        params |= {"level": exercise.level, "duration": duration_of(exercise)}
+    else:
         params["number"] = [other.id for other in exercise.steps].index(step.id) + 1
-    console.print(Text("ex.head.step" if step else "ex.head", params))
+        params["steps"] = len(exercise.steps)
+    console.heading(Text("ex.head.step" if step else "ex.head", params))
 
 
-def heading_params(exercise: Exercise, lang: str) -> dict[str, object]:
-    """Return the text parameters that introduce an exercise."""
-    return {
-        "id": exercise.public_name,
-        "title": exercise.title.render(lang, {}),
-        "level": exercise.level,
-        "minutes": exercise.minutes,
-        "steps": len(exercise.steps),
-    }
+def duration_of(exercise: Exercise) -> Text:
+    """Return how long an exercise takes, in minutes or in hours."""
+    if exercise.minutes <= _MINUTES_MAX:
+        return Text("ex.minutes", {"count": exercise.minutes})
+    return Text("ex.hours", {"count": f"{round(exercise.minutes / 60, 1):g}"})
 
 
 def show_question(
@@ -185,16 +181,23 @@ def show_question(
 ) -> None:
     """Print a question, and how to answer it."""
     print_question(question, variables, console)
-    console.print(Text("ex.answer", {"form": answer_command(step, question)}))
+    console.command(answer_command(step, question))
 
 
 def print_question(question: Question, variables: Variables, console: Console) -> None:
     """Print a question with its options."""
     prompt = question.ask.render(console.lang, variables)
-    console.print(Text("ex.ask", {"ask": prompt}))
-    for number, option in enumerate(question.names, start=1):
-        option_text = option.render(console.lang, variables)
-        console.print(Text("ex.option", {"number": number, "option": option_text}))
+    console.heading(Text("ex.ask", {"ask": prompt}))
+    print_options(console, [x.render(console.lang, variables) for x in question.names])
+
+
+def print_options(console: Console, options: Sequence[Content]) -> None:
+    """Print the possible answers, each with the number that chooses it."""
+    rows = [
+        {"number": Styled(str(number), COMMAND), "option": option}
+        for number, option in enumerate(options, start=1)
+    ]
+    console.table(rows, headings=False)
 
 
 def answer_command(step: Step, question: Question) -> str:
@@ -223,145 +226,3 @@ def for_lab(exercise: Exercise, command: Command, lab: str) -> str:
     if is_up and not {default_runtime, "docker"} & set(exercise.runtimes):
         command = [*command, "--runtime", "process"]
     return join_command(command) + lab_option(lab)
-
-
-def show_marks(
-    lines: Sequence[Mark],
-    marks: Marks,
-    evidence: Mapping[str, Evidence],
-    console: Console,
-    moments: Mapping[str, Moment] | None = None,
-) -> None:
-    """Print each scored item with the prediction, the outcome and the reason."""
-    for mark in lines:
-        console.print(_headline(mark, marks.variables, console))
-        for message in outcome(mark, console.lang, marks.variables):
-            console.print(message)
-        if mark.reply is not None:
-            print_text(console, mark.reply, marks.variables, "ex.reply")
-        for item in described(mark.evidence[:_EVIDENCE_SHOWN_MAX], evidence):
-            console.print(Text("ex.evidence", item._asdict()))
-        if moments and (moment := moments.get(mark.id)):
-            if moment.no_match:
-                console.print(Text("moment.never", {"event": moment.name}))
-            console.print(Text("moment.see", {"command": moment.command}))
-        if mark.rerun:
-            console.print(Text("rerun.mark", {"words": rerun_comparison(mark)}))
-        if mark.rule is not None and mark.passed is not None:
-            rule = mark.rule.render(console.lang, marks.variables)
-            console.print(Text("ex.rule", {"rule": rule}))
-
-
-def repeat_predictions(lines: Sequence[Mark], marks: Marks, console: Console) -> None:
-    """Print the verdicts on predictions again if they will scroll off the terminal."""
-    height = console.pipe.lines_written + _CLOSING_LINES_MAX
-    predictions = [mark for mark in lines if mark.kind == PREDICTION]
-    if not (predictions and console.out.is_terminal and height > console.out.height):
-        return
-    console.print(Text("ex.recap"))
-    for mark in predictions:
-        console.print(_headline(mark, marks.variables, console))
-        for message in outcome(mark, console.lang, marks.variables):
-            console.print(message)
-
-
-def _headline(mark: Mark, variables: Variables, console: Console) -> Text:
-    title = mark.title.render(console.lang, variables)
-    key = "ex.unreached" if mark.passed is None else "ex.mark"
-    points = f"{points_of(mark):3}"
-    return Text(key, {"sign": SYMBOLS[mark.passed], "title": title, "points": points})
-
-
-def points_of(mark: Mark) -> str:
-    """Return an item's points, such as 1/2; "" if it carries none."""
-    return f"{mark.score:g}/{mark.max_score:g}" if mark.max_score else ""
-
-
-def outcome(mark: Mark, lang: str, variables: Variables) -> Iterator[Text]:
-    """Yield the prediction and the actual outcome; nothing for a check."""
-    params = {
-        "said": mark.shown(mark.predicted, lang, variables),
-        "true": mark.shown(mark.correct_answer, lang, variables),
-    }
-    if mark.timing:
-        yield Text(f"ex.said.{mark.timing}", params)
-    if mark.correct_answer and mark.predicted:
-        yield Text("ex.was", params)
-    if mark.passed is False and mark.score:
-        yield Text("ex.wrong-scores")
-
-
-def rerun_comparison(mark: Mark) -> Text:
-    """Return an item's result in the submitted recording and in the rerun."""
-    scores = {"recorded": mark.recorded, "rerun": mark.rerun}
-    params = {name: Text(f"rerun.{word}") for name, word in scores.items()}
-    return Text("rerun.words", params)
-
-
-def show_total(marks: Marks, console: Console) -> None:
-    """Print the points of the whole exercise so far."""
-    params: dict[str, object] = {
-        "score": f"{marks.score:g}",
-        "most": f"{marks.max_score:g}",
-        "percent": f"{marks.percent:g}",
-        "hints": f"{marks.hints:g}",
-    }
-    console.print(Text("ex.sum.hints" if marks.hints else "ex.sum", params))
-
-
-def evidence_of(
-    marks: Sequence[Mark],
-    records: Sequence[Record],
-    numbers: Mapping[str, int],
-    console: Console,
-) -> dict[str, Evidence]:
-    """Return the narration of the events cited as evidence for the scores."""
-    cited_ids = {name for mark in marks for name in mark.evidence}
-    evidence: dict[str, Evidence] = {}
-    for cluster, record, _ in replay_states(records):
-        if record.id in cited_ids:
-            name = f"e{numbers[record.id]}" if record.id in numbers else ""
-            description = _describe_event(cluster, record, console)
-            evidence[record.id] = Evidence(name, description)
-    return evidence
-
-
-def described(ids: Sequence[str], evidence: Mapping[str, Evidence]) -> list[Evidence]:
-    """Return the evidence for these event ids, without events that have no text."""
-    return [item for item in map(evidence.get, ids) if item and item.words]
-
-
-def _describe_event(cluster: ClusterState, record: Record, console: Console) -> str:
-    event = record.event
-    if isinstance(event, LogChange):
-        return console.text(_describe_log_change(event))
-    if isinstance(event, LogRead | RunJudged):
-        return console.text(Text(f"ex.event.{type(event).__name__}", event._asdict()))
-    line = narrate(cluster, record)
-    if line is None:
-        return ""
-    prefix = f"{line.who} " if line.who else ""
-    return prefix + console.text(_append_reason(line.what, line.why))
-
-
-def _append_reason(what: Text, why: Text | None) -> Text:
-    return Text("ex.event.why", {"what": what, "why": why}) if why else what
-
-
-def _describe_log_change(event: LogChange) -> Text:
-    if event.key in _LOG_STATES:
-        change = Text(f"log.{event.key}")
-    else:
-        change = Text("ex.change.sync", {"mode": event.key.upper()})
-    params = {"node": event.node, "line": event.line, "change": change}
-    cause = _describe_cause(event.why) if event.why else None
-    return _append_reason(Text("ex.event.LogChange", params), cause)
-
-
-def _describe_cause(why: str) -> Text:
-    """Return a cause's text, without the details that only the log can supply."""
-    mode = why.removesuffix(".bare")
-    if mode in _SYNC_MODES:
-        return Text(f"logwhy.{mode}.bare")
-    own = f"ex.because.{why}"
-    return Text(own) if own in CATALOG else text_or_literal(f"logwhy.{why}", why)

@@ -2,11 +2,16 @@
 
 from labctl.classroom.attempts import attempt
 from labctl.classroom.attempts.attempt import Attempt
-from labctl.classroom.attempts.feedback import answer_command, for_lab, mismatch_params
-from labctl.classroom.attempts.obstacles import find_obstacle
+from labctl.classroom.attempts.feedback import (
+    CHECK_COMMAND,
+    answer_command,
+    for_lab,
+    mismatch_params,
+    next_action,
+)
+from labctl.classroom.attempts.obstacles import Obstacle, find_obstacle
 from labctl.classroom.exercises.exercise import Step
 from labctl.classroom.journal import CommandGiven, SolutionShown, events_of
-from labctl.classroom.levels import terminal as levels
 from labctl.classroom.scoring.marking import Window, split
 from labctl.classroom.scoring.plan import Command, plan
 from labctl.classroom.scoring.states import NO_LAB
@@ -14,9 +19,8 @@ from labctl.classroom.scoring.verdicts import is_action
 from labctl.console.console import Console
 from labctl.errors import CONFLICT, LabError
 from labctl.execution.recorded import invocation_of, shell_invocation
+from labctl.i18n.quoting import lab_option
 from labctl.i18n.text import Text
-
-_CHECK = "labctl ex check"
 
 
 def confirm_forfeit(active: Attempt, console: Console, *, sure: bool) -> None:
@@ -50,41 +54,53 @@ def _can_predict(active: Attempt, window: Window) -> bool:
 
 def show_next_action(active: Attempt, console: Console) -> None:
     """Suggest the next command, after a warning if the step has gone wrong."""
-    command, warning = _next_action(active, console)
-    if warning:
-        console.print(warning)
-    console.print(Text("ex.next-action", {"command": command}))
-
-
-def _next_action(active: Attempt, console: Console) -> tuple[str, Text | None]:
     step = attempt.step_of(active)
     if attempt.is_finished(active.journal):
-        return "labctl ex next", None
+        console.suggest(next_action("labctl ex next", "next"))
+        return
     marks, records = attempt.marks(active, console)
     window = split(active.exercise, records)[step.id]
     questions = attempt.unanswered(active, step)
     if questions and _can_predict(active, window):
-        return answer_command(step, questions[0]), None
-    if step.puzzle:
-        return levels.next_action(marks, console), None
-    if marks.is_done(step):
-        return _CHECK, None
-    has_lab = attempt.has_lab(active, console)
-    blocker = find_obstacle(step, window, marks, has_lab=has_lab)
+        console.suggest(next_action(answer_command(step, questions[0]), "predict"))
+    elif marks.is_done(step):
+        console.suggest(
+            next_action(CHECK_COMMAND, "reached" if step.puzzle else "check")
+        )
+    elif step.puzzle:
+        undo = next_action(f"labctl undo{lab_option(active.lab)}", "undo")
+        console.suggest(next_action("labctl ex show", "moves"), undo)
+    else:
+        has_lab = attempt.has_lab(active, console)
+        blocker = find_obstacle(step, window, marks, has_lab=has_lab)
+        action, warning = _way_onward(active, window, blocker, has_lab=has_lab)
+        if warning:
+            console.warning(warning)
+        console.suggest(action)
+
+
+def _way_onward(
+    active: Attempt, window: Window, blocker: Obstacle, *, has_lab: bool
+) -> tuple[Text, Text | None]:
+    """Return what to type in an unfinished step, and a warning if it has gone wrong."""
+    step = attempt.step_of(active)
+    diagnose = next_action(CHECK_COMMAND, "diagnose")
+    note = Text("ex.note", {"cause": blocker.cause})
     if not has_lab and not (blocker.repair or blocker.is_on_track):
-        return _CHECK, Text("ex.leave.offer", {"id": active.exercise.public_name})
+        return diagnose, Text("ex.leave.offer", {"id": active.exercise.public_name})
     if window.was_upgraded(step):
-        return "labctl ex retry", Text("ex.note", {"cause": blocker.cause})
+        return next_action("labctl ex retry", "retry"), note
     if blocker.left_with:
-        return _CHECK, Text("ex.left-scenario.note", mismatch_params(blocker))
+        return diagnose, Text("ex.left-scenario.note", mismatch_params(blocker))
     if not blocker.is_on_track:
-        return _CHECK, Text("ex.note", {"cause": blocker.cause})
+        return diagnose, note
     remaining = blocker.repair
     if remaining and _was_just_run(active, step, remaining[0]):
         remaining = remaining[1:]
     if not remaining:
-        return _CHECK, None
-    return for_lab(active.exercise, remaining[0], active.lab), None
+        return next_action(CHECK_COMMAND, "check"), None
+    command = for_lab(active.exercise, remaining[0], active.lab)
+    return next_action(command, "command"), None
 
 
 def _was_just_run(active: Attempt, step: Step, command: Command) -> bool:

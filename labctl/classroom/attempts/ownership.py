@@ -75,14 +75,14 @@ def _rebuild(
     owner: Attempt, script: list[RecordedCommand], perform: Perform, console: Console
 ) -> None:
     if script or owner.lab_is_up:
-        console.print(
+        console.note(
             Text("ex.restore", {"name": owner.lab, "id": owner.exercise.public_name})
         )
     if owner.lab_is_up:
         perform(("down", "--yes"), "")
     for command in script:
         line = join_command(("labctl", *command.words))
-        console.print(Text("ex.retry.runs", {"command": line}))
+        console.note(Text("ex.retry.runs", {"command": line}))
         perform(command.confirmed, command.stdin)
 
 

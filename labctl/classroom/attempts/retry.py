@@ -38,7 +38,7 @@ def retry(perform: Callable[..., None], console: Console, *, sure: bool) -> None
     with reporting_loss(active, console):
         attempt.note(active, StepRetried(step.id, ready=False, seal=""))
         for command in commands:
-            console.print(Text("ex.retry.runs", {"command": join_command(command)}))
+            console.note(Text("ex.retry.runs", {"command": join_command(command)}))
             perform(command[1:], lab=active.lab)
         attempt.note(active, StepRetried(step.id, ready=True, seal=""))
     show_step(active, step, marks.variables, console)

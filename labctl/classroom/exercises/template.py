@@ -7,6 +7,7 @@ from pathlib import Path
 from labctl.classroom.exercises.folders import is_file_name
 from labctl.classroom.exercises.validation import SCHEMA_PATH
 from labctl.console.console import Console
+from labctl.console.theme import Mark
 from labctl.errors import CONFLICT, USAGE, LabError
 from labctl.i18n.text import Text
 from labctl.system.atomic import write_new
@@ -35,4 +36,5 @@ def new(name: str, console: Console) -> None:
     except OSError:
         path.unlink()  # or repeating the command would be refused
         raise
-    console.print(Text("ex.new", {"path": path}))
+    console.result(Mark.GOOD, Text("ex.new", {"path": path}))
+    console.suggest(Text("ex.new.lint", {"path": path}))

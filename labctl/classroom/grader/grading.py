@@ -7,8 +7,8 @@ from pathlib import Path
 from typing import NamedTuple
 
 from labctl.classroom.attempts.attempt import merged
+from labctl.classroom.attempts.checklist import Evidence, evidence_of
 from labctl.classroom.attempts.code_files import attached_file, decisive_checks
-from labctl.classroom.attempts.feedback import Evidence, evidence_of
 from labctl.classroom.attempts.submission import Refused, Submission, parse
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.copies import UnknownCopy

@@ -1,20 +1,19 @@
 """Shows a teacher the students' copies that match no file, and accepts them."""
 
 from collections import Counter
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Sequence
 
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.copies import known_ids
 from labctl.classroom.grader.grading import Graded
+from labctl.console.console import Console
 from labctl.errors import NO_MATCH, LabError
 from labctl.i18n.text import Text
 
 _SHOWN_MAX = 5  # the most common copies; a whole class has only a few
 
 
-def accept(
-    ids: Sequence[str], graded: Sequence[Graded], report: Callable[[Text], None]
-) -> None:
+def accept(ids: Sequence[str], graded: Sequence[Graded], console: Console) -> None:
     """Archive the copies with these ids; one that is there already is left alone."""
     copies = {x.unknown_copy.id: x.unknown_copy for x in graded if x.unknown_copy}
     exercises = {result.exercise for result in graded if result.marks}
@@ -24,20 +23,22 @@ def accept(
             raise LabError.of("grade.accept.none", NO_MATCH, id=name)
     for name in dict.fromkeys(ids):
         if name in copies:
-            report(Text("grade.accepted", {"path": copies[name].archive()}))
+            console.note(Text("grade.accepted", {"path": copies[name].archive()}))
 
 
-def differences(graded: Sequence[Graded], *, regrade: bool) -> Iterator[Text]:
-    """Yield how each unknown copy differs from the teacher's file, and what to do."""
+def show_differences(
+    graded: Sequence[Graded], console: Console, *, regrade: bool
+) -> None:
+    """Print how each unknown copy differs from the teacher's file, and what to do."""
     counts = Counter(result.unknown_copy for result in graded if result.unknown_copy)
     for copy, count in counts.most_common(_SHOWN_MAX):
         closest = copy.closest
         params = {"id": copy.id, "path": closest, "count": count}
-        yield Text("grade.copy", params)
+        console.heading(Text("grade.copy", params))
         for line in copy.difference(closest):
-            yield Text("grade.copy.line", {"line": line})
-        yield Text("grade.copy.accept", params)
+            console.print(line)
+        console.warning(Text("grade.copy.accept", params))
     if len(counts) > _SHOWN_MAX:
-        yield Text("grade.copy.more", {"count": len(counts) - _SHOWN_MAX})
+        console.note(Text("grade.copy.more", {"count": len(counts) - _SHOWN_MAX}))
     if counts and not regrade:
-        yield Text("grade.copy.regrade")
+        console.warning(Text("grade.copy.regrade"))

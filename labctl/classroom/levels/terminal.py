@@ -6,6 +6,7 @@ from contextlib import contextmanager, suppress
 
 from labctl.classroom.attempts import attempt
 from labctl.classroom.attempts.attempt import Attempt
+from labctl.classroom.attempts.feedback import CHECK_COMMAND, next_action, print_options
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import Puzzle, split_command
 from labctl.classroom.journal import PredictionLocked, StepRetried, events_of
@@ -16,8 +17,10 @@ from labctl.classroom.levels.moves import (
     move_name,
     wipes_running_server,
 )
-from labctl.classroom.scoring.marking import Marks, split
+from labctl.classroom.scoring.marking import split
 from labctl.console.console import Console
+from labctl.console.content import Content, Styled
+from labctl.console.theme import GOOD, NOTE, Mark
 from labctl.errors import ASKED_FALSE, CONFLICT, DONE, USAGE, LabError
 from labctl.execution.declaration import Access, names_of
 from labctl.i18n.text import Text
@@ -57,7 +60,7 @@ def confirm_solution(
     else:
         warning = Text("level.solve.sure")
     if sure:
-        console.print(warning)
+        console.warning(warning)
     elif not console.confirm(warning):
         raise LabError(warning, Text("level.replace.hint"), CONFLICT)
 
@@ -129,13 +132,6 @@ def _moves_hint(moves: Sequence[str], console: Console) -> Text:
     return Text("level.no-move.hint", {"moves": " · ".join(usages) or "-"})
 
 
-def next_action(marks: Marks, console: Console) -> str:
-    """Return the command to suggest after a move."""
-    if marks.unfinished_steps():
-        return "labctl ex show · labctl undo · labctl ex hint"
-    return console.text(Text("level.reached"))
-
-
 def claim_impossible(entry: str, console: Console) -> int:
     """Claim that a level's goal is impossible; without `entry`, list the reasons."""
     active = attempt.current()
@@ -144,17 +140,18 @@ def claim_impossible(entry: str, console: Console) -> int:
         raise LabError.of("level.claim.no-level", USAGE)
     choices = {str(number): reason for number, reason in enumerate(puzzle.reasons, 1)}
     if entry not in choices:
-        for number, reason in choices.items():
-            option = Text(f"level.reason.{reason}")
-            console.print(Text("ex.option", {"number": number, "option": option}))
-        console.print(Text("level.claim.how"))
+        console.heading(Text("level.claim.why"))
+        print_options(console, [Text(f"level.reason.{x}") for x in puzzle.reasons])
+        console.suggest(Text("level.claim.how"))
         return USAGE if entry else DONE
     step = active.exercise.steps[0]
     attempt.note(active, PredictionLocked(step.id, CLAIM_ID, choices[entry], ""))
-    console.print(claim_reply(puzzle, choices[entry]))
-    if choices[entry] != puzzle.impossible:
+    is_right = choices[entry] == puzzle.impossible
+    console.result(Mark.of(is_right), claim_reply(puzzle, choices[entry]))
+    if not is_right:
+        console.suggest(Text("ex.offer.show"))
         return ASKED_FALSE
-    console.print(Text("ex.next-action", {"command": "labctl ex check"}))
+    console.suggest(next_action(CHECK_COMMAND, "check"))
     return DONE
 
 
@@ -167,16 +164,20 @@ def claim_reply(puzzle: Puzzle, reason: str) -> Text:
 
 
 def show_map(solved_ids: set[str], console: Console) -> None:
-    """Print the levels by chapter, and the first one that is not solved."""
-    console.print(Text("level.map"))
+    """Print the levels by chapter."""
+    console.heading(Text("level.map"))
+    rows: list[dict[str, Content]] = []
     for chapter in chapters():
-        names = [f"✓{name}" if name in solved_ids else name for name in chapter.levels]
-        title = chapter.title.render(console.lang, {})
-        console.print(Text("ex.text", {"text": f"{title}: {' '.join(names)}"}))
-    recommend_level(solved_ids, console)
+        names: list[Content] = [
+            [Styled("✓" if name in solved_ids else "", GOOD), name, " "]
+            for name in chapter.levels
+        ]
+        title = Styled(chapter.title.render(console.lang, {}), NOTE)
+        rows.append({"chapter": title, "levels": names})
+    console.table(rows, headings=False)
 
 
-def recommend_level(solved_ids: set[str], console: Console) -> None:
-    """Print the command that starts the first unsolved level."""
-    if remaining := [name for name in level_ids() if name not in solved_ids]:
-        console.print(Text("level.next", {"id": remaining[0]}))
+def recommendations(solved_ids: set[str]) -> list[Text]:
+    """Return the suggestion to start the first unsolved level, if there is one."""
+    remaining = [name for name in level_ids() if name not in solved_ids]
+    return [Text("level.next", {"id": name}) for name in remaining[:1]]

@@ -128,7 +128,7 @@ class Downloads(AbstractContextManager["Downloads"]):
     def _add_path(self, path: Path, *, is_only_path: bool) -> None:
         name = path.name if is_only_path else path.as_posix()
         if not os.path.lexists(path):
-            raise LabError.of("grade.none", NO_MATCH, path=path)
+            raise LabError.of("grade.missing", NO_MATCH, path=path)
         if path.is_dir():
             self._add_folder(path, "" if is_only_path else f"{name}/")
         elif _is_archive(path):

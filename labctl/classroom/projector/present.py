@@ -18,10 +18,9 @@ from functools import cache
 from pathlib import Path
 from typing import Literal, NamedTuple
 
-from rich.cells import cell_len
-
 from labctl.classroom.attempts import submission
 from labctl.classroom.attempts.attempt import classroom
+from labctl.classroom.attempts.checklist import answer_text
 from labctl.classroom.attempts.feedback import (
     answer_command,
     print_commands,
@@ -45,7 +44,9 @@ from labctl.classroom.projector.talk import Talk, prepare_talk
 from labctl.classroom.scoring import answers
 from labctl.classroom.scoring.matching import UnresolvedVariable
 from labctl.console.console import Console
+from labctl.console.content import Content, Styled
 from labctl.console.line import BRIEF
+from labctl.console.theme import Mark
 from labctl.i18n.quoting import requote
 from labctl.i18n.text import Text
 from labctl.system.atomic import write_atomically
@@ -53,7 +54,6 @@ from labctl.system.atomic import write_atomically
 LINES_MAX = 7  # narration lines per page, so that a page fits in 24 rows
 BARS_MAX = 8
 _BAR_CELLS = 36
-_ANSWER_CELLS = 26
 _TALLY_ENTRY = re.compile(r"(.+?)[ =:]+(\d{1,4})")
 
 
@@ -86,21 +86,22 @@ def present(
     while position.page < len(pages):
         page = pages[position.page]
         _show_page(talk, page, position, console)
+        console.gap()
         if remark:  # below the page: showing one clears the screen
             console.print(remark)
         params = {"page": position.page + 1, "pages": len(pages)}
-        console.print(Text("present.prompt", params))
+        console.note(Text("present.prompt", params))
         entry = (sys.stdin.readline() or "q").strip()
         if entry == "q":
             _save_position(exercise, position)
-            console.print(Text("present.left", {"id": name}))
+            console.suggest(Text("present.left", {"id": name}))
             return
         outcome = _apply_entry(talk, page, position, entry)
         remark = outcome if isinstance(outcome, Text) else None
         position = outcome if isinstance(outcome, Position) else position
         _save_position(exercise, position)
     _position_file(exercise).unlink(missing_ok=True)
-    console.print(Text("present.end", {"id": name}))
+    console.suggest(Text("present.end", {"id": name}), Text("present.grade"))
 
 
 def pages_of(talk: Talk) -> list[Page]:
@@ -147,24 +148,27 @@ def _show_page(talk: Talk, page: Page, position: Position, console: Console) -> 
             for check in step.checks:
                 if check.rule:
                     rule = check.rule.render(console.lang, talk.variables)
-                    console.print(Text("ex.rule", {"rule": rule}))
+                    console.field("rule", rule.strip())
 
 
 def _show_question(
     talk: Talk, step: Step, question: Question, console: Console
 ) -> None:
     print_question(question, talk.variables, console)
+    console.gap()
     if talk.folder:
         form = answer_command(step, question)
-        console.print(Text("present.class", {"form": form, "folder": talk.folder}))
-    console.print(Text("present.count"))
+        console.field(
+            "class", Text("present.class", {"form": form, "folder": talk.folder})
+        )
+    console.field("count", Text("present.count"))
 
 
 def _show_commands(talk: Talk, step: Step, console: Console) -> None:
     lines = [requote(fill(command, talk.variables)) for command in step.solution]
     print_commands(console, "ex.do.now", lines)
     if not talk.narration.get(step.id):
-        console.print(Text("present.no-story"))
+        console.note(Text("present.no-story"))
 
 
 def _show_tally(talk: Talk, page: Page, position: Position, console: Console) -> None:
@@ -175,17 +179,24 @@ def _show_tally(talk: Talk, page: Page, position: Position, console: Console) ->
     counts = Counter(position.counted.get(f"{step.id}/{question.id}", {}))
     counts.update(count_predictions(talk, step.id, question.id))
     prompt = question.ask.render(console.lang, talk.variables)
-    console.print(Text("ex.ask", {"ask": prompt}))
+    console.heading(Text("ex.ask", {"ask": prompt}))
     if not counts:
-        console.print(Text("present.nobody"))
+        console.note(Text("present.nobody"))
     highest = max(counts.values(), default=1)
+    rows: list[dict[str, Content]] = []
     for answer, number in counts.most_common(BARS_MAX):
         is_correct = answers.right(question, answer, talk.variables) if reveal else None
-        sign = "✓" if is_correct else " "
-        answer_text = question.shown(answer, console.lang, talk.variables)
+        mark = Mark.GOOD if is_correct else Mark.NONE
+        label = question.shown(answer, console.lang, talk.variables)
         bar = "█" * max(1, round(_BAR_CELLS * number / highest))
-        words = f" {sign} {_fit_column(answer_text)} {bar} {number}"
-        console.print(Text("as-is", {"text": words}))
+        rows.append(
+            {
+                "mark": Styled(mark.glyph, mark.role),
+                "answer": label,
+                "bar": f"{bar} {number}",
+            }
+        )
+    console.table(rows, shortened="answer", headings=False)
     if (others := counts.total() - sum(n for _, n in counts.most_common(BARS_MAX))) > 0:
         console.print(Text("present.others", {"number": others}))
     if reveal:
@@ -200,22 +211,16 @@ def _show_answer(
     except UnresolvedVariable:
         return
     if question.answer is not None:
-        correct_text = question.shown(correct, console.lang, talk.variables)
-        console.print(Text("ex.was", {"true": correct_text}))
+        correct_text = answer_text(question, correct, console.lang, talk.variables)
+        console.result(Mark.NONE, Text("ex.was", {"true": correct_text}))
     for misconception in talk.exercise.misconceptions_of(step, question):
         mistaken = question._replace(answer=misconception.answer)
         if any(answers.right(mistaken, answer, talk.variables) for answer in counts):
-            answer_text = question.shown(
-                fill(misconception.answer, talk.variables), console.lang, talk.variables
-            )
-            console.print(Text("present.who-said", {"said": answer_text}))
-            print_text(console, misconception.text, talk.variables, "ex.reply")
-
-
-def _fit_column(label: str) -> str:
-    while cell_len(label) > _ANSWER_CELLS:
-        label = label[:-2] + "…"
-    return label + " " * (_ANSWER_CELLS - cell_len(label))
+            mistake = fill(misconception.answer, talk.variables)
+            said = answer_text(question, mistake, console.lang, talk.variables)
+            console.print(Text("present.who-said", {"said": said}))
+            with console.indented():
+                print_text(console, misconception.text, talk.variables)
 
 
 # --- predictions ----------------------------------------------------------------------

@@ -13,6 +13,7 @@ from labctl.classroom.projector.present import count_predictions
 from labctl.classroom.projector.slides import EXERCISES, Part, deck, lesson, part_of
 from labctl.classroom.projector.talk import Talk, prepare_talk
 from labctl.console.console import Console
+from labctl.console.theme import Mark
 from labctl.i18n.text import Text
 from labctl.live.http import HttpServer
 from labctl.live.serve import Address, listen
@@ -53,7 +54,7 @@ def write(show: Show, file: Path, console: Console) -> None:
     for talk in show.talks:
         refuse_overwrite(file, library.source_files(talk.exercise))
     write_output(file, deck(show.parts, console.page_lang).encode())
-    console.print(Text("slides.written", {"path": file}))
+    console.result(Mark.GOOD, Text("slides.written", {"path": file}))
 
 
 def serve(show: Show, host: str, port: int, console: Console, *, again: bool) -> None:
@@ -69,12 +70,13 @@ async def _serve(polls: Polls, address: Address, console: Console) -> None:
     server = HttpServer(polls.respond)
     link = address.link(await listen(server, address))
     polls.link = link if address.exposed else ""
-    console.print(Text("slides.link", {"link": f"{link}/{polls.secret}"}))
-    console.print(
-        Text("slides.phones" if polls.link else "slides.no-phones", {"link": link})
-    )
+    console.result(Mark.GOOD, Text("slides.ready"))
+    console.field("slides", f"{link}/{polls.secret}")
+    phones = Text("slides.phones" if polls.link else "slides.no-phones", {"link": link})
+    console.field("phones", phones)
+    console.warning(Text("slides.link"))
     if polls.votes:
-        console.print(Text("slides.resumed"))
+        console.note(Text("slides.resumed"))
     console.pipe.flush()
     try:
         await asyncio.Event().wait()

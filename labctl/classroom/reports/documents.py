@@ -4,7 +4,7 @@ import json
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from labctl.classroom.attempts.feedback import (
+from labctl.classroom.attempts.checklist import (
     Evidence,
     described,
     outcome,
@@ -125,7 +125,7 @@ def rationale(
     mark: Mark, variables: Variables, evidence: Mapping[str, Evidence], lang: str
 ) -> str:
     """Explain a score: the prediction, the observation and the rule."""
-    parts = [text(message, lang).strip() for message in outcome(mark, lang, variables)]
+    parts = [text(message, lang) for message in outcome(mark, lang, variables)]
     for name, description in described(mark.evidence, evidence):
         parts.append(f"{name}: {description}" if name else description)
     parts += [

@@ -4,7 +4,7 @@ from base64 import b64encode
 from collections.abc import Sequence
 from html import escape
 
-from labctl.classroom.attempts.feedback import SYMBOLS, points_of
+from labctl.classroom.attempts.checklist import SYMBOLS, points_of
 from labctl.classroom.grader.grading import Graded
 from labctl.classroom.reports.documents import reasons
 from labctl.classroom.reports.histograms import Bar, histograms

@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from html import escape
 
-from labctl.classroom.attempts.feedback import (
+from labctl.classroom.attempts.checklist import (
     SYMBOLS,
     Evidence,
     described,
@@ -138,7 +138,7 @@ class _Page:
         ]
         events = self._events(mark)
         reasons = self._reasons(mark, has_events=bool(events))
-        parts += [_paragraph(escape(text(x, self.lang).strip())) for x in reasons]
+        parts += [_paragraph(escape(text(x, self.lang))) for x in reasons]
         code_reason = self.result.code_reasons.get(mark.id)
         if code_reason and (report := code_reason.report.get(self.lang)):
             parts.append(_block(report.splitlines()))

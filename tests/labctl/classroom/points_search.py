@@ -74,9 +74,9 @@ _DETOURS = [
     "ex solve --yes",
     "ex next --skip",
 ]
-_TOTAL = re.compile(r"^ points +([\d.]+) of", re.MULTILINE)
-_FINISHED = re.compile(r"^ (\S+) .*✓ finished, ([\d.]+) of", re.MULTILINE)
-_WARNING = re.compile(r"(?:this step has lost|hint \d+ of \d+, costs) ([\d.]+)")
+_TOTAL = re.compile(r"([\d.]+) of [\d.]+ points \(")
+_FINISHED = re.compile(r"^ +✓ (\S+) .* ([\d.]+) of [\d.]+$", re.MULTILINE)
+_WARNING = re.compile(r"(?:this step has lost|Hint \d+ of \d+ · costs) ([\d.]+)")
 
 
 class PointsLost(AssertionError):
@@ -122,7 +122,7 @@ class Student:
             self.final[name] = float(score)
         for score in map(float, _TOTAL.findall(output)):
             self._see(self.name, score)
-            if "hand this file in" in output:
+            if "Hand this file in" in output:
                 self.submitted[self.name] = max(score, self.submitted[self.name])
                 if "not finished" not in output:
                     self.final[self.name] = score

@@ -5,10 +5,15 @@ import re
 from labctl.classroom.attempts import attempt
 from labctl.classroom.exercises.exercise import fill
 
-_COMMAND_PATTERN = re.compile(
-    r"^ (?:then|do|repair|) +(labctl (?!ex predict).*)$", re.MULTILINE
-)
+_COMMAND_PATTERN = re.compile(r"^ +(labctl (?!ex check$).*)$", re.MULTILINE)
 _PREDICT_COMMAND_PATTERN = re.compile(r"^ +(labctl ex predict N.*)$", re.MULTILINE)
+_LIST_PATTERN = re.compile(
+    r"^(?:Then run|Now run|To finish the step, run|然后执行|现在执行)\n((?: .*\n)*)",
+    re.MULTILINE,
+)
+_CAUSE_PATTERN = re.compile(
+    r"^\S (?:This step is blocked|Not done yet): (.*)", re.MULTILINE
+)
 
 
 class Student:
@@ -30,14 +35,14 @@ class Student:
     def finish_step(self):
         """Follow `ex check`'s advice; its first suggestion must finish the step."""
         output = self.type("labctl ex check")
-        if cause := re.search(r"^ blocked +(.*)", output, re.MULTILINE):
-            self.causes.append(cause[1])
+        if cause := cause_in(output):
+            self.causes.append(cause)
             self.predict(output)
             repair_output = self.type(*commands(output))
             if "ex retry" in commands(output)[0]:
                 repair_output += self.type(*commands(repair_output))
             output = self.type("labctl ex check")
-            assert " blocked " not in output, f"{cause[1]}\n{repair_output}{output}"
+            assert not cause_in(output), f"{cause}\n{repair_output}{output}"
         return output
 
     def work(self, output_text, turn):
@@ -47,14 +52,32 @@ class Student:
             output_text = self.finish_step()
             if "labctl ex submit" in output_text:
                 return output_text
-            output_text = self.type(
-                re.search(r"^ next +(.*)", output_text, re.MULTILINE)[1]
-            )
+            output_text = self.type(next_command(output_text))
         raise AssertionError(output_text)
 
 
 def commands(output_text):
-    return _COMMAND_PATTERN.findall(output_text)
+    """Return the commands that are listed to be run, without the closing check."""
+    return _COMMAND_PATTERN.findall("".join(_LIST_PATTERN.findall(output_text)))
+
+
+def cause_in(output_text):
+    """Return why the step is not done, or ""."""
+    match = _CAUSE_PATTERN.search(output_text)
+    return match[1] if match else ""
+
+
+def next_command(output_text):
+    """Return the command that the last `Next` line suggests."""
+    return re.findall(r"^Next +(.*?) {3}", output_text, re.MULTILINE)[-1]
+
+
+def mark_of(output_text, title):
+    """Return the sign and the points, if any, of an item of the checklist."""
+    (line,) = re.findall(
+        rf"^ +[✓✗!·] .*{re.escape(title)}.*", output_text, re.MULTILINE
+    )
+    return " ".join([line.split()[0], *re.findall(r"  ([\d.]+/[\d.]+)$", line)])
 
 
 def copied_commands(sandbox):

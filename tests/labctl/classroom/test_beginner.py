@@ -13,7 +13,7 @@ from labctl.console.console import Console
 from labctl.execution.sandbox import Sandbox
 from labctl.i18n.text import Text
 from labctl.narration.transactions import LogComparison, LogRow
-from tests.labctl.classroom.students import commands
+from tests.labctl.classroom.students import commands, mark_of
 
 
 @pytest.fixture
@@ -94,10 +94,9 @@ def test_a_check_that_waits_for_a_command_is_not_shown_as_failed(sandbox):
     for line in first:
         sandbox.run(line)
     result = sandbox.run("ex check")
-    (line,) = [line for line in result.out.splitlines() if "still there" in line]
-    assert (line.split()[:2], result.code) == (["·", "0/1"], 1)
+    assert (mark_of(result.out, "still there"), result.code) == ("· 0/1", 1)
     sandbox.run(last)
-    assert "✓ 1/1" in sandbox.run("ex check").out
+    assert mark_of(sandbox.run("ex check").out, "still there") == "✓ 1/1"
 
 
 @pytest.mark.parametrize(
@@ -129,9 +128,11 @@ def test_starting_a_finished_exercise_offers_an_own_version(sandbox, lang, finis
         do_step(sandbox, "ex next")
     out = sandbox.run(f"ex start start-order --student 李明 --lang {lang}").out
     assert finished in out
-    again = sandbox.run(shlex.split(out.rpartition("labctl ")[2])).out
+    again = sandbox.run(
+        shlex.split(out.rpartition("labctl ")[2].partition("   ")[0])
+    ).out
     assert "labctl ex predict" in again
-    assert "common case" not in again
+    assert "your own version" not in again
 
 
 def test_the_sides_of_a_partition_are_told_apart_in_chinese(sandbox):

@@ -1,6 +1,5 @@
 """`ex check` cites the step's own events, and ends with what the student needs."""
 
-import io
 import json
 
 import pytest
@@ -9,7 +8,8 @@ from labctl.classroom import student
 from labctl.classroom.attempts.feedback import print_commands
 from labctl.console.console import Console
 from labctl.execution.sandbox import Sandbox
-from tests.labctl.classroom.students import Student, commands
+from tests.labctl.classroom.students import Student, commands, mark_of
+from tests.support.terminal import FakeTerminal
 
 
 def work_until_step_two_is_typed(sandbox, exercise):
@@ -54,22 +54,15 @@ def test_what_down_caused_is_no_evidence():
     with Sandbox() as sandbox:
         work_until_step_two_is_typed(sandbox, "split-brain-impossible")
         sandbox.run("down --yes")
-        output = sandbox.run("ex check").out
+        output = sandbox.run("ex check -v").out
     assert "The old leader follows" in output
     assert "SIGKILL" not in output
 
 
-class Terminal(io.StringIO):
-    encoding = "utf-8"
-
-    def isatty(self):
-        return True
-
-
-@pytest.mark.system(in_quick=["en-you predicted"])
-@pytest.mark.parametrize(("lang", "said"), [("en", "you predicted"), ("zh", "你预测")])
-def test_predictions_and_points_stay_on_a_small_terminal(monkeypatch, lang, said):
-    screen = Terminal()
+@pytest.mark.system(in_quick=["en-You said"])
+@pytest.mark.parametrize(("lang", "said"), [("en", "You said"), ("zh", "你预测")])
+def test_a_checked_step_fits_a_small_terminal(monkeypatch, lang, said):
+    screen = FakeTerminal()
     with Sandbox() as sandbox:
         work_until_step_two_is_typed(sandbox, "session-expiry")
         with sandbox.entered(), monkeypatch.context() as patch:
@@ -77,11 +70,39 @@ def test_predictions_and_points_stay_on_a_small_terminal(monkeypatch, lang, said
             console = Console(lang)
             console.out.size = (80, 24)
             student.check(console)
-    lines = screen.getvalue().splitlines()
-    assert len(lines) > 24
-    visible = "\n".join(lines[-23:])
-    assert visible.count(said) == 2
-    assert "%" in visible
+    output = screen.getvalue()
+    assert len(output.splitlines()) < 24, output
+    assert said in output
+    assert "%" in output
+
+
+def test_only_lost_marks_have_reasons_unless_verbose():
+    with Sandbox() as sandbox:
+        sandbox.run("ex start kill-leader")
+        for line in commands(sandbox.run("ex predict 1").out):
+            sandbox.run(line)
+        brief, verbose = (sandbox.run(f"ex check {flag}").out for flag in ("", "-v"))
+    assert mark_of(brief, "Who leads") == "✗ 0/2"
+    assert "You said n1, and it was n3." in brief
+    for detail in ("SIGKILL", "A follower that loses its leader", "why --event"):
+        assert detail in verbose
+        assert detail not in brief
+
+
+def test_a_long_exercise_is_listed_in_hours():
+    with Sandbox() as sandbox:
+        output = " ".join(sandbox.run("ex ls").out.split())
+    assert "Write Zab 12 h" in output
+    assert "The leader dies 12 min" in output
+
+
+def test_grade_says_that_a_file_does_not_exist(tmp_path):
+    with Sandbox() as sandbox:
+        missing = sandbox.run(["grade", str(tmp_path / "ada.sub.gz")])
+        empty = sandbox.run(["grade", str(tmp_path)])
+    assert "there is no file or folder" in missing.err
+    assert "holds no submission" in empty.err
+    assert missing.code == empty.code
 
 
 def test_an_open_question_comes_before_the_commands_that_answer_it():
@@ -90,12 +111,12 @@ def test_an_open_question_comes_before_the_commands_that_answer_it():
         sandbox.run("ex predict 4 --question leader")
         output = sandbox.run("ex check").out
     assert output.index("--question late") < output.index("labctl up")
-    assert "repair" not in output
+    assert "To finish the step" not in output
 
 
 def test_a_long_command_stays_on_one_line_to_be_copied():
     command = 'labctl do --node 2 --async --session-timeout 4s --hold 60m "create /a 1"'
-    screen = Terminal()
+    screen = FakeTerminal()
     console = Console("en", out=screen)
     console.out.size = (60, 24)
     print_commands(console, "ex.do", [command])

@@ -10,7 +10,8 @@ from rich.cells import cell_len
 from rich.console import Console as RichConsole
 
 from labctl.classroom.attempts.attempt import Attempt
-from labctl.classroom.attempts.feedback import commands, evidence_of, show_step
+from labctl.classroom.attempts.checklist import evidence_of
+from labctl.classroom.attempts.feedback import commands, show_step
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import Bilingual
 from labctl.classroom.journal import LogChange
@@ -47,7 +48,7 @@ def test_exercise_step_fits_on_one_terminal_screen(
     monkeypatch.setattr(Attempt, "lab_is_up", True)  # or later steps show no commands
     exercise = library.find(path.stem, variant)
     console, output = Console(lang), io.StringIO()
-    console.out = RichConsole(
+    console.screen.rich = RichConsole(
         file=output, width=COLUMNS, force_terminal=True, color_system=None
     )
     attempt = Attempt(exercise, "ada", "default", 0.0, "", [])
@@ -59,7 +60,7 @@ def test_exercise_step_fits_on_one_terminal_screen(
     step_commands = tuple(commands(exercise, exercise.step(name), variables, "default"))
     prose = [line for line in lines if not line.endswith(step_commands)]
     assert max(map(cell_len, prose)) <= COLUMNS
-    assert "labctl ex check" in lines[-1]
+    assert "labctl ex check" in output.getvalue()
 
 
 @pytest.mark.parametrize(

@@ -51,7 +51,7 @@ def test_page_gives_the_reasons_in_the_language_of_the_attempt(box, right, wrong
     ana, wei = pages["ana.html"], pages["wei.html"]
     for words in ("4.5 of 5", "Hints cost 0.5", "Two of three", "Why more than half"):
         assert words in ana
-    for words in ("张伟", "1.5/5", "你预测 3", "实际是 2", "为什么是过半"):
+    for words in ("张伟", "1.5/5", "你预测的是 n3", "实际是 n2", "为什么是过半"):
         assert words in wei
     assert ("leads epoch" in ana, "leads epoch" in wei) == (True, False)
     assert (ana.count("<img"), wei.count("<img")) == (0, 1)

@@ -8,6 +8,7 @@ import yaml
 from labctl.classroom.exercises import library
 from labctl.execution.sandbox import Sandbox
 from tests.labctl.classroom.own_exercise import graded, ok, save
+from tests.labctl.classroom.students import mark_of
 
 QUESTION = {"id": "who", "type": "node", "ask": "Who?", "answer": 2, "points": 2}
 GOAL = {
@@ -95,7 +96,7 @@ def test_prediction_is_not_taken_for_a_claim_that_a_level_is_impossible(box):
     ok(box, "ex", "predict", puzzle.impossible)
     assert box.run("ex check").code == 1
     ok(box, "ex", "claim", puzzle.reasons.index(puzzle.impossible) + 1)
-    assert "✓ 1/1  At par" in ok(box, "ex", "check")
+    assert mark_of(ok(box, "ex", "check"), "At par") == "✓ 1/1"
 
 
 def test_question_of_a_level_cannot_take_the_id_of_its_own_marks(box):

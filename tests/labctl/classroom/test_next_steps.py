@@ -23,5 +23,5 @@ def test_an_exercise_finished_without_a_last_check_is_not_recommended():
         sandbox.run("ex start kill-leader")
         sandbox.run("down --yes")
         output = sandbox.run("ex ls").out
-    assert "The first quorum · ✓ finished" in output
+    assert "✓ first-quorum" in output
     assert "labctl ex start first-quorum" not in output

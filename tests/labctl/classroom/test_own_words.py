@@ -8,7 +8,7 @@ from labctl.classroom.attempts import attempt
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import fill
 from labctl.execution.sandbox import Sandbox
-from tests.labctl.classroom.students import commands
+from tests.labctl.classroom.students import cause_in, commands
 
 pytestmark = pytest.mark.slow
 
@@ -79,7 +79,7 @@ def play(box, script):
 @pytest.mark.parametrize("name", FAIR_RUNS)
 def test_another_way_finishes_the_step_without_a_warning(box, name):
     *outputs, check = play(box, FAIR_RUNS[name] + "; ex check")
-    assert " blocked " not in check
+    assert not cause_in(check)
     assert [out for out in outputs if "ex retry" in out] == []
 
 
@@ -149,7 +149,7 @@ def test_leaving_keeps_the_work_and_silences_the_exercise(box):
     assert "3 of 3 in this step" in box.run("ex check").out
     box.run("down --yes")
     resumed = box.run("ex start kill-leader").out
-    assert "this step is finished" in resumed
+    assert "This step is finished" in resumed
     assert commands(resumed) == []
 
 

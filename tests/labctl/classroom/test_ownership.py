@@ -14,7 +14,7 @@ from labctl.classroom.journal import CommandGiven, events_of
 from labctl.console.spans import SpanStream
 from labctl.execution.sandbox import Sandbox
 from labctl.site.terminal import Keyboard
-from tests.labctl.classroom.students import commands
+from tests.labctl.classroom.students import commands, mark_of, next_command
 from tests.support.seeds import fresh_seeds
 
 KILL_LEADER_COMMANDS = ["ex predict 3", "up", 'do "create {path} 1"', "kill leader"]
@@ -184,12 +184,15 @@ def test_non_interactive_user_is_warned_once_about_a_late_prediction(sandbox):
     assert result.code == 0
     assert "forfeits 2 points of first-quorum" in result.err
     assert sandbox.run("kill 1").err == ""
-    assert "✗ 0/2  Which server will lead?" in run(sandbox, "ex predict 2", "ex check")
+    assert (
+        mark_of(run(sandbox, "ex predict 2", "ex check"), "Which server will lead?")
+        == "✗ 0/2"
+    )
 
 
 def test_the_hint_after_a_command_names_the_next_action_of_the_step(sandbox):
     lines = commands(run(sandbox, "ex start kill-leader"))
-    assert run(sandbox, "down -y").endswith("next     labctl ex predict N\n")
+    assert next_command(run(sandbox, "down -y")) == "labctl ex predict N"
     run(sandbox, "ex predict 3")
     for line, next_line in zip(lines, [*lines[1:], "labctl ex check"], strict=True):
         hints = [
@@ -232,7 +235,9 @@ def test_listing_shows_finished_exercises_and_recommends_prerequisites(sandbox):
     end = run(sandbox, "down -y", "up --together", "ex check")
     assert "first-quorum is finished" in end
     assert end.endswith("chapter 3 of the course, then labctl ex start next-in-line\n")
-    assert "The first quorum · ✓ finished, 4 of 6" in run(sandbox, "ex ls")
+    assert "✓ first-quorum The first quorum 4 of 6" in " ".join(
+        run(sandbox, "ex ls").split()
+    )
     assert "labctl kill leader ·" in run(sandbox, "down -y", "up")
 
 

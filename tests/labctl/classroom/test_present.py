@@ -28,7 +28,7 @@ NAME = "first-quorum"
 
 def terminal(lang: str = "en") -> tuple[Console, io.StringIO]:
     console, output = Console(lang), io.StringIO()
-    console.out = RichConsole(
+    console.screen.rich = RichConsole(
         file=output, width=COLUMNS, force_terminal=True, color_system=None
     )
     return console, output
@@ -81,7 +81,8 @@ def test_every_presentation_page_fits_on_one_terminal_screen(
         for lang in LANGUAGES:
             console, output = terminal(lang)
             present._show_page(talk, page, position, console)
-            console.print(Text("present.prompt", {"page": 10, "pages": 40}))
+            console.gap()
+            console.note(Text("present.prompt", {"page": 10, "pages": 40}))
             lines = output.getvalue().replace("\x1b[2J\x1b[H", "").splitlines()
             # A long command stays on one line, to be copied; the terminal folds it.
             folded = [line for line in lines if cell_len(line) > COLUMNS]
@@ -110,9 +111,9 @@ def test_predictions_are_counted_before_the_answer_is_shown(
     before, tally_page, do, story, reveal_page = pages[2:7]
     assert [line.split()[0::2] for line in rows(before)] == [["2", "3"], ["3", "2"]]
     assert [line.split()[0::2] for line in rows(tally_page)] == [["3", "6"], ["2", "3"]]
-    assert "it was" not in before + tally_page + do + story
-    assert "it was 2" in reveal_page
-    assert "✓ 2" in reveal_page
+    assert "It was" not in before + tally_page + do + story
+    assert "It was n2." in reveal_page
+    assert "✓ 2" in " ".join(reveal_page.split())
     assert "it must be there when a majority forms" in " ".join(reveal_page.split())
 
 
@@ -126,7 +127,7 @@ def test_presentation_keeps_its_page_and_tally_after_the_terminal_closes(
 ) -> None:
     run_presentation(monkeypatch, ["", "2 14"])  # and the terminal is closed
     screen_text = run_presentation(monkeypatch, ["", "b", "nonsense", "q"])
-    assert "resuming at page 2" in screen_text
+    assert "Resuming at page 2" in screen_text
     assert "█ 14" in screen_text
     assert 'not counted: "nonsense"' in screen_text.split("\x1b[2J")[-1]
     assert 'not counted: "14 2"' in run_presentation(
@@ -135,7 +136,7 @@ def test_presentation_keeps_its_page_and_tally_after_the_terminal_closes(
     assert "page 3 of 14" in screen_text
     output = run_presentation(monkeypatch, [""] * 15)
     assert "labctl ex start first-quorum" in output
-    assert "resuming at page" not in run_presentation(monkeypatch, ["q"])
+    assert "Resuming at page" not in run_presentation(monkeypatch, ["q"])
 
 
 @pytest.mark.system
@@ -160,8 +161,8 @@ def test_exercise_without_simulation_is_presented_without_narration() -> None:
     console, output = terminal()
     for page in (Page("ask", 0), Page("count", 0), Page("reveal", 0), Page("do", 0)):
         present._show_page(talk, page, Position("", 0, {}), console)
-    assert "not simulated" in output.getvalue()
-    assert "it was" not in output.getvalue()
+    assert "Not simulated" in output.getvalue()
+    assert "It was" not in output.getvalue()
     assert isinstance(talk, Talk)
 
 
@@ -171,5 +172,5 @@ def test_misconception_heading_shows_the_randomized_exercise_values():
     console, output = terminal()
     position = Position("", 0, {"held/shown": {str(new_leader): 3}})
     present._show_page(talk, Page("reveal", 0, 1), position, console)
-    heading = console.text(Text("present.who-said", {"said": new_leader}))
+    heading = console.text(Text("present.who-said", {"said": f"n{new_leader}"}))
     assert heading.strip() in output.getvalue()

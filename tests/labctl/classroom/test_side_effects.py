@@ -109,7 +109,7 @@ def test_read_without_a_session_needs_no_explanation(student):
 def test_earlier_attempt_keeps_its_marks_but_is_told_why(student, monkeypatch):
     monkeypatch.setattr(attempt, "CURRENT_COMPARISON", FIRST_COMPARISON)
     check = lone_write_with(student, READ)
-    assert 'blocked  "get /base" opened a session' in check
+    assert 'blocked: "get /base" opened a session' in check
     assert not has_full_marks(json.loads(student.type("ex check --json")))
     student.type(*commands(student.type(*commands(check))))
     assert has_full_marks(json.loads(student.type("ex check --json")))
@@ -120,7 +120,7 @@ def test_read_that_changes_an_election_earns_a_free_retry(student, tmp_path):
     student.type("ex predict 3", *ELECTION[:2], READ)
     assert "· leader n1 ·" in student.type(*ELECTION[2:], "status")
     check = student.type("ex check")
-    assert 'blocked  "get /base" opened a session' in check
+    assert 'blocked: "get /base" opened a session' in check
     student.type(*commands(student.type(*commands(check))))
     assert has_full_marks(json.loads(student.type("ex check --json")))
 

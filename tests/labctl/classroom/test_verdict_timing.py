@@ -8,7 +8,7 @@ import pytest
 from labctl.classroom.exercises import library
 from labctl.execution.sandbox import Sandbox
 from labctl.site.card import card
-from tests.labctl.classroom.students import commands
+from tests.labctl.classroom.students import commands, mark_of
 
 # Both answers are written in the file. The first is right, the second a misconception.
 PREDICTIONS = ("ex predict nothing", "ex predict yes")
@@ -52,16 +52,16 @@ def test_no_verdict_is_shown_before_its_event(sandbox, listed):
         assert "✗" not in output
         assert "✓" not in output
         assert reply() not in output
-        assert "points   0 of" in output
+        assert "you have 0 of" in output
         shown = card_of(sandbox)
         assert shown["score"] == 0
         assert not any(mark["details"] for mark in shown["marks"])
     output = run(sandbox, *listed[2:], "ex check")
-    assert "✓ 1/1  What does the first crash cause?" in output
+    assert mark_of(output, "What does the first crash cause?") == "✓ 1/1"
     assert reply() in output
     mark = card_of(sandbox)["marks"][1]
     assert (mark["details"], mark["reply"], mark["isWrong"]) == (
-        "you predicted yes · it was no",
+        'You said "yes", and it was "no".',
         reply(),
         True,  # it is shown as wrong
     )
@@ -77,7 +77,7 @@ def test_answers_alone_earn_nothing_in_a_bundled_exercise(sandbox):
 @pytest.mark.system(in_quick=["bundled"])
 def test_next_shows_the_verdicts_that_check_has_not(sandbox, listed):
     output = run(sandbox, *listed, "ex next")
-    assert output.index("it was no") < output.index(reply()) < output.index("step 2")
+    assert output.index('it was "no"') < output.index(reply()) < output.index("step 2")
     assert [mark["passed"] for mark in card_of(sandbox)["previous"]] == [True, False]
     run(sandbox, "ex predict 1")
     assert card_of(sandbox)["previous"] == []
@@ -85,10 +85,10 @@ def test_next_shows_the_verdicts_that_check_has_not(sandbox, listed):
 
 @pytest.mark.system(in_quick=["bundled"])
 def test_next_does_not_repeat_what_check_has_shown(sandbox, listed):
-    assert "you predicted" not in run(sandbox, *listed, "ex check", "ex next")
+    assert "You said" not in run(sandbox, *listed, "ex check", "ex next")
 
 
 @pytest.mark.usefixtures("listed")
 def test_skipping_a_step_gives_no_answer_away(sandbox):
-    assert "you predicted" not in run(sandbox, "ex next --skip")
+    assert "You said" not in run(sandbox, "ex next --skip")
     assert card_of(sandbox)["previous"] == []

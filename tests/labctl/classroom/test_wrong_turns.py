@@ -176,7 +176,7 @@ def test_retry_keeps_predictions_and_hint_costs(sandbox, student):
     student.type("ex start first-quorum", "ex hint", "up --together")
     assert sandbox.run("ex retry").code
     assert sandbox.run("status").code == 0  # nothing is deleted unasked
-    assert "too late" in student.type("ex retry --yes", "ex predict 2", "up")
+    assert "Too late" in student.type("ex retry --yes", "ex predict 2", "up")
     assert "0.75 of 6" in student.type("ex check")
     assert "already done" in student.type("ex retry --yes")
 
