@@ -381,7 +381,7 @@ def limit(
 ) -> None:
     """Give the containers of nodes less memory or CPU time."""
     from labctl.faults import node_faults
-    from labctl.faults.overlap import print_overlaps
+    from labctl.faults.outcome import conclude_fault
     from labctl.runtimes.servers import check_command
 
     limits = node_faults.parse_limits(memory, cpus)
@@ -392,10 +392,9 @@ def limit(
             check_command(lab.runtime, "exit", sids)
         lab.record_command("limit", [*targets, limits.detail], sids)
         fault_id = node_faults.limit(lab, sids, limits, for_ms)
-        lab.console.print(Text("limit.set", {"nodes": sids, "detail": limits.detail}))
-        print_overlaps(lab, fault_id)
-        params = {"fault": fault_id, "lab": lab.suffix, "left": f"{for_ms / 1000:g}"}
-        lab.console.print(Text("fault.ends" if for_ms else "fault.active", params))
+        params = {"fault": fault_id, "nodes": sids, "detail": limits.detail}
+        lab.console.print(Text("limit.set", params))
+        conclude_fault(lab, fault_id)
 
 
 @fault_command("labctl chaos --seed 7 --for 30s", rerun="events")

@@ -65,6 +65,7 @@ def why(
 def _explain_why(
     ctx: Context, targets: list[str] | None, event: int = 0, run: str = ""
 ) -> Result:
+    from labctl.console.remark import Remark
     from labctl.events.divergence import recorded_mismatches
     from labctl.lab.divergence import mismatches, with_mismatches
     from labctl.narration.client_timeline import healed_fault_id
@@ -95,7 +96,7 @@ def _explain_why(
     explanations = reasons(timeline, targets or [], event)
     remarks = []
     if is_about_client and (fault := healed_fault_id(timeline.recording, event)):
-        remarks.append(Text("client.healed-since", {"fault": fault}))
+        remarks.append(Remark(Text("client.healed-since", {"fault": fault})))
     diverged = {} if event else recorded_mismatches(timeline.recording.records)
     if not run and not event and ctx.has_lab:
         lab = ctx.open_lab()
@@ -114,10 +115,13 @@ def _explain_why(
             ]
     cluster = timeline.at(timeline.end)
     explanations = [with_mismatches(r, cluster, diverged) for r in explanations]
-    remarks += code_problems(timeline)
+    remarks += map(Remark, code_problems(timeline))
     name = timeline.recording.name
     leader = cluster.quorum_leader()
-    return WhyReport(name, explanations, remarks, leader, None if event else timeline)
+    args = ["--event", str(event)] if event else [*(targets or ())]
+    args += ["--run", run] if run else []
+    shown = None if event else timeline
+    return WhyReport(name, explanations, remarks, leader, shown, tuple(args))
 
 
 @read_command("labctl export --format html -o story.html", unattended=False)
@@ -228,11 +232,12 @@ def log(
         entries = {sid: entries_in(runtime.txn_logs(sid)) for sid in state.peers}
         java_nodes = runtime.topology.java
     rows = log_rows(state, entries, lines + 1)
+    has_earlier = len({row.zxid for row in rows}) > lines
     return LogComparison(
-        rows[-lines:],
+        [row for row in rows if not has_earlier or row.zxid > rows[0].zxid],
         sids,
         java_nodes,
-        has_earlier=len(rows) > lines,
+        has_earlier=has_earlier,
         loss=lost_writes_text(state),
         by_code=bool(state.replication_file),
         confirmed=confirmations(timeline, [row.zxid for row in rows]),

@@ -9,6 +9,7 @@ from typing import Any
 
 from labctl.events import lab_events
 from labctl.events.client_causes import client_fault_cause
+from labctl.events.fault_kinds import EVERY_MESSAGE, Effect
 from node import events, fault_events
 from node.events import Record
 
@@ -114,7 +115,7 @@ def _start_of_silence(records: Sequence[Record], latest: int, index: int) -> int
 
 def _silences(record: Record) -> bool:
     if isinstance(record.event, lab_events.FaultSet):
-        return record.event.kind in ("unplug", "partition")
+        return record.event.what.effect.stops(EVERY_MESSAGE)
     return _is(record, lab_events.NodePaused)
 
 
@@ -318,7 +319,9 @@ def _disrupts_peer(record: Record, sid: int, own_sid: int) -> bool:
             return target == sid
         case lab_events.NodeResumed(sid=target):
             return target == own_sid  # it sees now what was closed while it was paused
-        case lab_events.FaultSet(nodes=nodes, links=links):
+        case lab_events.FaultSet(nodes=nodes, links=links) as fault:
+            if fault.what.effect == Effect():  # such as a clock's skew
+                return False
             pair = {f"{sid}>{own_sid}", f"{own_sid}>{sid}"}
             return bool(pair & set(links)) or (not links and sid in nodes)
         case _:

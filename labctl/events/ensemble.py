@@ -24,6 +24,7 @@ from labctl.events.findings import (
     SlowCommits,
     SlowWrites,
     Stall,
+    Unconfirmed,
     Uncounted,
     Undecided,
     Unexplained,
@@ -323,6 +324,19 @@ class Ensemble:
             if unheard and not self.suffice(reached):
                 return UnheardVotes(candidate, unheard, reached)
         return None
+
+    def unconfirmed(self, committer: int | None) -> Unconfirmed | None:
+        """Return the servers that cannot join, as a quorum must tell them who leads."""
+        if committer is None or not self.hindrances:
+            return None
+        looking = (s.sid for s in self._absent(committer) if s.state == LOOKING)
+        sids = tuple(s for s in looking if not self.suffice({*self._reached_by(s)} - {s}))
+        faults = _distinct(
+            fault
+            for fault in self.hindrances
+            if any({*link} & {*sids} for link in self._blocked_by(fault, "NOTIFICATION"))
+        )
+        return Unconfirmed(sids, committer, faults) if faults else None
 
     def hindered(self, committer: int | None) -> Hindered | None:
         """Return the servers that do not serve, if a fault may be slowing them."""

@@ -80,6 +80,14 @@ class Looping(NamedTuple):
     epoch: int  # of its history
 
 
+class Unconfirmed(NamedTuple):
+    """Servers reach the leader, but too few of the voters that could confirm it."""
+
+    servers: tuple[int, ...]
+    leader: int
+    faults: tuple[FaultSet, ...]
+
+
 class Unexplained(NamedTuple):
     """Servers stay LOOKING, and nothing that the lab knows accounts for that."""
 
@@ -116,7 +124,7 @@ Stall = (
     | FullDisks
     | Abstentions
 )
-Absence = Misconfigured | Undecided | Looping | Backoff | Unexplained
+Absence = Misconfigured | Undecided | Looping | Backoff | Unconfirmed | Unexplained
 Wait = Stall | UnheardVotes | Hindered | Absence
 
 

@@ -147,7 +147,7 @@ def _verdict_of(ensemble: Ensemble) -> Verdict:
     wait: Wait | None = None
     if committer is None:
         wait = ensemble.stall() or ensemble.unheard_votes()
-    wait = wait or ensemble.undecided(committer)
+    wait = wait or ensemble.undecided(committer) or ensemble.unconfirmed(committer)
     wait = wait or ensemble.hindered(committer) or ensemble.misconfigured(committer)
     wait = wait or ensemble.absence(committer)
     return Verdict(

@@ -152,15 +152,20 @@ class ChaosPlan(Result):
 def print_plan(lab: OpenLab, spec: ChaosSpec, steps: Sequence[ChaosStep]) -> None:
     """Print the plan before carrying it out."""
     params = {"seed": spec.seed, "n": len(steps), "for": f"{spec.for_ms / 1000:g}"}
-    lab.console.print(Text("chaos.plan", params))
-    for step in steps:
-        params = {
-            "at": f"{step.at_ms / 1000:6.1f}",
-            "kind": f"{step.kind:<9}",
-            "what": _describe_targets(step),
-            "for": f"{step.for_ms / 1000:.1f}",
-        }
-        lab.console.print(Text("chaos.step", params))
+    lab.console.heading(Text("chaos.plan", params))
+    lab.console.gap()
+    lab.console.table(
+        [
+            {
+                "time": f"t+{step.at_ms / 1000:.1f}",
+                "fault": step.kind,
+                "fault-place": _describe_targets(step),
+                "lasts": Text("fault.seconds", {"s": f"{step.for_ms / 1000:.1f}"}),
+            }
+            for step in steps
+        ]
+    )
+    lab.console.gap()
 
 
 def run(lab: OpenLab, steps: Sequence[ChaosStep], for_ms: int) -> None:
@@ -191,10 +196,7 @@ def run(lab: OpenLab, steps: Sequence[ChaosStep], for_ms: int) -> None:
         monitor.until(partial(_all_voting, monitor), SETTLE_TIMEOUT_S, what=what)
         settle(lab, monitor, Goal(stable_s=CLOSE_GRACE_S))
         params = {"n": len(steps), "leaderless": f"{timer.leaderless_max_s:.1f}"}
-        lab.console.print(
-            Text("chaos.over", {**params, "votes": monitor.commentary.elections})
-        )
-    lab.conclude()
+    lab.conclude(Text("chaos.over", {**params, "votes": monitor.commentary.elections}))
 
 
 def _all_voting(monitor: EventMonitor, cluster: ClusterState) -> bool:

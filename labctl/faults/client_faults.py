@@ -11,6 +11,7 @@ from typing import Any
 from labctl.config.capabilities import Containers, has
 from labctl.config.fault_ledger import TRACING_MARKER, WATCHES_MARKER
 from labctl.console.line import Action
+from labctl.console.theme import Mark
 from labctl.errors import NO_MATCH, TIMED_OUT, USAGE, LabError
 from labctl.events.fault_kinds import ALL_CLIENTS, CLIENT_FAULTS, ClientFault
 from labctl.events.lab_events import FaultSet
@@ -23,8 +24,7 @@ from labctl.faults.client_targets import (
     session_name,
 )
 from labctl.faults.inject import inject, next_fault_id
-from labctl.faults.outcome import print_fault_end, skips_settling
-from labctl.faults.overlap import print_overlaps
+from labctl.faults.outcome import conclude_fault, skips_settling
 from labctl.i18n.text import Text
 from labctl.lab.monitor import EventMonitor
 from labctl.lab.open_lab import OpenLab
@@ -63,11 +63,7 @@ def set_client_fault(lab: OpenLab, spec: ClientFault, for_ms: int) -> str:
         with monitor.noting(None, what, cause, Action.SET_FAULT):
             lab.record_action(event, send)  # the fault may fire while being sent
         _narrate_so_far(monitor)
-    print_overlaps(lab, fault)
-    if spec.action == "lose":
-        lab.console.print(Text("fault.spends", {"fault": fault, "lab": lab.suffix}))
-    else:
-        print_fault_end(lab, fault, for_ms / 1000 or None)
+    conclude_fault(lab, fault, Text("fault.spends") if spec.action == "lose" else None)
     return fault
 
 
@@ -95,7 +91,7 @@ def expire_sessions(lab: OpenLab, client: str) -> list[str]:
         paths = tuple(ephemerals.get(session, ()))
         params = {"session": session_name(session), "paths": paths}
         key = "client.expired.ephemerals" if paths else "client.expired"
-        lab.console.print(Text(key, params))
+        lab.console.result(Mark.GOOD, Text(key, params))
     return [*map(session_name, expired_ids)]
 
 

@@ -5,8 +5,8 @@ from collections.abc import Sequence
 
 from labctl.config.fault_ledger import Ledger
 from labctl.config.selectors import SelectableNode, select
-from labctl.config.starts import started_configs
 from labctl.console.line import Action
+from labctl.console.theme import Mark
 from labctl.errors import NO_MATCH, USAGE, LabError
 from labctl.events.beliefs import Loss, awaited
 from labctl.events.fault_kinds import (
@@ -20,7 +20,7 @@ from labctl.events.fault_kinds import (
     Partition,
     Unplug,
 )
-from labctl.events.settled import Goal, settled
+from labctl.events.settled import Goal
 from labctl.faults import grammar
 from labctl.faults.active import NETWORK, Fault, fault_rows, faults
 from labctl.faults.client_targets import is_client_target, resolve_client, session_name
@@ -35,11 +35,11 @@ from labctl.faults.matrix import print_faults
 from labctl.faults.outcome import (
     assess_outcome,
     print_detections,
-    print_fault_end,
+    conclude_fault,
+    fault_end_text,
     print_sides,
     skips_settling,
 )
-from labctl.faults.overlap import print_overlaps
 from labctl.faults.resuming import recall_paused_roles, refresh_resumed_nodes
 from labctl.faults.waiting import CLOSE_GRACE_S, settle
 from labctl.i18n.text import Text
@@ -95,8 +95,8 @@ def lose(lab: OpenLab, link: str, kind: str, times: int, *, for_ms: int) -> None
     kind = parse_message_type(kind)
     spec = LinkFaultSpec(Lose(kind, times), links, for_ms)
     params = {"links": _format_arrows(links), "type": kind, "times": times}
-    lab.console.print(Text("model.fifo"))
-    _announce(lab, spec, Text("lose.set", params), Text("lose.why"))
+    lab.console.warning(Text("model.fifo.broken"))
+    _announce(lab, spec, Text("lose.set", params), Text("lose.why"), Text("fault.spends"))
 
 
 def hold_messages(lab: OpenLab, link: str, kind: str, for_ms: int) -> None:
@@ -108,10 +108,9 @@ def hold_messages(lab: OpenLab, link: str, kind: str, for_ms: int) -> None:
     params["limit"] = f"{lab.sync_limit_s:g}"
     key = "hold.set-from" if kind else "hold.set"
     reason = Text("hold.why-from" if kind else "hold.why", params)
-    _announce(lab, spec, Text(key, params), reason)
     params["nodes"] = tuple({receiver for _, receiver in links})
-    key = "hold.stale" if kind in ("COMMIT", "INFORM") else "hold.later"
-    lab.console.print(Text(key, params))
+    stale = Text("hold.stale", params) if kind in ("COMMIT", "INFORM") else None
+    _announce(lab, spec, Text(key, params), reason, stale)
 
 
 def delay(
@@ -122,24 +121,7 @@ def delay(
     links = grammar.parse_links(link, _selectable_nodes(lab))
     spec = LinkFaultSpec(latency, links, for_ms, real=real)
     params = {"links": _format_arrows(links), "late": latency.detail}
-    is_two_way = any((b, a) in links for a, b in links)
-    round_trip_ms = latency.ms * (2 if is_two_way else 1)
-    silent_ms = min(round_trip_ms, for_ms or round_trip_ms)  # all arrives at its end
-    reason = _delay_forecast(lab, {sid for link in links for sid in link}, silent_ms)
-    _announce(lab, spec, Text("delay.set", params), reason)
-
-
-def _delay_forecast(lab: OpenLab, sids: set[int], silent_ms: int) -> Text:
-    """Compare a silence with the timeout of each server at a delayed link."""
-    if silent_ms >= lab.sync_limit_s * 1000:
-        return Text("delay.too-long")
-    configs = started_configs(lab.folder, sids)
-    at_risk = tuple(
-        sid for sid in configs if silent_ms >= configs[sid].sync_limit_s * 1000
-    )
-    if at_risk:
-        return Text("delay.too-long.for-some", {"servers": at_risk})
-    return Text("delay.why")
+    _announce(lab, spec, Text("delay.set", params), Text("delay.why"))
 
 
 def heal_faults(lab: OpenLab, target: str) -> None:
@@ -149,7 +131,7 @@ def heal_faults(lab: OpenLab, target: str) -> None:
     spent = {loss.fault for _, loss in _losses(lab)} - {*names}
     names += sorted(spent)
     if not names:
-        lab.console.print(Text("heal.nothing"))
+        lab.console.result(Mark.GOOD, Text("heal.nothing"))
         return
     if is_client_target(target):
         fault_ids = _client_faults(lab, target, active)
@@ -164,7 +146,7 @@ def heal_faults(lab: OpenLab, target: str) -> None:
     if not fault_ids:
         params = {"fault": target, "active": tuple(names), "id": names[0]}
         raise LabError.of("heal.gone", NO_MATCH, "heal.hint", **params)
-    if not target:
+    if not target and len(names) > 1:
         print_faults(lab.console, active)
         if not lab.console.confirm(Text("heal.sure")):
             raise LabError.of("heal.which", USAGE, hint="heal.hint", id=names[0])
@@ -196,7 +178,8 @@ def parse_message_type(argument: str) -> str:
 def _selectable_nodes(lab: OpenLab) -> list[SelectableNode]:
     """Return the nodes with their current roles, and print the leader."""
     views = lab.look()
-    if (leader := verdict(views).leader) is not None:
+    leader = verdict(views).leader
+    if leader is not None and not lab.console.summarizes:
         lab.console.print(Text("leader.is", {"sid": leader}))
     return candidates(views)
 
@@ -211,26 +194,20 @@ def _disrupt(lab: OpenLab, spec: LinkFaultSpec, what: Text, why: Text) -> None:
             settle(lab, monitor)
             print_detections(lab, monitor)
             if not monitor.commentary.losses:
-                lab.console.print(Text("noticed.nobody"))
+                lab.console.field("noticed", Text("noticed.nobody"))
             outcome = assess_outcome(lab, monitor, even_if_unchanged=False)
             print_sides(lab, monitor.cluster)
-        for entry in Ledger(lab.folder).active():
-            if entry.id == fault:
-                left_ms = None if entry.has_expired else entry.left_ms
-                print_fault_end(lab, fault, left_ms and left_ms / 1000)
-    lab.conclude(outcome)
+    lab.conclude(outcome, fault_end_text(lab, fault))
 
 
-def _announce(lab: OpenLab, spec: LinkFaultSpec, what: Text, why: Text) -> None:
-    """Set a fault that has no immediate effect, and print how it will end."""
+def _announce(
+    lab: OpenLab, spec: LinkFaultSpec, what: Text, why: Text, detail: Text | None = None
+) -> None:
+    """Set a fault, and conclude without waiting for its effect."""
     with lab.monitor() as monitor:
         fault = _inject(lab, monitor, spec, what, why)
         monitor.until(lambda _cluster: True, 0.3)
-    print_overlaps(lab, fault)
-    if isinstance(spec.what, Lose):
-        lab.console.print(Text("fault.spends", {"fault": fault, "lab": lab.suffix}))
-    else:
-        print_fault_end(lab, fault, spec.for_ms / 1000 or None)
+    conclude_fault(lab, fault, detail)
 
 
 def _inject(
@@ -296,11 +273,8 @@ def _heal(
             settle(lab, monitor, Goal(stable_s=CLOSE_GRACE_S, extra_s=extra_s))
         outcome = assess_outcome(lab, monitor, even_if_unchanged=False)
         print_sides(lab, monitor.cluster)
-        if remaining_ids := tuple(fault.id for fault in faults(lab)):
-            lab.console.print(Text("heal.left", {"faults": remaining_ids}))
-        elif settled(monitor.cluster):
-            lab.console.print(Text("heal.whole"))
-    lab.conclude(outcome)
+    left = tuple(f"{fault.id} ({fault.what})" for fault in faults(lab))
+    lab.conclude(outcome, Text("heal.left" if left else "heal.whole", {"faults": left}))
 
 
 def _losses(lab: OpenLab) -> list[tuple[int, Loss]]:

@@ -5,9 +5,10 @@ from dataclasses import dataclass
 from itertools import permutations
 
 from labctl.console.console import Console
-from labctl.console.content import Content
+from labctl.console.content import Content, Styled
 from labctl.console.glyphs import GLYPHS
 from labctl.console.results import Json, Result
+from labctl.console.theme import ATTENTION, NOTE, Mark
 from labctl.events.fault_kinds import CLIENT_FAULTS, ClientFault, Lose
 from labctl.faults.active import Fault, FaultRow, merge_rows
 from labctl.i18n.text import Text
@@ -28,16 +29,15 @@ class LinkMatrix(Result):
 
     def show(self, console: Console) -> None:
         """Print the matrix and the faults."""
-        console.print(Text("net.head"))
+        console.heading(Text("net.head"))
+        console.gap()
         console.table([self._row(view) for view in self.views])
-        console.print(Text("net.legend"))
-        if unplugged := {view.node.sid for view in self.views if view.is_silent}:
-            console.print(
-                Text("net.clients.cut-off", {"nodes": tuple(sorted(unplugged))})
-            )
+        console.note(Text("net.legend"))
+        if unplugged := tuple(view.node.sid for view in self.views if view.is_silent):
+            console.warning(Text("net.clients.cut-off", {"nodes": unplugged}))
         elif not any(row.command == CLIENT_FAULTS for row in self.rows):
-            console.print(Text("net.clients"))
-        print_faults(console, merge_rows(self.rows))
+            console.note(Text("net.clients"))
+        FaultList(self.lab, merge_rows(self.rows)).show(console)
 
     def document(self, console: Console) -> Json:
         """Return one object for each direction of each link."""
@@ -60,16 +60,16 @@ class LinkMatrix(Result):
         sid = view.node.sid
         others = (other.node.sid for other in self.views)
         cells = {f"→n{other}": self._cell(sid, other) for other in others}
-        return {"sender": f"n{sid} {GLYPHS.get(view.state, '?')}", **cells}
+        return {"sender": Styled(f"{GLYPHS[view.state]} n{sid}", view.state), **cells}
 
-    def _cell(self, sender: int, receiver: int) -> str:
+    def _cell(self, sender: int, receiver: int) -> Content:
         if sender == receiver:
             return ""
         action, names = self._worst_link_fault(sender, receiver)
         if not names:
-            return OPEN_LINK_SYMBOL
+            return Styled(OPEN_LINK_SYMBOL, NOTE)
         more = "+" if len(names) > 1 else ""
-        return f"{FAULT_SYMBOLS.get(action, '?')} {names[0]}{more}"
+        return Styled(f"{FAULT_SYMBOLS.get(action, '?')} {names[0]}{more}", ATTENTION)
 
 
 @dataclass
@@ -80,8 +80,13 @@ class FaultList(Result):
     faults: Sequence[Fault]
 
     def show(self, console: Console) -> None:
-        """Print one line for each fault."""
+        """Print how many faults there are, a row for each, and how to end them."""
+        if not self.faults:
+            console.result(Mark.GOOD, Text("fault.none"))
+            return
+        console.result(Mark.WARNING, Text("fault.count", {"n": len(self.faults)}))
         print_faults(console, self.faults)
+        console.suggest(Text("next.heal", {"fault": self.faults[-1].id}))
 
     def document(self, console: Console) -> Json:
         """Return the active faults as JSON."""
@@ -89,15 +94,16 @@ class FaultList(Result):
 
 
 def print_faults(console: Console, active: Sequence[Fault]) -> None:
-    """Print one line per fault, with the time it has left."""
+    """Print one row per fault, with the time it has left."""
+    console.table([_fault_cells(fault) for fault in active])
     for fault in active:
-        console.print(_fault_line(fault))
-    if not active:
-        console.print(Text("fault.none"))
+        if fault.unapplied:
+            params = {"fault": fault.id, "unapplied": fault.unapplied}
+            console.warning(Text("fault.unapplied", params))
 
 
-def _fault_line(fault: Fault) -> Text:
-    targets = " ".join(link.replace(">", "→") for link in fault.links)
+def _fault_cells(fault: Fault) -> dict[str, Content]:
+    targets = " ".join("n" + link.replace(">", "→n") for link in fault.links)
     if fault.kind == "partition" or not targets:  # its groups already imply the links
         targets = " ".join(f"n{sid}" for sid in fault.nodes)
     is_message_loss = (
@@ -106,13 +112,9 @@ def _fault_line(fault: Fault) -> Text:
     time_left = Text("fault.until-spent" if is_message_loss else "fault.until-healed")
     if fault.left_ms is not None:
         time_left = Text("fault.left", {"left": f"{fault.left_ms / 1000:.1f}"})
-    params: dict[str, object] = {
-        "fault": f"{fault.id:<4}",
-        "kind": f"{fault.kind:<9}",
-        "detail": f"{fault.detail}  " if fault.detail and targets else fault.detail,
-        "where": targets,
-        "left": time_left,
-        "unapplied": fault.unapplied,
-        "id": fault.id,
+    return {
+        "fault": Styled(fault.id, ATTENTION),
+        "fault-kind": f"{fault.kind} {fault.detail}".strip(),
+        "lasts": time_left,
+        "fault-place": targets or "-",
     }
-    return Text("fault.unapplied" if fault.unapplied else "fault.line", params)

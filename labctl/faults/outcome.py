@@ -2,8 +2,11 @@
 
 from typing import Any
 
+from labctl.config.fault_ledger import Ledger
+from labctl.console.theme import Mark
 from labctl.events.cluster_state import ClusterState
-from labctl.events.ensemble import PATIENCE_S
+from labctl.events.ensemble import PATIENCE_S, links_of
+from labctl.events.findings import Hindered, Unconfirmed
 from labctl.events.quorum import need_text, rule_text
 from labctl.events.settled import (
     blocked_links,
@@ -12,13 +15,13 @@ from labctl.events.settled import (
     settled,
 )
 from labctl.faults import stepping
-from labctl.faults.timeouts import describe_faults
+from labctl.faults.overlap import overlap_texts
 from labctl.i18n.text import Text, text_or_literal
 from labctl.lab.monitor import EventMonitor
 from labctl.lab.open_lab import OpenLab
-from labctl.lab.status import verdict
+from labctl.lab.status import faults_in_force, verdict
 from labctl.narration.narrator.zab import was_joining
-from labctl.runtimes.base import DOWN
+from labctl.runtimes.base import DOWN, UP
 from labctl.system import clock
 from node import events
 
@@ -29,13 +32,19 @@ def print_detections(lab: OpenLab, monitor: EventMonitor) -> None:
     """Print which running nodes noticed a fault, how soon, and by which rule.
 
     Closed connections are skipped: they are noticed at once, and already narrated.
-    The summary names only the first node; its rows have the times of the others.
+    So is a loss that an earlier fault may have caused. The summary names only the
+    first node; its rows have the times of the others.
     """
+    halted = (view.node.sid for view in monitor.before if view.run.condition != UP)
+    earlier = {*faults_in_force(monitor.before), *halted}
     losses = sorted(monitor.commentary.losses.values(), key=lambda loss: loss[0].at_ms)
     for record, before in losses:
         sid, is_silence = record.node, record.event.why == "silent"
         is_immediate = record.event.why in ("closed", "reset")
         if is_immediate or lab.condition(sid) == DOWN:
+            continue
+        suspects = _suspects(before, sid, record.event)
+        if not suspects or suspects & earlier:
             continue
         limit_s = monitor.cluster.peers[sid].sync_limit_s or lab.sync_limit_s
         after = max(0.0, record.at_ms - lab.console.origin_ms) / 1000
@@ -43,11 +52,27 @@ def print_detections(lab: OpenLab, monitor: EventMonitor) -> None:
         if is_silence and was_joining(before, sid, record.event):  # initLimit may apply
             rule, is_silence = Text("lost.silent.joining"), False
         params = {"sid": sid, "after": f"{after:.1f}", "rule": rule}
-        lab.console.print(Text("noticed", params))
+        lab.console.field("noticed", Text("noticed", params))
         if lab.console.summarizes:
             if is_silence and round(after, 1) < limit_s:
-                lab.console.print(Text("noticed.early"))
+                lab.console.field("noticed", Text("noticed.early"))
             return
+
+
+def _suspects(cluster: ClusterState, sid: int, loss: object) -> set[str | int]:
+    """Return the faults and the halted servers that can explain a lost connection."""
+    match loss:
+        case events.LeaderLost(leader=peer) | events.LearnerLost(sid=peer):
+            ends = {sid, peer}
+        case _:
+            ends = {*cluster.voters}
+    suspects: set[str | int] = {*ends} - {peer.sid for peer in cluster.alive()}
+    for name in cluster.verdict().faults:
+        if fault := cluster.faults.get(name):
+            places = [{*link} for link in links_of(fault)]
+            if any(place <= ends for place in places or [{n} for n in fault.nodes]):
+                suspects.add(name)
+    return suspects
 
 
 def _describe_detection(event: Any, sync_limit_s: float, cluster: ClusterState) -> Text:
@@ -71,14 +96,22 @@ def skips_settling(lab: OpenLab, monitor: EventMonitor) -> bool:
     if not stepping.is_step_mode(lab):
         return False
     stepping.wait_until_quiet(monitor)
-    lab.console.print(Text("step.stands", {"lab": lab.suffix}))
+    lab.console.gap()
+    lab.console.warning(Text("step.stands"))
     return True
 
 
-def print_fault_end(lab: OpenLab, fault: str, left_s: float | None) -> None:
-    """Print when a fault will end, or how to heal one that has no time limit."""
-    params = {"fault": fault, "lab": lab.suffix, "left": f"{max(0.0, left_s or 0):.1f}"}
-    lab.console.print(Text("fault.active" if left_s is None else "fault.ends", params))
+def fault_end_text(lab: OpenLab, fault: str) -> Text | None:
+    """Say when a fault ends by itself; None if it lasts until healed, or is over."""
+    entry = Ledger(lab.folder).get(fault)
+    if entry is None or entry.has_expired or entry.left_ms is None:
+        return None
+    return Text("fault.ends", {"fault": fault, "left": f"{entry.left_ms / 1000:.1f}"})
+
+
+def conclude_fault(lab: OpenLab, fault: str, detail: Text | None = None) -> None:
+    """End a command that has set a fault, and does not wait for its effect."""
+    lab.conclude(*overlap_texts(lab, fault), detail, fault_end_text(lab, fault))
 
 
 def print_sides(lab: OpenLab, cluster: ClusterState) -> None:
@@ -90,7 +123,10 @@ def print_sides(lab: OpenLab, cluster: ClusterState) -> None:
         return  # the sides have not noticed yet; the verdict says so
     parts = connected_groups(cluster, blocked)
     if parts is None:
-        _print_partial_partition(lab, cluster)
+        status = cluster.verdict()
+        if status.committer is not None and status.cut_off:
+            out = {"out": status.cut_off, "leader": status.committer}
+            lab.console.field("cut-off", Text("partial.out", out))
         return
     if len(parts) < 2:
         return
@@ -109,8 +145,7 @@ def print_sides(lab: OpenLab, cluster: ClusterState) -> None:
         quorum = cluster.quorum.during(peer.proposal for peer in peers)
         if not (leader or quorum.is_plain):
             state = Text("side.mute.by-rule", {**params, "need": need_text(quorum)})
-        key = "side.first" if part == parts[0] else "side.other"
-        lab.console.print(Text(key, {"state": state}))
+        lab.console.field("sides", state)
 
 
 def assess_outcome(
@@ -187,7 +222,7 @@ def _print_lost_writes(lab: OpenLab) -> None:
 
     timeline = Timeline(current_recording(lab))
     if loss := lost_writes_text(timeline.at(timeline.end)):
-        lab.console.print(loss)
+        lab.console.warning(loss, Mark.BAD)
 
 
 def _print_harm(lab: OpenLab, monitor: EventMonitor) -> None:
@@ -199,31 +234,19 @@ def _print_harm(lab: OpenLab, monitor: EventMonitor) -> None:
         _print_lost_writes(lab)  # with a planted bug, the simulation's monitor does
 
 
-def obstacles_text(lab: OpenLab, cluster: ClusterState) -> Text | None:
-    """If a running node does not serve, name the faults in the way."""
-    is_waiting = any(not peer.serving for peer in cluster.alive())
-    return describe_faults(lab.folder) if is_waiting else None
+def obstacles_text(cluster: ClusterState) -> Text | None:
+    """If a running node does not serve, name the faults that the verdict does not."""
+    status = cluster.verdict()
+    if all(peer.serving for peer in cluster.alive()) or not status.faults:
+        return None
+    if isinstance(status.wait, Hindered | Unconfirmed):
+        return None
+    active = [cluster.faults[name] for name in status.faults if name in cluster.faults]
+    names = tuple(f"{fault.fault} ({fault.what})" for fault in active)
+    return Text("heal.left", {"faults": names}) if names else None
 
 
 def _left_out(cluster: ClusterState, leader: int) -> tuple[int, ...]:
     """Return the running nodes that do not serve under this leader."""
     known = [p for p in cluster.alive() if p.state and not p.is_standalone]
     return tuple(p.sid for p in known if not (p.serving and p.leader == leader))
-
-
-def _print_partial_partition(lab: OpenLab, cluster: ClusterState) -> None:
-    leader = cluster.leader()
-    alive = [peer.sid for peer in cluster.alive()]
-    if leader is None:
-        lab.console.print(Text("partial.none", {"nodes": tuple(alive)}))
-        return
-    followers = [p.sid for p in cluster.alive() if p.serving and p.leader == leader.sid]
-    params = {
-        "leader": leader.sid,
-        "epoch": leader.epoch,
-        "followers": tuple(sid for sid in followers if sid != leader.sid),
-        "out": tuple(sid for sid in alive if sid not in followers),
-    }
-    lab.console.print(Text("partial.leads", params))
-    if params["out"]:
-        lab.console.print(Text("partial.out", params))

@@ -1,6 +1,6 @@
 """Says how a new fault combines with the active faults on the same targets."""
 
-from collections.abc import Collection
+from collections.abc import Collection, Iterator
 
 from labctl.config.fault_ledger import Entry, Ledger
 from labctl.events.fault_kinds import (
@@ -13,8 +13,8 @@ from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
 
 
-def print_overlaps(lab: OpenLab, fault: str) -> None:
-    """Print a line for each other fault that changes what this one does."""
+def overlap_texts(lab: OpenLab, fault: str) -> Iterator[Text]:
+    """Yield a sentence for each other fault that changes what this one does."""
     entries = {entry.id: entry for entry in Ledger(lab.folder).active()}
     new = entries.pop(fault, None)
     if new is None:  # it is over already
@@ -22,7 +22,7 @@ def print_overlaps(lab: OpenLab, fault: str) -> None:
     for old in entries.values():
         if rule := _rule(new, old, lab.topology.sids):
             params = {"new": new.id, "old": old.id, "what": str(old.what)}
-            lab.console.print(Text(f"overlap.{rule}", params))
+            yield Text(f"overlap.{rule}", params)
 
 
 def _rule(new: Entry, old: Entry, sids: Collection[int]) -> str:

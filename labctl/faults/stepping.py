@@ -12,8 +12,10 @@ from typing import Any, NamedTuple
 
 from labctl.config.fault_ledger import STEPPING_MARKER
 from labctl.console.console import Console
+from labctl.console.content import Content, Styled
 from labctl.console.line import PROTOCOL, STORY, WIRE, Line
 from labctl.console.results import Json, Result
+from labctl.console.theme import NOTE, Mark
 from labctl.errors import CONFLICT, NO_MATCH, USAGE, LabError
 from labctl.events.settled import settled
 from labctl.i18n.text import Text, text_or_literal
@@ -65,7 +67,8 @@ def step(lab: OpenLab, count: int | None) -> "HeldMessages":
     """Enter step mode, or deliver the oldest messages; then list the rest."""
     entered_sids = _enter_step_mode(lab)
     if entered_sids:
-        lab.console.print(Text("step.entered", {"nodes": tuple(entered_sids)}))
+        lab.console.heading(Text("step.entered", {"nodes": tuple(entered_sids)}))
+        lab.console.note(Text("step.clients"))
     args = [] if count is None else [str(count)]
     lab.record_command("step", args, held_messages(lab).on)
     number = count if count is not None else (0 if entered_sids else 1)
@@ -101,7 +104,7 @@ def deliver(lab: OpenLab, name: str, *, out_of_model: bool) -> "HeldMessages":
     lab.record_command("deliver", [message.id], (message.sender, message.to))
     with _message_monitor(lab) as monitor:
         if not message.first:
-            lab.console.print(Text("deliver.beyond"))
+            lab.console.warning(Text("deliver.beyond"))
         _deliver(lab, monitor, message)
     return held_messages(lab)
 
@@ -116,9 +119,9 @@ def leave_step_mode(lab: OpenLab) -> None:
             lab.admin.send(sid, "step", {"on": False})
         (lab.folder / STEPPING_MARKER).unlink(missing_ok=True)
         if not was_stepping:
-            lab.console.print(Text("step.not"))
+            lab.console.result(Mark.GOOD, Text("step.off"))
             return
-        lab.console.print(Text("step.gone", {"waiting": len(messages.waiting)}))
+        lab.console.heading(Text("step.gone", {"waiting": len(messages.waiting)}))
         monitor.until(
             settled,
             RESUME_TIMEOUT_S,
@@ -141,19 +144,16 @@ class HeldMessages(Result):
         """List the messages, oldest first, or else the next timer."""
         if not self.waiting:
             params = _timer_params(self) if self.timers else {}
-            console.print(Text("step.idle" if params else "step.dead", params))
+            console.result(Mark.NONE, Text("step.idle" if params else "step.dead", params))
         else:
-            count = len(self.waiting)
-            key = "step.waiting" if count > 1 else "step.waiting.one"
-            console.print(Text(key, {"count": count}))
-        for message in self.waiting[:SHOWN_MAX]:
-            key = "step.line" if message.first else "step.line.behind"
-            console.print(Text(key, _message_params(message)))
-        if len(self.waiting) > SHOWN_MAX:
-            console.print(Text("step.more", {"count": len(self.waiting) - SHOWN_MAX}))
-        ready = [message.id for message in self.waiting[:SHOWN_MAX] if message.first]
-        key = "step.next.deliver" if ready else "step.next"
-        console.print(Text(key, {"id": tuple(ready[-1:]), "lab": console.lab}))
+            console.result(Mark.NONE, Text("step.waiting", {"count": len(self.waiting)}))
+        shown = self.waiting[:SHOWN_MAX]
+        console.table([_message_cells(message) for message in shown], headings=False)
+        if more := len(self.waiting) - len(shown):
+            console.note(Text("step.more", {"count": more}))
+        if ready := [message.id for message in shown if message.first]:
+            console.note(Text("step.next.deliver", {"id": tuple(ready[-1:])}))
+        console.suggest(Text("step.next"), Text("next.go"))
 
     def document(self, console: Console) -> Json:
         """Return the messages and the timers."""
@@ -263,8 +263,15 @@ def _oldest_message_id(waiting: tuple[Message, ...], message: Message) -> str:
     return (same_connection or older_messages)[0].id
 
 
+def _message_cells(message: Message) -> dict[str, Content]:
+    what: list[Content] = [content(message)]
+    if not message.first:
+        what += [" ", Styled(Text("step.behind"), NOTE)]
+    return {"id": message.id, "type": message.kind, "what": what}
+
+
 def _message_params(message: Message) -> dict[str, object]:
-    return {"id": message.id, "type": message.kind, "what": content(message)}
+    return {"id": message.id, "type": message.kind}
 
 
 def _timer_params(held: HeldMessages) -> dict[str, object]:

@@ -49,9 +49,9 @@ def settle(lab: OpenLab, monitor: EventMonitor, goal: Goal | None = None) -> End
     ending = _Wait(lab, monitor, goal).run()
     waited_s = int(clock.monotonic() - began_s)
     if ending is Ending.AWAITS_TIMEOUT and not goal.is_start:
-        lab.console.print(Text("settle.patient", {"limit": f"{lab.sync_limit_s:g}"}))
+        lab.console.note(Text("settle.patient", {"limit": f"{lab.sync_limit_s:g}"}))
     if ending is Ending.RESTLESS:
-        lab.console.print(Text("settle.never", {"limit": waited_s}))
+        lab.console.warning(Text("settle.never", {"limit": waited_s}))
     if ending is Ending.FAILED:
         if not (goal.is_start or lab.topology.runs_student_code):
             lab.conclude()

@@ -2,6 +2,7 @@
 
 from labctl.events.cluster_state import ClusterState
 from labctl.events.ensemble import Link, links_of
+from labctl.events.verdict import Verdict
 from labctl.i18n.text import Text
 from labctl.narration.counting import count_text
 
@@ -41,6 +42,25 @@ def obstacles(cluster: ClusterState, sid: int) -> list[Text]:
             )
             texts.append(Text(key, params))
     return texts
+
+
+def lab_obstacles(cluster: ClusterState, verdict: Verdict) -> list[Text]:
+    """Name the faults in the servers' way and, without a quorum, the absent voters."""
+    findings = filter(None, (verdict.wait, *verdict.caveats))
+    told = {f.fault for finding in findings for f in finding._asdict().get("faults", ())}
+    texts = []
+    for name, fault in cluster.faults.items():
+        if name in {*verdict.faults, *verdict.repair.heal} - told:
+            params = {"fault": name, "what": str(fault.what), "nodes": fault.nodes}
+            texts.append(Text("why.fault", params))
+    return texts if verdict.can_commit else texts + absent_voters(cluster)
+
+
+def read_only_servers(cluster: ClusterState, only_sid: int | None = None) -> list[Text]:
+    """Name the servers that answer reads although they have no leader."""
+    peers = (peer for peer in cluster.alive() if only_sid in (None, peer.sid))
+    sids = tuple(peer.sid for peer in peers if peer.phase == "read-only")
+    return [Text("why.read-only", {"nodes": sids})] if sids else []
 
 
 def absent_voters(cluster: ClusterState) -> list[Text]:

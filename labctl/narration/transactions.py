@@ -9,8 +9,9 @@ from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
 from labctl.console.console import Console
-from labctl.console.content import Content
+from labctl.console.content import Content, Styled
 from labctl.console.results import Json, Result
+from labctl.console.theme import ATTENTION, BAD, GOOD, NOTE, Mark
 from labctl.events.cluster_state import ClusterState
 from labctl.events.log_comparison import Spans, spans_contain, union_spans, zxid_status
 from labctl.i18n.text import Text
@@ -35,10 +36,12 @@ _OPS_WITH_PATH = (
     Op.CHECK,
     Op.DELETE_CONTAINER,
 )
+_FATE_ROLES = {"logged": ATTENTION, "doomed": BAD, "cut": BAD, "": NOTE}
+_SPELLED_COLUMNS_MAX = 3  # with more servers, a tick stands for "committed"
 
 
 class LogRow(NamedTuple):
-    """The status of one zxid on every node."""
+    """The status of one transaction on every node."""
 
     zxid: int
     what: str  # create, set-data, … ; "" if no disk at hand holds it
@@ -56,16 +59,22 @@ def log_rows(
     spans: Spans = ()
     for peer in cluster.peers.values():
         spans = union_spans(spans, union_spans(peer.log.logged, peer.log.cut))
-    on_disk = {zxid: entry for log in entries.values() for zxid, entry in log.items()}
+    on_disk = (zxid for log in entries.values() for zxid in log)
     zxids = sorted({*_newest_zxids(spans, last), *on_disk})[-last:]
-    return [
-        LogRow(
-            zxid,
-            *describe_txn(on_disk.get(zxid)),
-            _status_by_node(cluster, entries, zxid),
-        )
-        for zxid in zxids
-    ]
+    return [row for zxid in zxids for row in _rows_of(cluster, entries, zxid)]
+
+
+def _rows_of(
+    cluster: ClusterState, entries: Mapping[int, Mapping[int, bytes]], zxid: int
+) -> Iterable[LogRow]:
+    """Yield a row for each transaction with this zxid; a standalone server reuses it."""
+    fates = _status_by_node(cluster, entries, zxid)
+    held = {sid: log[zxid] for sid, log in entries.items() if zxid in log}
+    if not held:
+        yield LogRow(zxid, "", "", fates)
+    for header, entry in {e[:HEADER_BYTES]: e for e in held.values()}.items():
+        others = (sid for sid in held if not held[sid].startswith(header))
+        yield LogRow(zxid, *describe_txn(entry), fates | dict.fromkeys(others, ""))
 
 
 def _newest_zxids(spans: Spans, count: int) -> Iterable[int]:
@@ -120,26 +129,48 @@ class LogComparison(Result):
         """Print one row for each zxid, one column for each node."""
         rows, sids = self.rows, self.sids
         if not rows:
-            console.print(Text("log.none"))
+            console.result(Mark.NONE, Text("log.none"))
             return
+        console.heading(Text("log.head"))
+        console.gap()
         console.table([self._cells(row) for row in rows], shortened="path")
+        console.gap()
+        self._print_legend(console)
+        console.gap()
+        if len({row.zxid for row in rows}) < len(rows):
+            console.warning(Text("log.clash"), Mark.BAD)
+        if self.loss:
+            console.warning(self.loss, Mark.BAD)
+        for finding in self.findings:
+            console.warning(finding)
+
+    def _print_legend(self, console: Console) -> None:
+        rows = self.rows
+        seen = {row.fates[sid] for row in rows for sid in self.sids} - {""}
+        if len(self.sids) <= _SPELLED_COLUMNS_MAX:
+            seen.discard("committed")
+        terms: list[tuple[Content, Text]] = []
+        for name in sorted(seen):
+            meaning = Text(f"fate.{name}.why")
+            if self.by_code:
+                meaning = meaning.variant("replication.{}") or meaning
+            terms.append((self._fate(name), meaning))
+        if self.confirmed:
+            terms.append((Text("column.confirmed"), Text("replication.confirmed")))
+        legend = [{"term": term, "meaning": Styled(why, NOTE)} for term, why in terms]
+        console.table(legend, headings=False)
+        if any(row.what.endswith("-session") for row in rows):
+            console.note(Text("log.sessions"))
         if self.has_earlier:
             params = {"count": len(rows), "more": 10 * len(rows)}
-            console.print(Text("transactions.cut", params))
-        if any(row.what.endswith("-session") for row in rows):
-            console.print(Text("log.sessions"))
-        seen = {row.fates[sid] for row in rows for sid in sids} - {"committed", ""}
-        for name in sorted(seen):
-            legend = Text(f"fate.{name}.why")
-            if self.by_code:
-                legend = legend.variant("replication.{}") or legend
-            console.print(legend)
-        if self.confirmed:
-            console.print(Text("replication.confirmed"))
-        for line in filter(None, (self.loss, *self.findings)):
-            console.print(line)
+            console.note(Text("transactions.cut", params))
         if self.java_nodes:
-            console.print(Text("java.log", {"nodes": self.java_nodes}))
+            console.note(Text("java.log", {"nodes": self.java_nodes}))
+
+    def _fate(self, name: str) -> Content:
+        if name == "committed" and len(self.sids) > _SPELLED_COLUMNS_MAX:
+            return Styled(Mark.GOOD.glyph, GOOD)
+        return Styled(Text(f"fate.{name or 'none'}"), _FATE_ROLES.get(name, ""))
 
     def _cells(self, row: LogRow) -> dict[str, Content]:
         cells: dict[str, Content] = {"zxid": show(row.zxid)}
@@ -148,7 +179,7 @@ class LogComparison(Result):
         if self.confirmed:
             cells["confirmed"] = self._confirmers(row)
         for sid in self.sids:
-            cells[f"n{sid}"] = Text(f"fate.{row.fates[sid] or 'none'}")
+            cells[f"n{sid}"] = self._fate(row.fates[sid])
         return cells
 
     def _confirmers(self, row: LogRow) -> str:

@@ -4,7 +4,9 @@ from dataclasses import dataclass
 from typing import Any, NamedTuple
 
 from labctl.console.console import Console
+from labctl.console.content import Content, Styled
 from labctl.console.results import Json, Result
+from labctl.console.theme import NOTE, Mark
 from labctl.events.ballots import VoteChange
 from labctl.events.cluster_state import ClusterState
 from labctl.events.participants import last_election
@@ -52,13 +54,16 @@ class VoteMatrix(Result):
         cluster = self.cluster
         rows = vote_rows(cluster)
         if not rows:
-            console.print(Text("votes.none"))
+            console.result(Mark.WARNING, Text("votes.none"))
+            console.suggest(Text("next.start-all"))
             return
         voters = [sid for sid in cluster.voters if sid in rows[-1].votes]
+        console.heading(Text("votes.head"))
+        console.gap()
         console.table(
             [
                 {
-                    "time": f"t+{(row.at_ms - rows[0].at_ms) / 1000:.2f}",
+                    "time": Styled(f"t+{(row.at_ms - rows[0].at_ms) / 1000:.2f}", NOTE),
                     "round": str(row.round),
                     **{f"n{sid}": _format_cell(row, sid) for sid in voters},
                     "why": _change_reason(row, cluster),
@@ -66,35 +71,48 @@ class VoteMatrix(Result):
                 for row in rows
             ]
         )
+        console.note(Text("votes.legend"))
+        console.gap()
         for sid in voters:
-            if (decision := cluster.peers[sid].ballots.decided) is not None:
-                params = {**decision._asdict(), "sid": sid, "took": decision.took_ms}
-                params["have"] = len(decision.votes)
-                includes_leader = decision.leader in decision.votes
-                key = "votes.decided" if includes_leader else "votes.decided-others"
-                if decision.how == BY_CODE:
-                    key = "votes.decided-code"
-                    params["support"] = support_text(sid, decision)
-                tally_text = Text(key, params)
-                problem = deviation(cluster, sid, decision)
-                console.print(
-                    with_deviation(cluster, tally_text, problem)
-                    if problem
-                    else tally_text
-                )
-                if not cluster.quorum.is_plain:
-                    console.print(count_text(cluster, tally_text, decision.votes))
+            for sentence in decision_texts(cluster, sid):
+                console.print(sentence)
+        deciders = (cluster.peers[sid].ballots.decided for sid in voters)
+        winners = tuple({decision.leader for decision in deciders if decision})
+        if winners:
+            console.result(Mark.of(len(winners) == 1), Text("votes.won", {"nodes": winners}))
+        else:
+            console.result(Mark.BAD, Text("votes.open"))
+            console.suggest(Text("next.why"))
 
     def document(self, console: Console) -> Json:
         """Return each changed vote."""
         return {"votes": [_row_to_json(row) for row in vote_rows(self.cluster)]}
 
 
-def _format_cell(row: VoteRow, sid: int) -> str:
+def decision_texts(cluster: ClusterState, sid: int) -> list[Text]:
+    """Say what a voter has decided, if anything, and by which count."""
+    decision = cluster.peers[sid].ballots.decided
+    if decision is None:
+        return []
+    params = {**decision._asdict(), "sid": sid, "took": decision.took_ms}
+    params |= {"have": len(decision.votes)}
+    key = "votes.decided" if decision.leader in decision.votes else "votes.decided-others"
+    if decision.how == BY_CODE:
+        key = "votes.decided-code"
+        params["support"] = support_text(sid, decision)
+    tally = Text(key, params)
+    problem = deviation(cluster, sid, decision)
+    texts = [with_deviation(cluster, tally, problem) if problem else tally]
+    if not cluster.quorum.is_plain:
+        texts.append(count_text(cluster, tally, decision.votes))
+    return texts
+
+
+def _format_cell(row: VoteRow, sid: int) -> Content:
     if sid not in row.votes:
         return ""
-    mark = "*" if sid == row.voter else " "
-    return f"{mark}n{row.votes[sid]}" if row.votes[sid] is not None else f"{mark}-"
+    vote = "-" if row.votes[sid] is None else f"n{row.votes[sid]}"
+    return f"{vote}*" if sid == row.voter else Styled(vote, NOTE)
 
 
 def _change_reason(row: VoteRow, cluster: ClusterState) -> Text:

@@ -8,13 +8,13 @@ from labctl.console.line import STORY, Line
 from labctl.events.ballots import Ballot
 from labctl.events.cluster_state import ClusterState, NodeState, with_voter_count
 from labctl.events.findings import Absence, Undecided
-from labctl.events.lab_events import FaultSet, NodeEnded, NodePaused, reporter_of
+from labctl.events.lab_events import FaultSet, NodeEnded, NodePaused, reporter_of, silent_host_of
 from labctl.events.participants import participants
 from labctl.events.states import FOLLOWING, LEADING, LOOKING, STANDALONE
 from labctl.i18n.text import Text
 from labctl.narration.counting import count_text
 from labctl.narration.deviations import deviation, with_deviation
-from labctl.narration.reach import absent_voters, minority_text, obstacles
+from labctl.narration.reach import absent_voters, lab_obstacles, minority_text, obstacles, read_only_servers
 from labctl.narration.student_election import account_of
 from labctl.narration.summary import comparison
 from labctl.narration.timeline import Timeline
@@ -93,6 +93,7 @@ class Reason(NamedTuple):
     waiting: Text | None = None  # what the ensemble waits for
     election: events.ElectionDecided | None = None  # if a plain majority decided
     headline: Text | None = None  # the state and that majority, in one sentence
+    is_well: bool | None = None  # it serves, and writes commit; None: an event
 
     @property
     def rules(self) -> tuple[Text, ...]:
@@ -110,7 +111,7 @@ def explain_node(timeline: Timeline, sid: int) -> Reason:
     state = describe_state(cluster, sid)
     number = _deciding_event(timeline, sid)
     if cluster.peers[sid].status == STANDALONE:
-        return Reason(sid, number, state)
+        return Reason(sid, number, state, is_well=False)
     if not number:
         return _with_verdict(Reason(sid, 0, state), cluster)
     reason = explain_event(timeline, number, sid)
@@ -169,7 +170,10 @@ def _with_verdict(reason: Reason, cluster: ClusterState) -> Reason:
         *wait.servers,
     ):
         waiting = None
-    return reason._replace(waiting=waiting, repair=repair_text(verdict))
+    is_well = verdict.quorum and verdict.can_commit and len(verdict.leaders) < 2
+    if reason.sid is not None:
+        is_well = is_well and reason.sid in {p.sid for p in cluster.alive() if p.serving}
+    return reason._replace(waiting=waiting, repair=repair_text(verdict), is_well=is_well)
 
 
 def _with_reach(reason: Reason, cluster: ClusterState, sid: int) -> Reason:
@@ -177,7 +181,7 @@ def _with_reach(reason: Reason, cluster: ClusterState, sid: int) -> Reason:
     status = cluster.peers[sid].status
     if status in ("DOWN", "PAUSED"):
         return reason
-    failures = obstacles(cluster, sid)
+    failures = read_only_servers(cluster, sid) + obstacles(cluster, sid)
     if status == LOOKING and (minority := minority_text(cluster, sid)):
         reason = reason._replace(grounds=Grounds((minority,)))
         failures += absent_voters(cluster)
@@ -211,9 +215,10 @@ def explain_lab(timeline: Timeline) -> Reason:
     """Explain why the leader leads, or why there is none."""
     cluster = timeline.at(timeline.end)
     verdict = cluster.verdict()
+    silent_hosts = (name for name, f in cluster.faults.items() if silent_host_of(f))
     if verdict.leader is not None and verdict.can_commit:
-        reason = explain_node(timeline, verdict.leader)._replace(failures=())
-    elif number := _outage_event(timeline):
+        reason = explain_node(timeline, verdict.leader)
+    elif number := _outage_event(timeline, (*verdict.repair.heal, *silent_hosts)):
         reason = explain_event(timeline, number)
     else:
         reason = Reason(None, 0, explanation(verdict))
@@ -228,18 +233,25 @@ def explain_lab(timeline: Timeline) -> Reason:
     if reason.election and is_healthy and not is_unusual:
         leader = verdict.leader
         headline = _headline("short.why.leads", reason.election, leader, leader)
-    reason = reason._replace(sid=None, state=explanation(verdict), headline=headline)
+    failures = read_only_servers(cluster) + lab_obstacles(cluster, verdict)
+    reason = reason._replace(
+        sid=None, state=explanation(verdict), headline=headline, failures=tuple(failures)
+    )
     return _with_verdict(reason, cluster)
 
 
-def _outage_event(timeline: Timeline) -> int:
-    """Return the number of the last event that cost the ensemble its leader, or 0."""
+def _outage_event(timeline: Timeline, causes: tuple[str, ...]) -> int:
+    """Return the number of the last event that cost the ensemble its leader, or 0.
+
+    A fault counts only if it is one of the `causes` that the repair removes.
+    """
     for number in range(timeline.end, 0, -1):
         event = timeline.recording.records[number - 1].event
         if isinstance(event, _LEADER_LOSS_EVENTS):
             return number
         # No server reports a silent fault, and any loss before that fault was repaired.
-        is_silent = isinstance(event, NodePaused | FaultSet)
+        is_obstacle = isinstance(event, FaultSet) and event.fault in causes
+        is_silent = is_obstacle or isinstance(event, NodePaused)
         if is_silent and timeline.at(number - 1).verdict().can_commit:
             return number
     return 0

@@ -15,6 +15,7 @@ from labctl.config.fault_ledger import Ledger
 from labctl.config.lab_configs import config_bytes, config_text, is_utf16
 from labctl.config.server_files import settings_in
 from labctl.config.starts import last_start, read_starts, started_configs
+from labctl.console.remark import Remark
 from labctl.errors import LabError
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
@@ -33,7 +34,7 @@ _CONTAINER_KEYS = {  # by the reason for which a container keeps them
 }
 
 
-def config_remarks(lab: OpenLab, views: Sequence[NodeView]) -> Iterator[Text]:
+def config_remarks(lab: OpenLab, views: Sequence[NodeView]) -> Iterator[Remark]:
     """Yield what is wrong with the files that the servers started with."""
     remarks = [*_file_remarks(lab, views)]
     if not remarks:
@@ -41,11 +42,11 @@ def config_remarks(lab: OpenLab, views: Sequence[NodeView]) -> Iterator[Text]:
     faults = Ledger(lab.folder).active()
     for sid in (view.node.sid for view in views if view.up):
         if fault := full_disk(faults, sid):
-            yield Text("files.full-disk", {"sid": sid, "fault": fault})
+            yield Remark(Text("files.full-disk", {"sid": sid, "fault": fault}))
     yield from remarks
 
 
-def _file_remarks(lab: OpenLab, views: Sequence[NodeView]) -> Iterator[Text]:
+def _file_remarks(lab: OpenLab, views: Sequence[NodeView]) -> Iterator[Remark]:
     running = [view.node.sid for view in views if view.up]
     failed = [
         v.node.sid
@@ -53,7 +54,7 @@ def _file_remarks(lab: OpenLab, views: Sequence[NodeView]) -> Iterator[Text]:
         if not v.up and failed_after_edit(lab.runtime, v.node.sid)
     ]
     removed = [sid for sid in failed if _was_removed(lab, sid)]
-    yield from (edit_remedy(lab, sid) for sid in removed)
+    yield from (Remark(edit_remedy(lab, sid)) for sid in removed)
     failed = [sid for sid in failed if sid not in removed]
     has_strangers = any(
         {*v.quorum.voters} - {*lab.topology.sids} for v in views if v.up and v.quorum
@@ -63,12 +64,12 @@ def _file_remarks(lab: OpenLab, views: Sequence[NodeView]) -> Iterator[Text]:
     if failed or has_strangers or is_edited or any(view.is_odd for view in views):
         yield from problems_of(lab, [*running, *failed])
     if _keeps_files_in_containers(lab):
-        yield from (edit_remedy(lab, sid) for sid in failed)
+        yield from (Remark(edit_remedy(lab, sid)) for sid in failed)
     for sid in running:  # Docker may have restarted a container with an edit inside
         if start := last_start(lab.runtime.node_folder(sid)):
-            yield from unhonoured(lab, sid, start.files.settings)
+            yield from map(Remark, unhonoured(lab, sid, start.files.settings))
     yield from unread_edits(lab, running)
-    yield from solo_history_texts(lab.runtime, views)
+    yield from map(Remark, solo_history_texts(lab.runtime, views))
 
 
 def edit_remedy(lab: OpenLab, sid: int) -> Text:
@@ -96,25 +97,25 @@ def _keeps_files_in_containers(lab: OpenLab) -> bool:
     return lab.topology.dynamic and has_own_containers(lab)
 
 
-def unread_edits(lab: OpenLab, running: Sequence[int]) -> Iterator[Text]:
+def unread_edits(lab: OpenLab, running: Sequence[int]) -> Iterator[Remark]:
     """Name the servers that would read another zoo.cfg or myid at a restart."""
     for sid in running:
         for path, started in _started_texts(lab, sid):
             with suppress(LabError, OSError):  # the restart will say what is wrong
                 lines = config_text(path).splitlines()
                 if is_utf16(config_bytes(path)):
-                    yield Text("edit.utf-16", {"path": path})
+                    yield Remark(Text("edit.utf-16", {"path": path}))
                 elif lines and lines != started.splitlines():
-                    yield from _pending_remarks(lab, sid, path)
+                    yield _pending_remark(lab, sid, path)
 
 
-def _pending_remarks(lab: OpenLab, sid: int, path: Path) -> list[Text]:
+def _pending_remark(lab: OpenLab, sid: int, path: Path) -> Remark:
     """Advise a restart, unless the edited file would be refused."""
     params = {"sid": sid, "path": path}
     settings = settings_in(config_text(path))
     if problems := [*unhonoured(lab, sid, settings)]:
-        return [Text("edit.unusable", params), *problems]
-    return [*folder_changes(lab, sid, settings), Text("edit.unapplied", params)]
+        return Remark(Text("edit.unusable", params), problems)
+    return Remark(Text("edit.unapplied", params), [*folder_changes(lab, sid, settings)])
 
 
 def folder_changes(
@@ -152,7 +153,7 @@ def _started_texts(lab: OpenLab, sid: int) -> Iterator[tuple[Path, str]]:
         yield folder / start.files.myid.path, start.files.myid.text
 
 
-def problems_of(lab: OpenLab, sids: Sequence[int]) -> Iterator[Text]:
+def problems_of(lab: OpenLab, sids: Sequence[int]) -> Iterator[Remark]:
     """Return the doctor's findings on the files that these nodes started with."""
     from labctl.diagnosis.doctor.lab_files import file_problems  # it loads the doctor
 

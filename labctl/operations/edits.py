@@ -83,11 +83,12 @@ def announce_starts(lab: OpenLab, monitor: EventMonitor, sids: Sequence[int]) ->
     _print_edits(lab, changed)
     for sid, config in started_configs(lab.folder, were_alone).items():
         if not config.is_standalone:
-            lab.console.print(Text("edit.rejoins", {"sid": sid}))
+            lab.console.warning(Text("edit.rejoins", {"sid": sid}))
     # The files of a new lab were checked by `up`.
     if changed or (monitor.cluster.odd and not was_new):
-        for line in problems_of(lab, [*running, *sids]):
-            lab.console.print(line)
+        for remark in problems_of(lab, [*running, *sids]):
+            remark.show(lab.console)
+        lab.console.gap()
 
 
 def pending_edits(lab: OpenLab, sid: int, present: ServerFiles) -> Iterator[Text]:
@@ -101,14 +102,17 @@ def pending_edits(lab: OpenLab, sid: int, present: ServerFiles) -> Iterator[Text
 
 def _print_edits(lab: OpenLab, found: Iterable[ConfigEdited]) -> None:
     for edit in found:
-        for line in _edit_lines(edit, "edit.since-start"):
-            lab.console.print(line)
+        heading, *changes = _edit_lines(edit, "edit.since-start")
+        lab.console.heading(heading)
+        for change in changes:
+            lab.console.print(change)
+        lab.console.gap()
 
 
 def _edit_lines(edit: ConfigEdited, heading: str) -> Iterator[Text]:
     yield Text(heading, {"sid": edit.sid, "file": edit.file})
     for change in edit.changes[:_CHANGES_MAX]:
-        yield Text("as-is", {"text": f"  {change}"})
+        yield Text("as-is", {"text": change})
     if more := len(edit.changes[_CHANGES_MAX:]):
         yield Text("files.more", {"count": more})
 

@@ -10,6 +10,8 @@ from labctl.console.console import Console
 from labctl.console.content import Content
 from labctl.console.line import STORY
 from labctl.console.results import Json, Result
+from labctl.console.remark import Remark
+from labctl.console.theme import Mark
 from labctl.events.cluster_state import ClusterState, NodeState
 from labctl.events.lab_events import NodeEnded, NodePaused, network_fault
 from labctl.i18n.text import Text, text
@@ -41,6 +43,7 @@ _SELECTOR = re.compile(
     r"(?:!|not:)*(?:n?\d+(?:-n?\d+)?"
     r"|(?:leader|follower|observer|voter|up|down|all)s?(?::\w*)?)"
 )
+_NEXT_LINES = 2  # a gap and a suggestion
 
 
 def is_question(targets: Sequence[str]) -> bool:
@@ -156,18 +159,18 @@ def with_exit_messages(
 
 def lab_remarks(
     lab: "OpenLab", views: Sequence["NodeView"], answers: Sequence[Reason]
-) -> Iterator[Text]:
+) -> Iterator[Remark]:
     """Yield what no recording shows: a full disk, a lost network, faulty files."""
     from labctl.operations.config_problems import config_remarks
 
     if warning := lab.full_disk(views):
-        yield warning
+        yield Remark(warning)
     for view in views:
         sid = view.node.sid
         is_asked = any(answer.sid in (None, sid) for answer in answers)
         if is_asked and view.run.is_disconnected and not view.up:
             fault = network_fault(sid, ()).fault
-            yield Text("why.repair.reconnect", {"sid": sid, "fault": fault})
+            yield Remark(Text("why.repair.reconnect", {"sid": sid, "fault": fault}))
     unaffected = {view.node.sid for view in views if view.serving and not view.is_odd}
     if any(answer.sid not in unaffected for answer in answers):
         yield from config_remarks(lab, views)
@@ -187,29 +190,43 @@ class WhyReport(Result):
 
     run: str  # the recording's name
     reasons: list[Reason]
-    remarks: list[Text]
+    warnings: list[Remark]
     leader: NodeState | None  # of a quorum, at the end of the recording
     timeline: Timeline | None = None  # None: an event is explained, step by step
+    args: tuple[str, ...] = ()  # of the command
+
+    @property
+    def remarks(self) -> list[Text]:
+        """The sentences of the warnings."""
+        return [sentence for warning in self.warnings for sentence in warning.texts()]
 
     def show(self, console: Console) -> None:
-        """Print each explanation; repeat the conclusions after long output."""
+        """Print each answer and its evidence; repeat the answers after long output."""
+        timeline = self.timeline if console.summarizes else None
         for reason in self.reasons:
-            if console.summarizes and self.timeline is not None:
-                _show_summary(reason, self.timeline, console)
-            else:
+            if timeline is None:
                 _show_reason(reason, console)
-        for remark in self.remarks:
-            console.print(remark)
-        if console.summarizes:
-            console.print(Text("short.why.more"))
-        if console.out.is_terminal and console.pipe.lines_written >= console.out.height:
+            else:
+                _show_summary(reason, timeline, console)
+        console.gap()
+        for warning in self.warnings:
+            warning.show(console)
+        is_long = console.pipe.lines_written + _NEXT_LINES >= console.out.height
+        if console.out.is_terminal and is_long:
             for reason in self.reasons:
-                console.print(self._conclusion(reason, console))
+                answer = reason.headline if timeline is not None else None
+                console.result(_mark(reason), answer or reason.state)
+        console.suggest(*self._next_steps(console))
 
-    def _conclusion(self, reason: Reason, console: Console) -> Text:
-        if console.summarizes and self.timeline is not None:
-            return answer_lines(reason, self.timeline)[0]
-        return reason.state
+    def _next_steps(self, console: Console) -> list[Text]:
+        """Return the repair, or else a fault to heal, or else the longer answer."""
+        steps = [reason.repair for reason in self.reasons if reason.repair]
+        if not steps and self.timeline is not None:
+            faults = self.timeline.at(self.timeline.end).verdict().faults
+            steps = [Text("next.heal", {"fault": fault}) for fault in faults]
+        if not steps and console.summarizes:
+            steps = [Text("next.why.more", {"args": ("why", *self.args, "-v")})]
+        return steps[:1]
 
     def document(self, console: Console) -> Json:
         """Return each reason with its chain of events."""
@@ -219,24 +236,33 @@ class WhyReport(Result):
         return {"run": self.run, "answers": answers}
 
 
-def _show_summary(reason: Reason, timeline: Timeline, console: Console) -> None:
-    """Print the answer and what to do about it, then the evidence."""
-    answer, *details = answer_lines(reason, timeline)
-    lines = (answer, reason.waiting, *details, *reason.failures)
-    for line in filter(None, lines):
+def _mark(reason: Reason) -> Mark:
+    return Mark.NONE if reason.is_well is None else Mark.of(reason.is_well)
+
+
+def _show_answer(reason: Reason, answer: Text, console: Console) -> None:
+    """Print the answer, and what stands in the way."""
+    console.result(_mark(reason), answer)
+    for line in filter(None, (reason.waiting, *reason.failures)):
         console.print(line)
-    if reason.repair:
-        console.field("repair", reason.repair)
+
+
+def _show_summary(reason: Reason, timeline: Timeline, console: Console) -> None:
+    """Print the answer, then the evidence."""
+    answer, *details = answer_lines(reason, timeline)
+    _show_answer(reason, answer, console)
+    for line in details:
+        console.print(line)
     if reason.grounds.wins:
+        console.gap()
         console.table(_comparison_rows(reason.votes))
         cluster = timeline.at(reason.number)
         sid = min(cluster.server_ids or cluster.peers)
-        console.print(
-            Text("short.why.order", {"sid": sid, "id": cluster.server_id(sid)})
-        )
+        console.note(Text("short.why.order", {"sid": sid, "id": cluster.server_id(sid)}))
     if not reason.chain:
         return
-    console.print(Text("short.why.chain"))
+    console.gap()
+    console.note(Text("short.why.chain"))
     console.origin_ms = reason.chain[0].record.at_ms
     size = len(timeline.at(timeline.end).peers)
     summary = Summary(lambda row: console.narrate_row(row.line, row.nodes, size))
@@ -249,29 +275,28 @@ def _show_summary(reason: Reason, timeline: Timeline, console: Console) -> None:
 
 
 def _show_reason(reason: Reason, console: Console) -> None:
-    console.print(reason.state)
-    if reason.waiting is not None:
-        console.print(reason.waiting)
+    _show_answer(reason, reason.state, console)
+    console.gap()
     if reason.votes:
         all_heard = all(row.heard for row in reason.votes)
-        console.print(Text("why.votes" if all_heard else "why.votes.some-unheard"))
+        console.note(Text("why.votes" if all_heard else "why.votes.some-unheard"))
         console.table([_vote_cells(row) for row in reason.votes])
+        console.gap()
     if reason.tally is not None:
-        console.print(Text("why.count", {"count": reason.tally}))
-    for number, rule in enumerate(reason.rules):
-        has_label = number == 0 and not reason.grounds.by_code
-        console.print(Text("why.rule" if has_label else "why.rule-more", {"it": rule}))
+        console.field("vote-count", reason.tally)
+    for rule in reason.rules:
+        if reason.grounds.by_code:
+            console.print(rule)
+        else:
+            console.field("rule", rule)
     steps = _steps_to_show(reason.chain, console)
     if steps:
-        console.print(Text("why.chain"))
+        console.gap()
+        console.note(Text("why.chain"))
         console.origin_ms = steps[0].record.at_ms
     for step in steps:
         source = "" if console.summarizes else step.record.src
         console.narrate(step.line, tag=f"e{step.number}", src=source)
-    for failure in reason.failures:
-        console.print(failure)
-    if reason.repair is not None:
-        console.field("repair", reason.repair)
 
 
 def _steps_to_show(chain: Sequence[ChainStep], console: Console) -> list[ChainStep]:

@@ -16,6 +16,7 @@ from labctl.config.server_config import (
 from labctl.config.server_files import ServerFiles
 from labctl.config.starts import read_starts, started_configs
 from labctl.config.topology import Topology
+from labctl.console.remark import Remark
 from labctl.diagnosis.doctor.checks.ensemble import check_ensemble, compare_configs
 from labctl.diagnosis.doctor.finding import FIX, JAVA_ONLY, Finding
 from labctl.diagnosis.doctor.forms import zoo_cfg
@@ -47,8 +48,8 @@ _LINES_MAX = 6  # pairs of lines for one server
 
 def file_problems(
     topology: Topology, folder: Path, sids: Collection[int], lang: str
-) -> Iterator[Text]:
-    """Yield the lines that say what is wrong with these servers' files."""
+) -> Iterator[Remark]:
+    """Yield what is wrong with these servers' files."""
     configs = started_configs(folder, sids)
     starts = {sid: read_starts(folder / f"n{sid}")[-1] for sid in configs}
     servers = {sid: _server(topology, sid, starts[sid].files) for sid in configs}
@@ -65,20 +66,21 @@ def file_problems(
     if has(topology.runtime, LocalServers):  # there, any other host is the mistake
         findings = [finding for finding in findings if finding.key != "loopback"]
     files = {sid: start.files for sid, start in starts.items()}
-    if joint_repair := [*member_list_repair(topology, folder, configs)]:
-        yield from joint_repair
+    if joint_repair := member_list_repair(topology, folder, configs):
+        yield joint_repair
     else:
         yield from _disagreements(configs, files, servers, findings, lang)
-    yield from _other_ids(configs, files)
+    yield from map(Remark, _other_ids(configs, files))
     if strangers := _strangers(topology, folder, configs.values()):
-        yield Text("files.strangers", {"keys": tuple(f"server.{n}" for n in strangers)})
+        keys = tuple(f"server.{sid}" for sid in strangers)
+        yield Remark(Text("files.strangers", {"keys": keys}))
     static = [servers[sid] for sid in configs if not configs[sid].is_dynamic]
     for finding in _at_edited_lines(findings, static, folder):
         # The lab knows the right names and paths only of servers that it has made.
         if f"files.{finding.key}" in CATALOG and not has(topology.runtime, Adopted):
-            yield _in_lab_words(finding, folder)
+            yield Remark(_in_lab_words(finding, folder))
         else:
-            yield from _finding_lines(finding, lang)
+            yield _in_doctors_words(finding, lang)
 
 
 def _disagreements(
@@ -87,7 +89,7 @@ def _disagreements(
     servers: Mapping[int, Server],
     findings: Sequence[Finding],
     lang: str,
-) -> Iterator[Text]:
+) -> Iterator[Remark]:
     """Compare each odd server's lines with those of the most trusted server."""
     reference = by_trust(configs)[0]
     faults = [finding for finding in findings if finding.severity == FIX]
@@ -98,15 +100,16 @@ def _disagreements(
         lines = [*_differing_lines(own, other, hosts, is_dynamic=config.is_dynamic)]
         if not lines:
             continue
-        yield Text("files.disagree", {"sid": sid, "other": reference})
-        yield from lines
+        remark = Remark(Text("files.disagree", {"sid": sid, "other": reference}), lines)
         if any(fault.where.startswith(f"n{sid}/zoo") for fault in faults):
-            continue  # the fault's own repair comes first
-        yield from _consequences(own, other, lang)
+            yield remark  # the fault's own repair comes first
+            continue
+        remark = remark._replace(why=[*_consequences(own, other, lang)])
         if _agree_now(files[sid], files[reference], hosts):
-            yield Text("files.agree-now")
+            yield remark._replace(evidence=[*lines, Text("files.agree-now")])
         else:
-            yield _repair(sid, config, configs[reference], files[sid])
+            repair = _repair(sid, config, configs[reference], files[sid])
+            yield remark._replace(repair=repair)
 
 
 def _other_ids(
@@ -180,7 +183,7 @@ def _node_of(where: str) -> str:
 def _consequences(own: Config, other: Config, lang: str) -> Iterator[Text]:
     findings = (f for f in compare_configs(other, own) if not _is_other_name(f))
     for why in dict.fromkeys(finding.why(lang) for finding in findings):
-        yield Text("doctor.part.why", {"text": why})
+        yield Text("as-is", {"text": why})
 
 
 def _server(topology: Topology, sid: int, files: ServerFiles) -> Server:
@@ -222,7 +225,7 @@ def _differing_lines(
     ]
     for key in differing[:_LINES_MAX]:
         for config in (own, other):
-            params = {"where": f"{config.at(key):<14}", "key": key}
+            params = {"where": config.at(key), "key": key}
             params["value"] = config.value(key)
             yield Text("files.line" if params["value"] else "files.no-line", params)
         if other.value(key).startswith(f"{_ANY_HOST}:") and own.value(key):
@@ -268,8 +271,10 @@ def _in_lab_words(finding: Finding, folder: Path) -> Text:
     return Text(f"files.{finding.key}", {**finding.params, **params})
 
 
-def _finding_lines(finding: Finding, lang: str) -> Iterator[Text]:
-    yield Text("files.finding", {"where": finding.where, "what": finding.what})
-    for part, words in (("why", finding.why(lang)), ("repair", finding.repair(lang))):
-        if words:
-            yield Text(f"doctor.part.{part}", {"text": words})
+def _in_doctors_words(finding: Finding, lang: str) -> Remark:
+    why, repair = finding.why(lang), finding.repair(lang)
+    return Remark(
+        Text("files.finding", {"where": finding.where, "what": finding.what}),
+        why=[Text("as-is", {"text": why})] if why else [],
+        repair=Text("as-is", {"text": repair}) if repair else None,
+    )

@@ -1,6 +1,6 @@
 """Advises the lab's own member list, where no server's list can serve as the model."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from pathlib import Path
 
 from labctl.config.capabilities import Adopted, has
@@ -9,17 +9,18 @@ from labctl.config.server_config import ServerConfig, by_trust, odd_nodes
 from labctl.config.server_files import settings_in
 from labctl.config.starts import read_starts, started_configs
 from labctl.config.topology import Topology
+from labctl.console.remark import Remark
 from labctl.i18n.text import Text
 from node.members import ServerSpec
 
 
 def member_list_repair(
     topology: Topology, folder: Path, configs: Mapping[int, ServerConfig]
-) -> Iterator[Text]:
-    """Yield one repair for all edited lists; nothing if they can be copied in turn."""
+) -> Remark | None:
+    """Return one repair for all edited lists; None if they can be copied in turn."""
     is_dynamic = any(config.is_dynamic for config in configs.values())
     if is_dynamic or has(topology.runtime, Adopted) or _can_copy_in_turn(configs):
-        return
+        return None
     planned = _member_lines(settings_in(zoo_cfg(topology, topology.nodes[0], folder)))
     edited = []
     for sid, config in started_configs(folder, topology.sids).items():
@@ -27,11 +28,12 @@ def member_list_repair(
         if not config.is_original and _member_lines(started) != planned:
             edited.append(sid)
     if not edited:
-        return
-    yield Text("files.members", {"servers": tuple(edited)})
-    yield Text("files.members.repair", {"nodes": ",".join(map(str, edited))})
-    for key, value in planned.items():
-        yield Text("as-is", {"text": f"      {key}={value}"})
+        return None
+    return Remark(
+        Text("files.members", {"servers": tuple(edited)}),
+        [Text("as-is", {"text": f"{key}={value}"}) for key, value in planned.items()],
+        repair=Text("files.members.repair", {"nodes": ",".join(map(str, edited))}),
+    )
 
 
 def _can_copy_in_turn(configs: Mapping[int, ServerConfig]) -> bool:

@@ -166,6 +166,9 @@ def _learner_lost(
     if problem := deviation(cluster, sid, event):
         count = Text("LearnerLost.count", {**event._asdict(), **params})
         return turning("LearnerLost", with_deviation(cluster, count, problem), **params)
+    joiners = _joining_voters(cluster, sid) - {event.sid}
+    if joiners and event.have >= event.need:  # the event counts them, a tick may not
+        return turning("LearnerLost", "LearnerLost.joining", joiners=joiners, **params)
     # "Enough" draws no conclusion: the next follower may be lost in the same instant.
     key = "LearnerLost.enough" if event.have >= event.need else "LearnerLost.few"
     why = FollowerCount(key, {**event._asdict(), **params})
@@ -173,6 +176,14 @@ def _learner_lost(
     if cluster.quorum.proposed:  # an observer acknowledges no proposal
         rest -= {p.sid for p in cluster.peers.values() if p.state == OBSERVING}
     return turning("LearnerLost", count_text(cluster, why, sorted(rest)), **params)
+
+
+def _joining_voters(cluster: ClusterState, leader: int) -> frozenset[int]:
+    """Return the voters that have not finished joining a leader that serves."""
+    if not cluster.peers[leader].serving:
+        return frozenset()
+    followers = (p for p in cluster.alive() if p.voter and p.leader == leader)
+    return frozenset(p.sid for p in followers if p.phase in _JOINING and not p.serving)
 
 
 def _narrate_leadership_lost(
