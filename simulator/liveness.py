@@ -70,7 +70,8 @@ class Liveness:
         for sid in sorted(world.hosts.keys() - core):
             if self.adds_faults:
                 self.faults.add_lasting_fault(world.hosts[sid], self.rng)
-            world.report("unrepaired", sid)
+            if self.adds_faults or not world.hosts[sid].up:  # else it may be intact
+                world.report("unrepaired", sid)
         return core
 
     def _check_core_serves(self, core: frozenset[int]) -> None:

@@ -40,9 +40,7 @@ from node.fault_events import ClientWrote
 TIMELINE_LINES_MAX = 200  # lines
 _PORT_BLOCKS = range(10_000, 20_000, 400)  # each has room for four families of ports
 _BUSY_TIMEOUT_S = 10  # how long a removal waits for a running command
-_HINT_KEYS = frozenset(  # not printed: they suggest command lines
-    "next.* fault.active fault.ends fault.spends".split()
-)
+_HINT_KEYS = frozenset({"next.*"})  # not printed: they suggest command lines
 
 
 class HostedLab:

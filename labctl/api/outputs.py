@@ -66,13 +66,8 @@ def explanation_of(output: Output, report: WhyReport, lang: str) -> Explanation:
             for number in sorted(steps)
         ),
         reasons=tuple(dict.fromkeys(reasons)),
-        repair=_without_label(text(repairs[0], lang)) if repairs else None,
+        repair=text(repairs[0], lang) if repairs else None,
     )
-
-
-def _without_label(row: str) -> str:
-    """Drop the first column of a row such as "repair  1 more must run"."""
-    return row.split("  ", 1)[-1].strip()
 
 
 def _event_of(line: Line, record: Record | None, lang: str) -> Event:

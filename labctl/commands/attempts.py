@@ -34,7 +34,7 @@ def run_for_attempt(ctx: Context, run: Callable[[], int]) -> int:
                 raise
         if owner is None:
             return run()
-        console.hidden_keys |= {"next.*", "wipe.next"}  # the exercise names its own
+        console.hidden_keys |= {"next.*"}  # the exercise names its own
         with advising_moves(owner, console):
             code = run()
     if ctx.command.removes_lab and not owner.lab_is_up:

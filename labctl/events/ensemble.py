@@ -330,11 +330,15 @@ class Ensemble:
         if committer is None or not self.hindrances:
             return None
         looking = (s.sid for s in self._absent(committer) if s.state == LOOKING)
-        sids = tuple(s for s in looking if not self.suffice({*self._reached_by(s)} - {s}))
+        sids = tuple(
+            s for s in looking if not self.suffice({*self._reached_by(s)} - {s})
+        )
         faults = _distinct(
             fault
             for fault in self.hindrances
-            if any({*link} & {*sids} for link in self._blocked_by(fault, "NOTIFICATION"))
+            if any(
+                {*link} & {*sids} for link in self._blocked_by(fault, "NOTIFICATION")
+            )
         )
         return Unconfirmed(sids, committer, faults) if faults else None
 

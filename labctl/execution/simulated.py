@@ -6,6 +6,7 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from labctl.console.console import Console
+from labctl.console.theme import Mark
 from labctl.errors import CONFLICT, DONE, NO_SPACE_ERRNOS, USAGE, LabError, SourceFailed
 from labctl.execution.context import Caller, Context
 from labctl.execution.debugging import run_with_breakpoints
@@ -153,7 +154,7 @@ def _report_violations(ctx: Context) -> Iterator[None]:
     finally:
         if not ctx.has_lab:
             for verdict in old_verdicts:
-                ctx.console.print(verdict_line(verdict))
+                ctx.console.warning(verdict_line(verdict), Mark.BAD)
         elif new := recorded_verdicts(ctx.folder)[len(old_verdicts) :]:
             ctx.open_lab().print_alarms([verdict_line(verdict) for verdict in new])
 

@@ -34,9 +34,9 @@ from labctl.faults.inject import (
 from labctl.faults.matrix import print_faults
 from labctl.faults.outcome import (
     assess_outcome,
-    print_detections,
     conclude_fault,
     fault_end_text,
+    print_detections,
     print_sides,
     skips_settling,
 )
@@ -96,7 +96,9 @@ def lose(lab: OpenLab, link: str, kind: str, times: int, *, for_ms: int) -> None
     spec = LinkFaultSpec(Lose(kind, times), links, for_ms)
     params = {"links": _format_arrows(links), "type": kind, "times": times}
     lab.console.warning(Text("model.fifo.broken"))
-    _announce(lab, spec, Text("lose.set", params), Text("lose.why"), Text("fault.spends"))
+    _announce(
+        lab, spec, Text("lose.set", params), Text("lose.why"), Text("fault.spends")
+    )
 
 
 def hold_messages(lab: OpenLab, link: str, kind: str, for_ms: int) -> None:

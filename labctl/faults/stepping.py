@@ -144,9 +144,13 @@ class HeldMessages(Result):
         """List the messages, oldest first, or else the next timer."""
         if not self.waiting:
             params = _timer_params(self) if self.timers else {}
-            console.result(Mark.NONE, Text("step.idle" if params else "step.dead", params))
+            console.result(
+                Mark.NONE, Text("step.idle" if params else "step.dead", params)
+            )
         else:
-            console.result(Mark.NONE, Text("step.waiting", {"count": len(self.waiting)}))
+            console.result(
+                Mark.NONE, Text("step.waiting", {"count": len(self.waiting)})
+            )
         shown = self.waiting[:SHOWN_MAX]
         console.table([_message_cells(message) for message in shown], headings=False)
         if more := len(self.waiting) - len(shown):

@@ -127,7 +127,7 @@ class LogComparison(Result):
 
     def show(self, console: Console) -> None:
         """Print one row for each zxid, one column for each node."""
-        rows, sids = self.rows, self.sids
+        rows = self.rows
         if not rows:
             console.result(Mark.NONE, Text("log.none"))
             return

@@ -79,7 +79,9 @@ class VoteMatrix(Result):
         deciders = (cluster.peers[sid].ballots.decided for sid in voters)
         winners = tuple({decision.leader for decision in deciders if decision})
         if winners:
-            console.result(Mark.of(len(winners) == 1), Text("votes.won", {"nodes": winners}))
+            console.result(
+                Mark.of(len(winners) == 1), Text("votes.won", {"nodes": winners})
+            )
         else:
             console.result(Mark.BAD, Text("votes.open"))
             console.suggest(Text("next.why"))
@@ -96,7 +98,9 @@ def decision_texts(cluster: ClusterState, sid: int) -> list[Text]:
         return []
     params = {**decision._asdict(), "sid": sid, "took": decision.took_ms}
     params |= {"have": len(decision.votes)}
-    key = "votes.decided" if decision.leader in decision.votes else "votes.decided-others"
+    key = (
+        "votes.decided" if decision.leader in decision.votes else "votes.decided-others"
+    )
     if decision.how == BY_CODE:
         key = "votes.decided-code"
         params["support"] = support_text(sid, decision)

@@ -8,13 +8,25 @@ from labctl.console.line import STORY, Line
 from labctl.events.ballots import Ballot
 from labctl.events.cluster_state import ClusterState, NodeState, with_voter_count
 from labctl.events.findings import Absence, Undecided
-from labctl.events.lab_events import FaultSet, NodeEnded, NodePaused, reporter_of, silent_host_of
+from labctl.events.lab_events import (
+    FaultSet,
+    NodeEnded,
+    NodePaused,
+    reporter_of,
+    silent_host_of,
+)
 from labctl.events.participants import participants
 from labctl.events.states import FOLLOWING, LEADING, LOOKING, STANDALONE
 from labctl.i18n.text import Text
 from labctl.narration.counting import count_text
 from labctl.narration.deviations import deviation, with_deviation
-from labctl.narration.reach import absent_voters, lab_obstacles, minority_text, obstacles, read_only_servers
+from labctl.narration.reach import (
+    absent_voters,
+    lab_obstacles,
+    minority_text,
+    obstacles,
+    read_only_servers,
+)
 from labctl.narration.student_election import account_of
 from labctl.narration.summary import comparison
 from labctl.narration.timeline import Timeline
@@ -172,8 +184,12 @@ def _with_verdict(reason: Reason, cluster: ClusterState) -> Reason:
         waiting = None
     is_well = verdict.quorum and verdict.can_commit and len(verdict.leaders) < 2
     if reason.sid is not None:
-        is_well = is_well and reason.sid in {p.sid for p in cluster.alive() if p.serving}
-    return reason._replace(waiting=waiting, repair=repair_text(verdict), is_well=is_well)
+        is_well = is_well and reason.sid in {
+            p.sid for p in cluster.alive() if p.serving
+        }
+    return reason._replace(
+        waiting=waiting, repair=repair_text(verdict), is_well=is_well
+    )
 
 
 def _with_reach(reason: Reason, cluster: ClusterState, sid: int) -> Reason:
@@ -235,7 +251,10 @@ def explain_lab(timeline: Timeline) -> Reason:
         headline = _headline("short.why.leads", reason.election, leader, leader)
     failures = read_only_servers(cluster) + lab_obstacles(cluster, verdict)
     reason = reason._replace(
-        sid=None, state=explanation(verdict), headline=headline, failures=tuple(failures)
+        sid=None,
+        state=explanation(verdict),
+        headline=headline,
+        failures=tuple(failures),
     )
     return _with_verdict(reason, cluster)
 

@@ -4,7 +4,12 @@ from collections.abc import Sequence
 
 from labctl.events.fault_kinds import NodeFault, TornTail
 from labctl.faults import node_faults
-from labctl.faults.outcome import assess_outcome, conclude_fault, fault_end_text, skips_settling
+from labctl.faults.outcome import (
+    assess_outcome,
+    conclude_fault,
+    fault_end_text,
+    skips_settling,
+)
 from labctl.faults.waiting import settle
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab

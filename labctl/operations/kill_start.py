@@ -9,9 +9,9 @@ from labctl.events.settled import Goal
 from labctl.faults.node_faults import cut_power
 from labctl.faults.outcome import (
     assess_outcome,
+    fault_end_text,
     obstacles_text,
     print_detections,
-    print_fault_end,
     print_sides,
     skips_settling,
 )
@@ -31,7 +31,6 @@ from labctl.operations.start import start_nodes
 from labctl.runtimes import servers
 from labctl.runtimes.base import DOWN, PAUSED, UP
 from labctl.runtimes.together import batches
-from labctl.system import clock
 
 STOP_LIMIT_S = 10.0  # then SIGTERM becomes SIGKILL
 
@@ -143,7 +142,7 @@ def restart(lab: OpenLab, targets: Sequence[str], *, rolling: bool = False) -> N
 def _details_of_start(lab: OpenLab, monitor: EventMonitor) -> list[Text | None]:
     if not lab.settles:
         return []
-    return [assess_outcome(lab, monitor), obstacles_text(lab, monitor.cluster)]
+    return [assess_outcome(lab, monitor), obstacles_text(monitor.cluster)]
 
 
 def stop_for_restart(lab: OpenLab, monitor: EventMonitor, sids: Sequence[int]) -> None:
@@ -261,10 +260,7 @@ def _settle_and_report(
     settle(lab, monitor, Goal(stable_s=stable_s))
     print_detections(lab, monitor)
     if remark:
-        lab.console.print(remark)
-    if pause and lab.nodes(PAUSED, among=pause.paused):
-        left_s = (pause.until_ms - clock.now_ms()) / 1000
-        print_fault_end(lab, pause.id, left_s if pause.until_ms else None)
+        lab.console.note(remark)
     outcome = assess_outcome(lab, monitor)
     print_sides(lab, monitor.cluster)
-    lab.conclude(outcome)
+    lab.conclude(outcome, fault_end_text(lab, pause.id) if pause else None)

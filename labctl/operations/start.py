@@ -98,11 +98,13 @@ def _stalled_by_bug() -> bool:
 
 
 def _require_joined(lab: OpenLab, cluster: ClusterState, sids: Sequence[int]) -> None:
-    """Raise NotSettled for the started nodes that only the files keep from serving."""
-    cut_off = cluster.verdict().cut_off
+    """Raise NotSettled for the started nodes that do not serve, and are not cut off."""
+    status = cluster.verdict()
     absent = (sid for sid in sids if not cluster.peers[sid].serving)
-    if nodes := tuple(sid for sid in absent if sid not in cut_off):
-        raise NotSettled.of("start.apart", TIMED_OUT, nodes=nodes, lab=lab.suffix)
+    if nodes := tuple(sid for sid in absent if sid not in status.cut_off):
+        # The files are to blame only if no fault is in the way.
+        key = "start.apart.hindered" if status.faults else "start.apart"
+        raise NotSettled.of(key, TIMED_OUT, nodes=nodes, lab=lab.suffix)
 
 
 def _exit_error(lab: OpenLab, sid: int) -> LabError:

@@ -64,7 +64,7 @@ def start_missing(lab: OpenLab, *, together: bool) -> list[NodeView]:
         if not lab.nodes(DOWN):  # else their hosts are silent
             console.heading(Text("up.already", {"lab": topology.lab}))
         for remark in unread_edits(lab, lab.nodes(UP)):
-            console.print(remark)
+            remark.show(console)
         if together:
             console.warning(Text("up.already.together", {"lab": lab.suffix}))
         lab.conclude()
@@ -110,7 +110,7 @@ def start_servers(
         start_nodes(lab, monitor, sids, together=together, fails_fast=is_undone)
         # In step mode, no election ends by itself.
         if is_step_mode(lab):
-            lab.console.print(Text("step.stands", {"lab": lab.suffix}))
+            lab.console.warning(Text("step.stands"))
             return lab.look()
     views = lab.look()
     status = verdict(views)

@@ -105,10 +105,10 @@ class StatusReport(Result):
         for warning in filter(None, (*remarks, *others)):
             console.warning(warning)
         for remark in config_remarks(lab, self.views):
-            console.print(remark)
+            remark.show(console)
         stepping = [v.node.sid for v in self.views if v.answer and v.answer.stepping]
         if stepping:
-            console.print(Text("step.status", {"nodes": tuple(stepping)}))
+            console.warning(Text("step.status", {"nodes": tuple(stepping)}))
         return active
 
     def _print_lab(self, console: Console) -> None:

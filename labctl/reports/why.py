@@ -9,8 +9,8 @@ from labctl.config.selectors import SelectableNode, select
 from labctl.console.console import Console
 from labctl.console.content import Content
 from labctl.console.line import STORY
-from labctl.console.results import Json, Result
 from labctl.console.remark import Remark
+from labctl.console.results import Json, Result
 from labctl.console.theme import Mark
 from labctl.events.cluster_state import ClusterState, NodeState
 from labctl.events.lab_events import NodeEnded, NodePaused, network_fault
@@ -258,7 +258,9 @@ def _show_summary(reason: Reason, timeline: Timeline, console: Console) -> None:
         console.table(_comparison_rows(reason.votes))
         cluster = timeline.at(reason.number)
         sid = min(cluster.server_ids or cluster.peers)
-        console.note(Text("short.why.order", {"sid": sid, "id": cluster.server_id(sid)}))
+        console.note(
+            Text("short.why.order", {"sid": sid, "id": cluster.server_id(sid)})
+        )
     if not reason.chain:
         return
     console.gap()

@@ -21,7 +21,7 @@ OUTPUT_CHARS_MAX = 200_000  # characters of one command's output
 _QUOTED = re.compile(r""""(?:\\.|[^"\\])*"|'[^']*'|\\.""")
 _MACHINE_KEYS = ("status.lab", "sim.connect")  # the runtime, and how to connect
 _ADVICE_KEYS = (
-    *("plan", "wipe.next", "step.next", "step.next.deliver", "fault.active"),
+    *("plan", "step.next", "step.next.deliver"),
     *("ex.next-action", "ex.look.next", "ex.note", "ex.left-scenario.note"),
     *("ex.leave.offer", "fault.in-force", "data.silent.hint"),
     *("ex.restore", "ex.retry.runs"),
