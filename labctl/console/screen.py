@@ -4,15 +4,13 @@ import math
 from functools import cached_property
 from typing import TextIO, cast
 
-from rich.color import ColorSystem
 from rich.console import Console as RichConsole
-from rich.style import Style
 from rich.text import Text as RichText
 
 from labctl.console.content import Row
 from labctl.console.pipe import Pipe
-from labctl.console.spans import COLOURS, SpanStream
-from labctl.console.theme import THEME
+from labctl.console.spans import SpanStream
+from labctl.console.theme import PAGE_THEME, THEME
 
 
 class Screen:
@@ -39,20 +37,14 @@ class Screen:
 
     def write(self, row: Row, end: str = "\n") -> None:
         """Write a row as text with ANSI codes or, to a page, as styled spans."""
-        line = RichText.assemble(*((text, THEME[role]) for text, role in row))
+        stream = self.pipe.stream if self.pipe else self.rich.file
+        is_page = isinstance(stream, SpanStream) and self.rich.is_terminal
+        theme = PAGE_THEME if is_page else THEME
+        line = RichText.assemble(*((text, theme[role]) for text, role in row))
         if end:
             line.rstrip()
-        stream = self.pipe.stream if self.pipe else self.rich.file
-        if isinstance(stream, SpanStream) and self.rich.is_terminal:
-            for segment in line.render(self.rich, end):
-                stream.write(segment.text, _style_names(segment.style or Style()))
+        if is_page:
+            for text, style, _ in line.render(self.rich, end):
+                cast(SpanStream, stream).write(text, str(style) if style else "")
         else:
             self.rich.print(line, soft_wrap=True, end=end)
-
-
-def _style_names(style: Style) -> str:
-    names = [name for name in ("bold", "dim") if getattr(style, name)]
-    if style.color:
-        number = style.color.downgrade(ColorSystem.STANDARD).number or 0
-        names.append(COLOURS[number % len(COLOURS)])
-    return " ".join(names)

@@ -34,6 +34,18 @@ THEME: Mapping[str, str] = {
     "DOWN": "bold #D55E00",
     "PAUSED": "bold #CC79A7",
 }
+# A page or a notebook has only a terminal's eight colours.
+PAGE_THEME: Mapping[str, str] = {
+    **THEME,
+    "LOOKING": "bold yellow",
+    "STARTING": "bold yellow",
+    "FOLLOWING": "bold blue",
+    "LEADING": "bold green",
+    "OBSERVING": "bold blue",
+    "STANDALONE": "bold red",
+    "DOWN": "bold red",
+    "PAUSED": "bold magenta",
+}
 
 
 class Mark(Enum):

@@ -81,7 +81,7 @@ REQUIRED_LINES = {
         "/master = B",
     ],
     "docs/course/03-election.md": [
-        "0x100000002 = epoch 1",
+        "(zxid) is 0x100000002",
         "new leader: n2 → n3, epoch 1 → 2",
         "n3 has the higher id",
         "n3 stays leader",
@@ -121,8 +121,9 @@ REQUIRED_LINES = {
     "docs/course/why-correct.md": [
         "created /plan",
         "NO_NODE: there is no /plan",
-        "0x200000002 = epoch 2, counter 2 · n1 answered",
-        "0x200000002 = epoch 2, counter 2 · n4 answered",
+        "n1 answered",
+        "(zxid) is 0x200000002",
+        "n4 answered",
         "n3 accepted 2 after 3",
         "n4 FOLLOWING 0x200000003 /: a c zookeeper",
         "n5 LEADING 0x200000003 /: a b c zookeeper",

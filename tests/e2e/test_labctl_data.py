@@ -32,8 +32,8 @@ def test_write_by_one_client_is_readable_on_every_node(lab_cli: Cli) -> None:
         "do", "create /a 1", "create -e /e x", "get /a", "ls /", "stat /a"
     )
     assert "created /a, persistent" in narration
-    assert "= epoch 1, counter 2" in narration
-    assert "it forwarded the write to n2" in narration
+    assert "(zxid) is 0x100000002" in narration
+    assert "forwarded the write to the leader, n2" in narration
     assert "/: a  e  zookeeper" in narration
     result = lab_cli.run("do", "create /a 1")
     assert (result.returncode, "NODE_EXISTS" in result.stdout) == (1, True)

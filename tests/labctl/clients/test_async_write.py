@@ -18,6 +18,7 @@ from labctl.clients.background import (
     status_file,
 )
 from labctl.clients.unawaited_write import WriteSpec, run_writer
+from labctl.console.console import Console, MuteConsole
 from labctl.errors import TIMED_OUT, USAGE, LabError
 from labctl.execution.context import Caller
 from labctl.execution.execute import execute
@@ -157,15 +158,17 @@ def test_nothing_is_sent_once_the_session_has_expired(
 
 
 @pytest.mark.parametrize(
-    ("last", "expected_keys"), [(SENT, ["data.send.sent"]), (None, ["data.send.ended"])]
+    ("last", "error_keys"), [(SENT, []), (None, ["data.send.ended"])]
 )
 def test_send_reports_success_only_after_the_write_is_sent(
     last: str | None,
-    expected_keys: list[str],
+    error_keys: list[str],
     tmp_path: Path,
     monkeypatch: pytest.MonkeyPatch,
+    capsys: pytest.CaptureFixture[str],
 ) -> None:
     fake_lab = lab(FakeAdminServers(()))
+    fake_lab.console = Console("en")
     fake_lab.folder, fake_lab.record_command = tmp_path, lambda *_: None
     with status_file(tmp_path, "async", "create /a 1") as path:
         set_stage(path, OPEN)
@@ -181,7 +184,8 @@ def test_send_reports_success_only_after_the_write_is_sent(
             do.send(fake_lab)
         except LabError as refused:
             fake_lab.said.append(refused.message.key)
-    assert fake_lab.said == expected_keys
+    assert fake_lab.said == error_keys
+    assert ("Sent: create /a 1" in capsys.readouterr().out) == (last == SENT)
 
 
 def test_async_write_does_not_replace_its_expired_session() -> None:
@@ -231,7 +235,7 @@ def test_async_command_is_recorded_with_its_options(
         topology=SimpleNamespace(lab="x"),
         folder=Path(),
         record_command=lambda _verb, words, _nodes: commands.append(words),
-        console=SimpleNamespace(print=lambda _phrase: None),
+        console=MuteConsole("en"),
     )
     monkeypatch.setattr(do, "select_nodes", lambda *_: [1])
     monkeypatch.setattr(do, "_session_of", lambda *_: "0x77")

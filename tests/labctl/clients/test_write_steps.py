@@ -21,7 +21,7 @@ def steps(output):
 @pytest.mark.parametrize("client", ["", "--client A"])
 def test_each_server_shows_its_part_in_the_write_and_nothing_else(lab, client):
     output = lab.run(f'do -v {client} "create /a 1" "get /a"').out
-    (zxid,) = re.findall(r"zxid (\S+) = .*quorum", output)
+    (zxid,) = re.findall(r"\(zxid\) is (\w+)", output)
     assert {step[2] for step in steps(output)} == {zxid}
     shown = [f"{node} {what}" for node, what, _ in steps(output)]
     assert sorted(shown) == [
@@ -52,5 +52,7 @@ def test_showing_the_steps_does_not_change_a_simulated_run(lab):
     assert lab.commands[-1]._replace(args=plain.args) == plain
 
 
-def test_observer_answers_on_inform(lab):
-    assert "when the INFORM came back" in lab.run('do --node 4 "create /a 1"').out
+def test_observer_forwards_a_write_and_gets_inform(lab):
+    output = lab.run('do -v --node 4 "create /a 1"').out
+    assert "n4 forwarded the write to the leader, n2" in output
+    assert ("n4", "gets INFORM") in [step[:2] for step in steps(output)]

@@ -84,7 +84,7 @@ def test_tree_diff_does_not_call_an_uncommitted_write_diverged(box: Sandbox) -> 
     run(box, "kill 2; heal --all; do --node 3 'create /b 1'; partition 2 / rest")
     box.run("start 2")
     output = box.run("tree --diff 2 3").out
-    assert "≠ /a   n2: '2' v1   n3: '1' v0" in output
+    assert "path n2 n3 /a '2' v1 '1' v0" in " ".join(output.split())
     assert "n2 has not joined the newer epoch" in output
 
 

@@ -37,8 +37,9 @@ def test_schedule_is_narrated_checked_and_reproducible(tmp_path: Path) -> None:
     first = run_sim(tmp_path, "--nodes", "3", "--seed", "7")
     assert first.returncode == 0, first.stdout + first.stderr
     assert re.search(r"n\d  ▲ leads epoch 1", first.stdout)
-    assert "no promise was broken · schedules: 1" in first.stdout
-    command = re.search(r"replay +labctl sim (.*)", first.stdout)
+    assert "no promise was broken" in first.stdout
+    assert "schedules: 1" in first.stdout
+    command = re.search(r"labctl sim (.*?)  ", first.stdout)
     assert command
     assert run_sim(tmp_path, *command[1].split()).stdout == first.stdout
 
@@ -49,9 +50,7 @@ def test_planted_bug_is_described_and_violates_a_guarantee(tmp_path: Path) -> No
     )
     assert output.returncode == 8
     assert "A quorum is half of the voters" in output.stdout
-    assert re.search(
-        r"replay +labctl sim --seed \d --bug half-is-enough", output.stdout
-    )
+    assert re.search(r"labctl sim --seed \d --bug half-is-enough", output.stdout)
 
 
 @pytest.mark.slow

@@ -215,9 +215,8 @@ def test_page_has_a_rule_for_every_style_of_the_theme(monkeypatch):
     display = SpanStream()
     Console("en", out=display).print([Styled("x", role) for role in THEME])
     styles = {name for span in display.spans() for name in span.style.split()}
-    css = (Path(terminal.__file__).parents[1] / "frontend/site/site.css").read_text(
-        "utf-8"
-    )
+    frontend = Path(terminal.__file__).parents[1] / "frontend"
+    css = (frontend / "site/site.css").read_text("utf-8")
     rules = "".join(line for line in css.splitlines() if ".printout)" in line)
     assert "cyan" in styles
     assert [name for name in styles if f".{name}" not in rules] == []

@@ -57,7 +57,7 @@ def simulated_violations(bug, command):
     with Sandbox() as sandbox:
         for seed in range(first_seed, 200):
             result = sandbox.run(f"sim --bug {bug} --seed {seed} --brief")
-            yield from re.findall(r"✕ seed \d+: (.*)", result.out)
+            yield from re.findall(r"✗ seed \d+: (.*)", result.out)
 
 
 def pattern_of(kind):
@@ -138,7 +138,7 @@ def test_sim_reports_a_violation_that_no_client_observed():
     with Sandbox() as sandbox:
         result = sandbox.run("sim --nodes 4 --faults none --bug half-is-enough --brief")
     assert result.code == BROKEN
-    assert "✕ seed 1: a server broke a rule that the guarantees" in result.out
+    assert "✗ seed 1: a server broke a rule that the guarantees" in result.out
     assert re.search(r"^ check +\S", result.out, re.MULTILINE)
 
 
