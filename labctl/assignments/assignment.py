@@ -15,6 +15,7 @@ from labctl.assignments.track import filename_of
 from labctl.clients.stored_input import RENEWAL_MARKER
 from labctl.console.progress_bar import progress_bar
 from labctl.console.streams import redirected
+from labctl.console.theme import Mark
 from labctl.errors import ASKED_FALSE, CONFLICT, DONE, USAGE, CodeTooLarge, LabError
 from labctl.execution.context import Context
 from labctl.i18n.text import Text
@@ -41,8 +42,10 @@ def write_starter(ctx: Context, name: str) -> None:
         write_new(path, TRACKS[name].starter(ctx.console.page_lang).encode())
     except FileExistsError:
         raise LabError.of("code.exists", CONFLICT, path=str(path)) from None
-    ctx.console.print(Text("code.written", {"path": str(path)}))
-    ctx.console.print(Text("code.written.next", {"path": str(path)}))
+    params = {"path": str(path)}
+    ctx.console.result(Mark.GOOD, Text("code.written", params))
+    ctx.console.print(Text("code.written.wrong"))
+    ctx.console.suggest(Text("code.next.check", params))
 
 
 def check_file(
@@ -52,7 +55,10 @@ def check_file(
     source = read_source(path)
     with progress_bar(ctx.console) as progress:
         report = check(source, progress)
-    _show_report(ctx, _Checked(path, source, report), on_report, real=real)
+    steps = _show_report(ctx, _Checked(path, source, report), on_report, real=real)
+    if report.status is not Status.PASSED:
+        steps.append(Text("code.next.again", {"path": str(path)}))
+    ctx.console.suggest(*steps)
     return DONE if report.status is Status.PASSED else ASKED_FALSE
 
 
@@ -62,14 +68,15 @@ def watch_file(
     """Check a file again whenever its text changes, until interrupted."""
     source = read_source(path)
     for number in count(1):
-        ctx.console.print(Text("code.checking", {"path": str(path), "number": number}))
+        params = {"path": str(path), "number": number}
+        ctx.console.heading(Text("code.checking", params))
         try:
             report = _check_until_saved(ctx, path, source)
         except _FileChanged:
             source = _reread(path, source)
             continue
-        _show_report(ctx, _Checked(path, source, report), on_report, real=real)
-        ctx.console.print(Text("code.watching", {"path": str(path)}))
+        steps = _show_report(ctx, _Checked(path, source, report), on_report, real=real)
+        ctx.console.suggest(*steps, Text("code.watching", params))
         while (saved_source := _reread(path, source)) == source:
             clock.sleep(_POLL_S)
         source = saved_source
@@ -109,36 +116,39 @@ def _reread(path: Path, last: Source) -> Source:
 
 def _show_report(
     ctx: Context, checked: _Checked, on_report: ReportCallback, *, real: bool
-) -> None:
+) -> list[Text]:
+    """Print a report and open its failing run; return the commands that show it."""
     path, source, report = checked
     console = ctx.console
     if report.next_step:  # the check knows the file's name, but not its folder
         report = report._replace(next_step=report.next_step.with_params(file=str(path)))
-    for line in show.lines(report, source):
-        console.print(line)
+    show.print_report(console, report, source)
     if real:
         report = _confirm(ctx, source, report)
+    steps = []
     if report.failure and report.failure.commands:
-        _open_lab(ctx, path, source, report.failure)
+        steps = _open_lab(ctx, path, source, report.failure)
     on_report(source, report)
     if console.prints_json:
         console.document(show.document(report, console))
+    return steps
 
 
 def _confirm(ctx: Context, source: Source, report: Report) -> Report:
     """Repeat a recipe's failing run with kazoo and real servers, and report it."""
     from labctl.assignments.recipes.real.launch import confirm
 
+    ctx.console.gap()
     failure = report.failure
     if failure is None or failure.plan is None:
-        ctx.console.print(Text("recipes.real.nothing"))
+        ctx.console.note(Text("recipes.real.nothing"))
         return report
     try:
         is_confirmed, text = confirm(failure.plan, source, failure.kind)
     except LabError as error:  # the verdict stands, and must still be recorded
-        ctx.console.print(error.message)
+        ctx.console.warning(error.message)
         return report
-    ctx.console.print(text)
+    ctx.console.warning(text, Mark.BAD if is_confirmed else Mark.WARNING)
     return report._replace(is_confirmed=is_confirmed)
 
 
@@ -149,15 +159,16 @@ def _runs_student_code(script: Script) -> bool:
     return bool(script.rules or script.code_references()) or is_recipe
 
 
-def _open_lab(ctx: Context, path: Path, source: Source, failure: Failure) -> None:
+def _open_lab(ctx: Context, path: Path, source: Source, failure: Failure) -> list[Text]:
     """Replay the failing run in a lab; only a lab from an earlier check is replaced."""
     name = ctx.options.lab or (ctx.lab if ctx.caller.sandbox else LAB)
     folder = lab_folder(name)
     commands = []
     if (folder / "lab.json").exists():
         if not simulated(folder) or not _runs_student_code(read_script(folder)):
-            ctx.console.print(Text("code.lab-taken", {"name": name}))
-            return
+            ctx.console.gap()
+            ctx.console.warning(Text("code.lab-taken", {"name": name}))
+            return []
         commands.append(["down", "--yes"])
     caller = ctx.caller._replace(lab=name, mute=True, restoring=True)
     if not failure.runs_on_servers:
@@ -169,8 +180,9 @@ def _open_lab(ctx: Context, path: Path, source: Source, failure: Failure) -> Non
         commands += failure.lab_commands(str(path))
         for args in commands:
             ctx.run_nested(args, caller)
-    if (folder / "lab.json").exists():
-        key = "code.lab-open" if failure.runs_on_servers else "recipes.lab-open"
-        if failure.server_code and failure.server_code.part == REPLICATION:
-            key = "replication.lab-open"
-        ctx.console.print(Text(key, {"name": name}))
+    if not (folder / "lab.json").exists():
+        return []
+    key = "code.lab-open" if failure.runs_on_servers else "recipes.lab-open"
+    if failure.server_code and failure.server_code.part == REPLICATION:
+        key = "replication.lab-open"
+    return [Text(key, {"name": name})]

@@ -54,7 +54,6 @@ class Messages(NamedTuple):
 
     heading: Text
     lines: tuple[Text, ...]
-    are_calls: bool = False  # otherwise votes
 
 
 class ServerCode(NamedTuple):
@@ -133,7 +132,7 @@ class Report(NamedTuple):
     stages: tuple[str, ...] = ()  # those of `Track.stages` that the file passes
     cost: Cost | None = None  # of a recipe that passes
     is_confirmed: bool | None = None  # whether real kazoo failed too, if it was asked
-    stage_lines: tuple[Text, ...] = ()  # where stages are taken in order
+    stage_names: tuple[Text, ...] = ()  # of all stages, if they are taken in order
     headline: Text | None = None  # of a pass, if it is not about harm to clients
     next_step: Text | None = None  # a command to try after a pass
 

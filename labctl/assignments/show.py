@@ -1,59 +1,95 @@
 """Shows a check's report, as text or as JSON."""
 
-from collections.abc import Iterator
+from io import StringIO
 from typing import Any
 
-from labctl.assignments.report import Cost, Failure, Report, Status
+from labctl.assignments.report import Cost, Failure, Report, Status, Step
 from labctl.console.console import Console
+from labctl.console.content import Content, Styled
+from labctl.console.theme import NOTE, Mark
 from labctl.i18n.text import Text
 from labctl.usercode.source import Source
 from node.usercode.runner import printable
 
 
-def lines(report: Report, source: Source) -> Iterator[Text]:
-    """Yield the lines of the human-readable report."""
-    yield from report.stage_lines
+def print_report(console: Console, report: Report, source: Source) -> None:
+    """Print the checklist of the stages, if there are any, and the result."""
+    _print_stages(console, report)
+    _print_result(console, report, source)
+
+
+def as_text(report: Report, source: Source, lang: str) -> str:
+    """Return the result as plain text, without the stages."""
+    out = StringIO()
+    _print_result(Console(lang, plain=True, out=out), report, source)
+    return out.getvalue().rstrip("\n")
+
+
+def _print_stages(console: Console, report: Report) -> None:
+    for index, name in enumerate(report.stage_names):
+        params = {"number": index + 1, "name": name, "adds": name.variant("{}.adds")}
+        if index == len(report.stages):
+            console.item(Mark.BAD, Text("code.stage.failed", params))
+        else:
+            mark = Mark.GOOD if index < len(report.stages) else Mark.PENDING
+            console.item(mark, Text("code.stage", params))
+
+
+def _print_result(console: Console, report: Report, source: Source) -> None:
     if report.status is Status.EMPTY:
-        yield Text("code.empty", {"file": source.filename})
-    elif report.failure is None:
-        key = "code.passed.headline" if report.headline else "code.passed"
-        yield Text(key, {"names": report.written, "headline": report.headline})
-        yield Text("code.tried", {"tried": report.search_summary})
-        if report.cost:
-            yield Text("code.cost", {"cost": report.cost.text})
-        yield Text("code.no-proof")
-        if report.next_step:
-            yield Text("code.next", {"command": report.next_step})
+        console.result(Mark.WARNING, Text("code.empty", {"file": source.filename}))
+    elif report.failure:
+        _print_failure(console, report.failure, source)
     else:
-        yield from _failure_lines(report.failure, source)
+        _print_pass(console, report)
 
 
-def _failure_lines(failure: Failure, source: Source) -> Iterator[Text]:
-    yield Text("code.failed", {"summary": failure.summary})
-    if failure.line:
-        code = printable(source.line(failure.line))
-        place = f"{source.filename}:{failure.line}"
-        yield Text("code.line", {"place": place, "text": code})
-    for number, step in enumerate(failure.steps, 1):
-        key = "code.step.remark" if step.remark else "code.step"
-        yield Text(
-            key,
-            {"number": f"{number:>2}", "action": step.action, "remark": step.remark},
-        )
+def _print_pass(console: Console, report: Report) -> None:
+    headline = report.headline or Text("code.passed", {"names": report.written})
+    console.result(Mark.GOOD, headline)
+    if report.search_summary:
+        console.field("tried", report.search_summary)
+    if report.cost:
+        console.field("cost", report.cost.text)
+    console.note(Text("code.no-proof"))
+    if report.next_step:
+        console.suggest(Text("code.next.real", {"command": report.next_step}))
+
+
+def _print_failure(console: Console, failure: Failure, source: Source) -> None:
+    console.result(Mark.BAD, failure.summary)
+    _print_code(console, failure, source)
     for messages in failure.messages:
-        key = "code.calls" if messages.are_calls else "code.messages"
-        yield Text(key, {"heading": messages.heading})
-        yield from (Text("code.message", {"text": line}) for line in messages.lines)
+        console.heading(messages.heading)
+        for line in messages.lines:
+            console.print(line)
+    if failure.steps:
+        console.heading(Text("code.steps"))
+        rows = [_step_row(number, step) for number, step in enumerate(failure.steps, 1)]
+        console.table(rows, headings=False)
     if failure.note:
-        yield Text("code.note", {"text": failure.note})
-    if failure.call:
-        place = f"{source.filename}:{failure.call.line}"
-        yield Text("code.call", {"place": place, "text": failure.call.text})
-    printed = failure.call.printed if failure.call else failure.printed
-    for line in printed:
-        yield Text("code.printed", {"text": line})
+        console.gap()
+        console.print(failure.note)
     if failure.hint:
-        yield Text("code.hint", {"text": failure.hint})
+        console.suggest(failure.hint, label="hint")
+
+
+def _print_code(console: Console, failure: Failure, source: Source) -> None:
+    """Print the student's lines, the faulty call, and what that call printed."""
+    call = failure.call
+    if marked := failure.line or (call.line if call else 0):
+        console.print(f"{source.filename}:{marked}")
+        lines = source.excerpt(marked)
+        console.listing({n: printable(line) for n, line in lines.items()}, [marked])
+    if call:
+        console.field("call", call.text)
+    for line in call.printed if call else failure.printed:
+        console.field("printed", line)
+
+
+def _step_row(number: int, step: Step) -> dict[str, Content]:
+    remark: Content = [Styled("  # ", NOTE), step.remark] if step.remark else ""
+    return {"number": str(number), "step": [step.action, remark]}
 
 
 def document(report: Report, console: Console) -> dict[str, Any]:

@@ -2,8 +2,8 @@
 
 import inspect
 from collections import deque
-from types import FrameType
 
+from labctl.console.console import Console
 from labctl.i18n.text import Text
 from node.wire.txn import show_entry
 from node.zxid import show_value
@@ -11,42 +11,37 @@ from simulator.lab.calls import ServerCall
 
 _VALUE_CHARS_MAX = 240
 _ITEMS_MAX = 40
-_INDENT = " " * 9  # of the arguments, below the description
 
 
-def describe_stop(call: ServerCall) -> list[Text]:
-    """Return the lines that say which server has stopped, and what it is handling."""
-    params = {"sid": call.sid, "function": call.frames[-1].f_code.co_qualname}
-    node = call.process.node
-    if node is None:
-        return [Text("break.stopped.starting", params)]
-    params["state"] = node.peer.state.name
-    params["epoch"] = node.peer.history.current_epoch
-    params["zxid"] = show_value("zxid", node.peer.history.last_zxid)
-    lines = [Text("break.stopped", params)]
-    if handled := call.handled():
-        key = "break.event" if handled.sender is None else "break.message"
-        content = shorten(repr(handled.content))
-        lines.append(Text(key, {"sid": handled.sender, "content": content}))
-    return lines
-
-
-def describe_arguments(frame: FrameType) -> list[Text]:
-    """Return a line for each argument of a call, except `self`."""
+def print_stop(console: Console, call: ServerCall) -> None:
+    """Say which server has stopped, what it is handling, and the call's arguments."""
+    frame = call.frames[-1]
+    params = {"sid": call.sid, "function": frame.f_code.co_qualname}
+    if (node := call.process.node) is None:
+        console.heading(Text("break.stopped.starting", params))
+    else:
+        params["state"] = node.peer.state.name
+        params["epoch"] = node.peer.history.current_epoch
+        params["zxid"] = show_value("zxid", node.peer.history.last_zxid)
+        console.heading(Text("break.stopped", params))
+        _print_input(console, call)
     arguments = inspect.getargvalues(frame)
-    lines = []
     for name in arguments.args:
         if name != "self" and name in arguments.locals:
-            value = show(name, arguments.locals[name], indent=_INDENT)
-            lines.append(
-                Text(
-                    "break.argument", {"indent": _INDENT, "name": name, "value": value}
-                )
-            )
-    return lines
+            console.field("args", f"{name} = {show(name, arguments.locals[name])}")
 
 
-def show(name: str, value: object, *, indent: str = "", in_full: bool = False) -> str:
+def _print_input(console: Console, call: ServerCall) -> None:
+    if handled := call.handled():
+        content = shorten(repr(handled.content))
+        if handled.sender is None:
+            console.field("input", content)
+        else:
+            params = {"sid": handled.sender, "content": content}
+            console.field("message", Text("break.message", params))
+
+
+def show(name: str, value: object, *, in_full: bool = False) -> str:
     """Format a value: zxids in hex, entries decoded, and records one to a line."""
     cut = str if in_full else shorten
     if not isinstance(value, list | deque) or not _are_records(name, value):
@@ -56,7 +51,7 @@ def show(name: str, value: object, *, indent: str = "", in_full: bool = False) -
     lines = [f"{cut(_show_one(name, item))}," for item in value]
     if len(lines) > _ITEMS_MAX and not in_full:
         lines[_ITEMS_MAX:] = ["…"]
-    return "".join(["[\n", *(f"{indent}    {line}\n" for line in lines), f"{indent}]"])
+    return "".join(["[\n", *(f"    {line}\n" for line in lines), "]"])
 
 
 def _are_records(name: str, items: list[object] | deque[object]) -> bool:

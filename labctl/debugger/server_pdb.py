@@ -13,7 +13,7 @@ from typing import Any
 
 from labctl.console.console import Console
 from labctl.debugger.bookkeeping import bookkeeping_in
-from labctl.debugger.describe import describe_arguments, describe_stop, show
+from labctl.debugger.describe import print_stop, show
 from labctl.debugger.locations import Location, locate
 from labctl.errors import INTERRUPTED, LabError
 from labctl.i18n.text import Text
@@ -148,10 +148,9 @@ class ServerPdb(pdb.Pdb):
 
     def _describe(self, call: ServerCall) -> None:
         self._described = call.frames[0]
-        for line in (*describe_stop(call), *describe_arguments(call.frames[-1])):
-            self.console.print(line)
+        print_stop(self.console, call)
         if not self.has_stopped:
-            self.console.print(Text("break.keys"))
+            self.console.field("keys", Text("break.keys"))
 
     def get_stack(
         self, f: FrameType | None, t: Any

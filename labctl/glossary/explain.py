@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from typing import Any, NamedTuple
 
 from labctl.console.console import Console
+from labctl.console.content import Styled
 from labctl.console.results import Json, Result
 from labctl.errors import NO_MATCH, LabError
 from labctl.events.cluster_state import ClusterState, NodeState
@@ -15,6 +16,7 @@ from labctl.events.recording import Recording
 from labctl.glossary.index import QUESTION_CHARS_MAX, question_words
 from labctl.glossary.questions import best_term, matches
 from labctl.glossary.terms import EXPERIMENTS, TERMS, THEMES
+from labctl.i18n.markup import COMMAND
 from labctl.i18n.text import LANGUAGES, Text, text, text_or_literal
 from node import events
 from node.zxid import counter_of, epoch_of, show
@@ -99,9 +101,9 @@ class TermList(Result):
     def show(self, console: Console) -> None:
         """Print the terms by theme."""
         for theme, terms in THEMES.items():
-            console.print(Text(f"theme.{theme}"))
-            console.print(Text("as-is", {"text": "   " + " · ".join(terms)}))
-        console.print(Text("explain.next"))
+            console.heading(Text(f"theme.{theme}"))
+            console.print(" · ".join(terms))
+        console.suggest(Text("explain.next.term"), Text("explain.next.question"))
 
     def document(self, console: Console) -> Json:
         """Return the terms by theme."""
@@ -115,28 +117,31 @@ class TermEntry(Result):
     name: str
     example: Text | None = None  # from the user's lab
     lab_is_up: bool = False
-    also: Sequence[Text] = ()  # the terms that an uncertain question may mean
+    alternatives: Sequence[str] | None = None  # None: the question surely means this
 
     def show(self, console: Console) -> None:
         """Print the definition, an experiment to try, and further reading."""
         term = TERMS[self.name]
-        console.print(Text(f"heading.{self.name}"))
+        console.heading(Text(f"heading.{self.name}"))
         console.print(Text(f"term.{self.name}"))
         if self.example is not None:
+            console.gap()
             console.print(Text("explain.live", {"example": self.example}))
+        console.gap()
+        console.field("source", term.source_file)
+        console.field("reference", term.reference)
+        console.field("related", term.related.replace(" ", " · "))
         self.show_experiment(console)
-        console.print(Text("explain.ours", {"path": term.source_file}))
-        console.print(Text("explain.theirs", {"where": term.reference}))
-        console.print(
-            Text("explain.related", {"terms": term.related.replace(" ", " · ")})
-        )
-        for other in self.also:
-            console.print(other)
+        if self.alternatives is not None:
+            console.gap()
+            console.warning(Text("explain.guessed"))
+            others = map(suggestion, self.alternatives)
+            console.suggest(*(Text("explain.other", it) for it in others), label="or")
 
     def show_experiment(self, console: Console) -> None:
         """Print the commands that show the term in a lab, if there are any."""
-        if commands := _demo_commands(self.name, console.lab, lab_is_up=self.lab_is_up):
-            console.print(Text("explain.try", {"commands": " · ".join(commands)}))
+        commands = _demo_commands(self.name, console.lab, lab_is_up=self.lab_is_up)
+        console.suggest(*(Styled(line, COMMAND) for line in commands), label="try-it")
 
     def document(self, console: Console) -> Json:
         """Return the entry in both languages."""

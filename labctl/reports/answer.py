@@ -6,7 +6,9 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from labctl.console.console import Console
+from labctl.console.content import Styled
 from labctl.console.results import Json, Result
+from labctl.console.theme import Mark
 from labctl.execution.context import Context
 from labctl.glossary.answers import best_answer
 from labctl.glossary.explain import (
@@ -17,7 +19,6 @@ from labctl.glossary.explain import (
     is_term,
     live_example,
     named_terms,
-    suggestion,
     term_for_question,
 )
 from labctl.glossary.passages import Passage, answer_passage, definition, gist, nearest
@@ -27,6 +28,7 @@ from labctl.glossary.questions import (
     matches,
     story_candidates,
 )
+from labctl.i18n.markup import COMMAND
 from labctl.i18n.text import CHINESE, ENGLISH, LANGUAGES, Text, text
 
 if TYPE_CHECKING:
@@ -52,9 +54,9 @@ class NearestPassages(Result):
         if self.entry and self.entry.name == self.passages[0].term:
             self.entry.show(console)
             return
-        console.print(Text("explain.nearest"))
+        console.result(Mark.WARNING, Text("explain.nearest"))
         for passage in self.passages:
-            console.print(Text("explain.passage", passage._asdict()))
+            _print_passage(console, passage)
             if passage.term:
                 entry = TermEntry(passage.term, lab_is_up=self.lab_is_up)
                 entry.show_experiment(console)
@@ -71,7 +73,7 @@ class Definitions(NearestPassages):
     def show(self, console: Console) -> None:
         """Print each definition."""
         for passage in self.passages:
-            console.print(Text("explain.passage", passage._asdict()))
+            _print_passage(console, passage)
 
 
 @dataclass
@@ -82,9 +84,9 @@ class Candidates(Result):
 
     def show(self, console: Console) -> None:
         """Print each title with its short answer."""
-        console.print(Text("explain.unsure"))
+        console.result(Mark.WARNING, Text("explain.unsure"))
         for passage in self.passages:
-            console.print(Text("explain.passage", passage._asdict()))
+            _print_passage(console, passage)
 
     def document(self, console: Console) -> Json:
         """Return the candidates in the format of the nearest passages."""
@@ -100,9 +102,11 @@ class CourseAnswer(Result):
 
     def show(self, console: Console) -> None:
         """Print the question, its answer, and the page."""
-        for paragraph in (self.passage.title, *self.paragraphs):
-            console.print(Text("as-is", {"text": paragraph}))
-        console.print(Text("explain.page", {"path": self.passage.source}))
+        console.heading(self.passage.title)
+        for paragraph in self.paragraphs:
+            console.print(paragraph)
+            console.gap()
+        console.field("more", self.passage.source)
 
     def document(self, console: Console) -> Json:
         """Return the question, and its answer as the only nearest passage."""
@@ -118,13 +122,14 @@ class LogAnswer(Result):
 
     def show(self, console: Console) -> None:
         """Print the answer, and how it was matched."""
-        console.print(self.answer.title)
+        console.heading(self.answer.title)
         console.print(self.answer.what)
+        console.gap()
         if self.answer.keep is not None:
-            console.print(Text("ask.keep", {"text": self.answer.keep}))
+            console.field("first", self.answer.keep)
         if self.answer.repair is not None:
-            console.print(Text("ask.repair", {"text": self.answer.repair}))
-        console.print(Text("ask.because", {"why": self.answer.because}))
+            console.field("repair", self.answer.repair)
+        console.note(Text("ask.because", {"why": self.answer.because}))
 
     def document(self, console: Console) -> Json:
         """Return the answer's fields in both languages."""
@@ -133,6 +138,13 @@ class LogAnswer(Result):
             part = getattr(self.answer, name)
             fields[name] = part and {lang: text(part, lang) for lang in LANGUAGES}
         return fields
+
+
+def _print_passage(console: Console, passage: Passage) -> None:
+    console.heading(passage.title)
+    console.print(passage.text)
+    is_command = passage.source.startswith("labctl")
+    console.field("more", Styled(passage.source, COMMAND if is_command else ""))
 
 
 def explain(question: str, ctx: Context) -> Result:
@@ -152,7 +164,7 @@ def explain(question: str, ctx: Context) -> Result:
     term = term_for_question(question)
     entry = _entry_with_alternatives(term, question, ctx) if term else None
     named = [] if is_name(question) else named_terms(question)
-    is_certain = entry is not None and not entry.also
+    is_certain = entry is not None and entry.alternatives is None
     if named and named != [term] and not is_certain:
         shown = dict.fromkeys(filter(None, [*named, term]))
         return Definitions([definition(it, lang) for it in shown], entry, ctx.has_lab)
@@ -171,10 +183,7 @@ def _entry_with_alternatives(term: str, question: str, ctx: Context) -> TermEntr
     entry = _term_entry(term, ctx)
     best, *others = matches(question)[:3]
     if best.score < CERTAIN_SCORE:
-        entry.also = [
-            Text("explain.best", suggestion(term)),
-            *(Text("explain.also", suggestion(other.term)) for other in others),
-        ]
+        entry.alternatives = [other.term for other in others]
     return entry
 
 

@@ -85,7 +85,7 @@ def _check(track: str, code: str, box: Sandbox) -> Json:
     return _report_json(report, positions) | {
         "hasRun": has_run,
         "functions": TRACKS[track].functions,
-        "stageCount": stage_count if report.stage_lines else None,
+        "stageCount": stage_count if report.stage_names else None,
     }
 
 
@@ -103,11 +103,21 @@ def _report_json(report: Report, positions: list[int]) -> Json:
         "written": report.written,
         "tried": _translations_of(report.search_summary),
         "headline": _translations_of(report.headline),
-        "stages": to_json(report.stage_lines),
+        "stages": to_json(_stage_lines(report)),
         "nextStep": _translations_of(report.next_step),
         "cost": _translations_of(report.cost.text if report.cost else None),
     }
     return lesson | (_failure(report.failure, positions) if report.failure else {})
+
+
+def _stage_lines(report: Report) -> list[Text]:
+    """Return a line for each stage that has passed, and what the next one adds."""
+    lines = []
+    for number, name in enumerate(report.stage_names[: len(report.stages) + 1], 1):
+        key = "code.stage.open" if number > len(report.stages) else "code.stage.passed"
+        params = {"number": number, "count": len(report.stage_names), "name": name}
+        lines.append(Text(key, {**params, "adds": name.variant("{}.adds")}))
+    return lines
 
 
 def _failure(failure: Failure, positions: list[int]) -> Json:

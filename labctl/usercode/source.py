@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from contextlib import suppress
 from difflib import get_close_matches
 from pathlib import Path
+from textwrap import dedent
 from typing import NamedTuple
 
 from labctl.errors import USAGE, CodeTooLarge, LabError, root_cause_text
@@ -13,6 +14,8 @@ from labctl.i18n.decoding import decode_text
 from labctl.i18n.text import Text
 
 SIZE_MAX = 64 * 1024  # bytes
+_LINES_BEFORE = 2  # of an excerpt
+_BODY_LINES_MAX = 6
 
 
 class CodeError(BaseException):
@@ -46,6 +49,24 @@ class Source(NamedTuple):
         """Return a line without its indentation; "" if there is no such line."""
         lines = self.text.split("\n")
         return lines[number - 1].strip() if 0 < number <= len(lines) else ""
+
+    def excerpt(self, number: int) -> dict[int, str]:
+        """Return a line with those before it or, for a `def`, with its body."""
+        lines = dict(enumerate(self.text.expandtabs(4).split("\n"), 1))
+        nearby = self._body_of(number) or range(number - _LINES_BEFORE, number)
+        numbers = [n for n in sorted({number, *nearby}) if lines.get(n, "").strip()]
+        block = dedent("\n".join(lines[n].rstrip() for n in numbers))
+        return dict(zip(numbers, block.split("\n"), strict=False))
+
+    def _body_of(self, number: int) -> range:
+        """Return the first lines, past any docstring, of a function defined here."""
+        with suppress(CodeError):
+            for node in ast.walk(self.parse()):
+                if isinstance(node, ast.FunctionDef) and node.lineno == number:
+                    code = node.body[1:] if ast.get_docstring(node) else node.body
+                    first, last = (code or node.body)[0].lineno, node.end_lineno or 0
+                    return range(first, last + 1)[:_BODY_LINES_MAX]
+        return range(0)
 
     def parse(self) -> ast.Module:
         """Return the syntax tree; CodeError if Python would refuse the file."""

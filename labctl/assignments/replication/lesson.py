@@ -67,28 +67,31 @@ def _trace(violation: Violation) -> Messages:
     term = violation.term
     lines = list(_trace_lines(violation))
     if len(lines) > _LINES_MAX:
-        lines = ["…", *lines[-_LINES_MAX:]]
+        lines = [_literal("…"), *lines[-_LINES_MAX:]]
     params = {**term.start._asdict(), "sid": term.sid, "role": term.role}
     params["last_zxid"] = show(term.start.last_zxid)
-    texts = tuple(Text("as-is", {"text": line}) for line in lines)
     if term.calls[-1].failure:
-        texts += (Text("replication.call-failed"),)
-    return Messages(Text("replication.term", params), texts, are_calls=True)
+        lines.append(Text("replication.call-failed"))
+    return Messages(Text("replication.term", params), tuple(lines))
 
 
-def _trace_lines(violation: Violation) -> Iterator[str]:
+def _trace_lines(violation: Violation) -> Iterator[Text]:
     for call in violation.term.calls:
         if call.method == violation.term.role:
-            yield "__init__(lab)"
+            yield _literal("__init__(lab)")
         else:
-            yield _call_text(call.method, call.args)
+            yield _literal(_call_text(call.method, call.args))
         for action in call.actions:
             line = f"    lab.{_call_text(action.name, action.args)}"
             if action is violation.action:
-                yield f"{line}  ✕"
+                yield Text("replication.mistake", {"line": line})
                 return
             if action.name != "print":
-                yield line
+                yield _literal(line)
+
+
+def _literal(line: str) -> Text:
+    return Text("as-is", {"text": line})
 
 
 def _call_text(name: str, args: tuple[object, ...]) -> str:

@@ -111,7 +111,7 @@ def steps_of(trial: Trial) -> tuple[Step, ...]:
     steps = []
     previous = None
     for index, played in enumerate(trial.played):
-        action = Text("as-is", {"text": f"labctl {played.command}"})
+        action = Text("code.command", {"command": f"labctl {played.command}"})
         remark = command_meaning(played.command)
         is_last = played is trial.played[-1]
         if not (is_last and trial.harm and trial.harm.kind == UNSETTLED):

@@ -65,7 +65,7 @@ class Runs(Generic[Run]):
         code = ServerCode(self.part, scenario.nodes)
         up, *steps = steps_of(trial)
         command = " ".join(["labctl", trial.commands[0], *code.up_options("FILE")])
-        up = up._replace(action=Text("as-is", {"text": command}))
+        up = up._replace(action=Text("code.command", {"command": command}))
         if scenario.nodes:
             own = tuple(map(int, scenario.nodes.split(",")))
             remark = Text("code.runs-on", {"own": own, "then": up.remark})

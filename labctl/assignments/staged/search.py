@@ -1,6 +1,6 @@
 """Checks a student's file stage by stage, and explains the first failure."""
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Sequence
 from contextlib import closing
 from dataclasses import dataclass
 from functools import partial
@@ -79,19 +79,7 @@ class StagedCheck(Generic[Run]):
     def _report(
         self, status: Status, passed: tuple[str, ...], tapes: Answers
     ) -> Report:
-        lines = tuple(self._stage_lines(passed))
+        names = tuple(Text(f"{self.runs.part}.stage.{stage}") for stage in self.stages)
         return Report(
-            status, self.classes, answers=tapes, stages=passed, stage_lines=lines
+            status, self.classes, answers=tapes, stages=passed, stage_names=names
         )
-
-    def _stage_lines(self, passed: tuple[str, ...]) -> Iterator[Text]:
-        """Yield a line for each stage that has passed, and what the next one adds."""
-        for number, stage in enumerate(self.stages[: len(passed) + 1], 1):
-            params = {
-                "number": number,
-                "count": len(self.stages),
-                "name": Text(f"{self.runs.part}.stage.{stage}"),
-                "adds": Text(f"{self.runs.part}.stage.{stage}.adds"),
-            }
-            key = "code.stage.passed" if stage in passed else "code.stage.open"
-            yield Text(key, params)

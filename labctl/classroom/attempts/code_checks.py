@@ -18,7 +18,7 @@ from labctl.classroom.journal import CodeChecked
 from labctl.classroom.scoring.marking import Marks
 from labctl.console.console import Console
 from labctl.errors import LabError
-from labctl.i18n.text import LANGUAGES, Text, text
+from labctl.i18n.text import LANGUAGES, Text
 from labctl.system import revision
 from labctl.usercode.source import CodeError, Source
 from node import VERSION
@@ -63,8 +63,7 @@ def _track_name(source: Source) -> str:
 
 def _printed_report(report: Report, source: Source) -> dict[str, str]:
     """Return the report in each language, for the student's feedback."""
-    lines = list(show.lines(report._replace(stage_lines=()), source))
-    return {lang: "\n".join(text(line, lang) for line in lines) for lang in LANGUAGES}
+    return {lang: show.as_text(report, source, lang) for lang in LANGUAGES}
 
 
 def record_and_show(console: Console, source: Source, report: Report) -> None:

@@ -15,7 +15,6 @@ UNREAD_KEY = "unread"
 JAVA_ONLY = "java-refuses"  # this lab's own node may start all the same
 NO_SETTINGS = Text("doctor.unread.settings")
 EMPTY_VALUE = Text("doctor.empty-value")
-GLYPHS = {FIX: "✕", CONSIDER: "!", FINE: "✓"}
 
 
 class Finding(NamedTuple):
@@ -46,6 +45,13 @@ class Finding(NamedTuple):
             placed = self.notation.place.with_params(advice=advice)
             return escape_controls(text(placed, lang))
         return advice and self.notation.rewrite(advice)
+
+    def marked_up_repair(self, lang: str) -> Text | str:
+        """Return the repair with its commands marked, unless it was rewritten."""
+        usual = Text(f"doctor.{self.key}.repair", self._printable_params)
+        message = self.other_repair or usual
+        repair = self.repair(lang) or ""
+        return message if repair and repair == text(message, lang) else repair
 
     def brief(self, lang: str) -> str:
         """Return a one-line form of the finding, with the setting it recommends."""

@@ -1,6 +1,7 @@
 """`labctl doctor`: run the checks, print the findings, and set the exit code."""
 
 import re
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from functools import cache
@@ -8,14 +9,16 @@ from pathlib import Path
 
 from labctl.config.own_files import standalone_error
 from labctl.console.console import Console
+from labctl.console.content import Content, plain, resolve
 from labctl.console.line import BRIEF
 from labctl.console.results import Json, Result
+from labctl.console.theme import Mark
 from labctl.diagnosis.doctor import addresses, machine
 from labctl.diagnosis.doctor.checks.ensemble import check_ensemble
 from labctl.diagnosis.doctor.finding import (
+    CONSIDER,
     FINE,
     FIX,
-    GLYPHS,
     JAVA_ONLY,
     NO_SETTINGS,
     UNREAD_KEY,
@@ -31,6 +34,8 @@ from labctl.diagnosis.doctor.suggestions import TAILORED_KEYS
 from labctl.errors import ASKED_FALSE, DONE, INCONCLUSIVE, USAGE, LabError
 from labctl.i18n.text import ENGLISH, Text, text
 
+_MARKS = {FIX: Mark.BAD, CONSIDER: Mark.WARNING, FINE: Mark.GOOD}  # the worst first
+_ALL_GOOD = "files-good"  # on a screen, the result says it
 _COMMON_KEYS = ("no-purge", "words-few", "log-dir")  # they fit almost any file
 # The lab's own node reads these lines, and the lab chooses its own data folders.
 _HARMLESS_IN_A_LAB = (JAVA_ONLY, "backslash", "backslash-lost")
@@ -53,7 +58,7 @@ class Diagnosis(Result):
 
     findings: list[Finding]  # the most severe first
     unread: list[Text]  # what could not be examined
-    has_files: bool
+    files: tuple[str, ...]  # none: the findings are about this machine
     lacks_settings: bool
 
     @property
@@ -69,27 +74,45 @@ class Diagnosis(Result):
         return INCONCLUSIVE if self.lacks_settings else DONE
 
     def show(self, console: Console) -> None:
-        """Print the findings and the verdict."""
+        """Print the findings, the verdict, and what was not checked."""
+        subject = "files" if self.files else "machine"
+        console.heading(Text(f"doctor.heading.{subject}", {"files": self.files}))
+        console.gap()
         specific = [item for item in self.findings if item.key not in _COMMON_KEYS]
         facts = _by_fact(_with_unknown_keys_grouped(specific))
-        _show_facts(console, facts)
+        _show_facts(console, [fact for fact in facts if fact[0].key != _ALL_GOOD])
         general = {item.key: item for item in self.findings if item.key in _COMMON_KEYS}
-        if line := " · ".join(item.brief(console.lang) for item in general.values()):
-            console.print(Text("doctor.sum.general", {"text": line}))
-        if self.has_files:
-            console.print(Text("doctor.sum.scope"))
+        if not console.summarizes:
+            console.gap()
+            for finding in general.values():
+                console.field("general", finding.brief(console.lang))
+        counts = Counter(findings[0].severity for findings in facts)
+        self._show_verdict(console, counts[FIX], counts[CONSIDER])
+
+    def _show_verdict(self, console: Console, faults: int, warnings: int) -> None:
+        counts = {"faults": faults, "warnings": warnings}
+        steps = []
+        if faults:
+            mark, verdict = Mark.BAD, "mixed" if warnings else "bad"
+            again = "again" if self.files else "machine"
+            steps = [Text(f"doctor.next.{again}", {"files": self.files})]
+        elif self.lacks_settings:
+            mark, verdict = Mark.WARNING, "unsure"
+        elif not self.files:
+            mark, verdict = Mark.GOOD, "good"
+            steps = [Text("doctor.next.up"), Text("doctor.next.files")]
+        elif warnings:
+            mark, verdict = Mark.WARNING, "doubts"
+            steps = [Text("doctor.next.read")]
+        else:
+            mark, verdict = Mark.GOOD, "partly"
+        console.result(mark, Text(f"doctor.sum.{verdict}", counts))
         if names := tuple(map(console.text, self.unread)):
             console.print(Text("doctor.sum.unread", {"names": names}))
-        if self.code != DONE:
-            verdict = "bad" if self.must_fix else "unsure"
-        elif self.has_files:
-            has_warnings = any(finding.severity != FINE for finding in specific)
-            verdict = "doubts" if has_warnings else "partly"
-        else:
-            verdict = "good"
-        fix_count = sum(findings[0].severity == FIX for findings in facts)
-        total = {"fix": fix_count, "rest": len(facts) - fix_count}
-        console.print(Text(f"doctor.sum.{verdict}", total))
+        if self.files:
+            scope = "unchecked" if console.summarizes else "scope"
+            console.note(Text(f"doctor.sum.{scope}"))
+        console.suggest(*steps)
 
     def document(self, console: Console) -> Json:
         """Return the findings as JSON."""
@@ -99,7 +122,7 @@ class Diagnosis(Result):
             "must_mend": self.must_fix,  # its older name
             "findings": [*rows, *_legacy_rows(self.findings, console.lang)],
             "not_read": [*map(console.text, self.unread)],
-            "scope": console.text(Text("doctor.sum.scope")) if self.has_files else None,
+            "scope": console.text(Text("doctor.sum.scope")) if self.files else None,
         }
 
 
@@ -112,11 +135,12 @@ def doctor(files: Sequence[Path]) -> Diagnosis:
     lacks_settings = any(name.params["name"] == NO_SETTINGS for name in unreadable)
     findings = [item for item in findings if item.key != UNREAD_KEY]
     if files and not findings and not lacks_settings:
-        findings = [Finding(FINE, "files-good")]
+        findings = [Finding(FINE, _ALL_GOOD)]
     findings.sort(
-        key=lambda item: ([*GLYPHS].index(item.severity), item.key in _COMMON_KEYS)
+        key=lambda item: ([*_MARKS].index(item.severity), item.key in _COMMON_KEYS)
     )
-    return Diagnosis(findings, unreadable, bool(files), lacks_settings)
+    names = tuple(escape_controls(str(file)) for file in files)
+    return Diagnosis(findings, unreadable, names, lacks_settings)
 
 
 def require_valid_config(console: Console, files: Sequence[Path]) -> None:
@@ -179,24 +203,26 @@ def _show_facts(console: Console, facts: Sequence[Sequence[Finding]]) -> None:
     for findings in facts:
         first, *others = findings
         _show_finding(first, console)
-        if places := tuple(escape_controls(it.where) for it in others if it.where):
-            console.print(Text("doctor.part.also", {"places": places}))
-        parts = [("why", first.why(console.lang) or "")]
+        parts: list[tuple[str, Content]] = [("why", first.why(console.lang) or "")]
         parts += [("repair", repair) for repair in _repairs(findings, console.lang)]
-        for part, sentence in parts:
-            is_tailored = part == "repair" and first.key in _VARYING_REPAIRS
-            identity = (first.key, part, sentence if is_tailored else "")
-            if sentence and identity not in shown:
-                console.print(Text(f"doctor.part.{part}", {"text": sentence}))
-            shown.add(identity)
+        with console.indented():
+            if places := [escape_controls(it.where) for it in others if it.where]:
+                console.field("also-in", ", ".join(places))
+            for part, content in parts:
+                words = plain(resolve(content, console.lang, ""))
+                is_tailored = part == "repair" and first.key in _VARYING_REPAIRS
+                identity = (first.key, part, words if is_tailored else "")
+                if words and identity not in shown:
+                    console.field(part, content)
+                shown.add(identity)
 
 
-def _repairs(findings: Sequence[Finding], lang: str) -> list[str]:
+def _repairs(findings: Sequence[Finding], lang: str) -> list[Content]:
     """Return a fact's repair, or one for each place if they need different values."""
     repairs = {escape_controls(it.where): it.repair(lang) for it in findings}
     if findings[0].key in _VARYING_REPAIRS and len(set(repairs.values())) > 1:
         return [f"{place}: {repair}" for place, repair in repairs.items()]
-    return [findings[0].repair(lang) or ""]
+    return [findings[0].marked_up_repair(lang)]
 
 
 def _with_unknown_keys_grouped(findings: Sequence[Finding]) -> list[Finding]:
@@ -221,11 +247,11 @@ def _file_of(finding: Finding) -> str:
 
 def check_files(files: Sequence[Path], resolver: addresses.Resolver) -> list[Finding]:
     """Return the distinct findings for these files, alone and in combination."""
-    resolve = cache(resolver)
+    look_up = cache(resolver)
     local: list[Config] = []
 
     def is_on_this_host(config: Config) -> bool:
-        if is_local := addresses.is_on_this_host(config, resolve):
+        if is_local := addresses.is_on_this_host(config, look_up):
             local.append(config)
         return is_local
 
@@ -233,17 +259,14 @@ def check_files(files: Sequence[Path], resolver: addresses.Resolver) -> list[Fin
     findings = inputs.findings
     for ensemble in ensembles(inputs.servers):
         findings += check_ensemble(ensemble)
-    findings += addresses.check_resolution(local, resolve)
+    findings += addresses.check_resolution(local, look_up)
     return [*{(i.key, i.where, repr(i.params)): i for i in findings}.values()]
 
 
 def _show_finding(finding: Finding, console: Console) -> None:
     """Print a finding without its cause and its repair."""
-    word = console.text(Text(f"doctor.word.{finding.severity}"))
-    glyph = GLYPHS[finding.severity]
-    location = f"{escape_controls(finding.where)}  " if finding.where else ""
-    summary = console.text(finding.what)
-    console.print(Text("as-is", {"text": f"{glyph} {word}  {location}{summary}"}))
+    location = f"{escape_controls(finding.where)}: " if finding.where else ""
+    console.item(_MARKS[finding.severity], [location, finding.what])
 
 
 def _legacy_rows(findings: Sequence[Finding], lang: str) -> Iterator[dict[str, object]]:

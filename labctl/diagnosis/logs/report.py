@@ -5,15 +5,14 @@ import re
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
-from functools import lru_cache
-from itertools import groupby, islice
 from typing import Any, NamedTuple
 
 from labctl.console.console import Console
-from labctl.console.line import STORY
 from labctl.console.results import Json, Result
-from labctl.diagnosis.logs.causes import OWN_ADDRESS, Basis
+from labctl.console.theme import Mark
+from labctl.diagnosis.logs.causes import Basis
 from labctl.diagnosis.logs.entry import LogEntry
+from labctl.diagnosis.logs.entry_output import describe_entry, print_entries
 from labctl.diagnosis.logs.explain import explain_log
 from labctl.diagnosis.logs.finding import LogFinding
 from labctl.diagnosis.logs.findings import find
@@ -23,22 +22,15 @@ from labctl.diagnosis.logs.patterns import guess_pattern, line_patterns
 from labctl.diagnosis.logs.prefixes import PREFIXES
 from labctl.diagnosis.logs.routine_errors import is_understood
 from labctl.diagnosis.logs.sources import read_sources
-from labctl.diagnosis.logs.templates import COLLAPSED_KEYS, has_second_entry
+from labctl.diagnosis.logs.templates import has_second_entry
 from labctl.diagnosis.logs.verdicts import VERDICT_KINDS
 from labctl.diagnosis.notation import Notation, settings_in
 from labctl.errors import INCONCLUSIVE, USAGE, LabError
-from labctl.i18n.text import Text, text
+from labctl.i18n.text import Text
 from node.image.dialects import BITNAMI, CONFLUENT, OFFICIAL, Dialect
 
-_MARK_BY_KIND = {"expected": " ", "act": "!", "depends": "?"}
-_ADDRESS_PATTERN = re.compile(
-    r"(?<![\w./-])[\w.-]*/(?:\d+(?:\.\d+){3}|\[?[0-9a-f]*:[0-9a-f:]*[0-9a-f]\]?"
-    r"|<unresolved>)(?::\d+)?|(?<= )[\w.-]+:[23][18]\d\d\b"
-)
-_find_addresses = lru_cache(maxsize=1024)(_ADDRESS_PATTERN.findall)
-_CONNECTION_PREFIXES = tuple("cl caller word port goodbye auth sasl nio cnx".split())
 _ID_FINDINGS = ("my-id-file", "my-id-strange", "one-myid")
-_BATCH_LINES = 200  # lines that are written
+_START_LINES = 200  # they show which image wrote a log
 _QUOTED_LINES_MAX = 8  # lines that were not understood
 _ERROR_LIKE = re.compile(
     r"(?i)\b(?:fatal|fail(?:ed|ure|s)?|unrecognized|cannot|could not|unable|denied"
@@ -73,7 +65,7 @@ def read_files(
             if source.dropped and console is not None:
                 kept = len(source.lines)
                 params = {"file": source.name, "kept": kept, "dropped": source.dropped}
-                console.print(Text("read.dropped", params))
+                console.warning(Text("read.dropped", params))
         return explain_log(merge_logs(files, _short_names(sources)))
 
 
@@ -124,39 +116,42 @@ class LogReport(Result):
 
     def check(self) -> None:
         """Raise LabError if too little was understood to call the logs healthy."""
+        if doubt := self._doubt():
+            raise doubt
+
+    def _doubt(self) -> LabError | None:
         if self.wrong_input_hint:
-            raise LabError.of(self.wrong_input_hint, INCONCLUSIVE)
+            return LabError.of(self.wrong_input_hint, INCONCLUSIVE)
         known_count = sum(bool(entry.key) for entry in self.entries)
         params = {"known": self.totals["known"], "lines": len(self.entries)}
         if not known_count and not self.findings:
             if any(entry.line.layout and entry.line.level for entry in self.entries):
-                raise LabError.of("read.other-messages", INCONCLUSIVE, **params)
+                return LabError.of("read.other-messages", INCONCLUSIVE, **params)
             sample = self.entries[0].line.raw
             params |= {"text": sample[:120], "layout": guess_pattern(sample)}
-            raise LabError.of("read.stranger", INCONCLUSIVE, **params)
+            return LabError.of("read.stranger", INCONCLUSIVE, **params)
         # A line's general advice does not explain an unknown error.
         urgent_findings = [it for it in self.findings if it.act and not it.advice]
         # Another program's log is mostly unknown, so its finding stands, unless
         # errors that might say otherwise were not understood.
         is_settled = urgent_findings and not self.unexplained
         if known_count < _KNOWN_SHARE_MIN * len(self.entries) and not is_settled:
-            raise LabError.of("read.few", INCONCLUSIVE, **params)
+            return LabError.of("read.few", INCONCLUSIVE, **params)
         if self.unexplained and all(finding.unsure for finding in urgent_findings):
-            raise LabError.of("read.unsure", INCONCLUSIVE, count=len(self.unexplained))
+            return LabError.of("read.unsure", INCONCLUSIVE, count=len(self.unexplained))
+        return None
 
     def show(self, console: Console) -> None:
-        """Print the lines, the summary and the findings."""
+        """Print the lines, the findings and the result."""
         if self.wrong_input_hint:
             return
+        console.heading(Text("read.heading", self.totals))
         names = ", ".join(f"{name} {count}" for name, count in self.layouts.items())
-        key = "read.layout" if names else "read.no-layout"
-        console.print(Text(key, {"names": names, "lines": len(self.entries)}))
-        lines = _narration_lines(console, self.shown_entries)
-        while batch := list(islice(lines, _BATCH_LINES)):
-            console.raw("\n".join(batch))
-        console.print(Text("read.summary", self.totals))
-        if any(self.totals["verdicts"].values()):
-            console.print(Text("read.verdicts", self.totals["verdicts"]))
+        if not names or not console.summarizes:
+            console.field("layout", names or Text("read.no-layout"))
+        print_entries(console, self.shown_entries)
+        if self.findings or self.unexplained:
+            console.heading(Text("read.findings"))
         for finding in self.findings:
             self._show_finding(console, finding)
         for item in self.unexplained[:_QUOTED_LINES_MAX]:
@@ -165,10 +160,29 @@ class LogReport(Result):
                 (item.line.message, *(causes[-1:] or item.line.more[:1]))
             )
             params = {"line": item.line.number, "text": quoted_text[:300]}
-            console.print(Text("read.not-understood", params))
-        if not (self.findings or self.unexplained or self.totals["verdicts"]["act"]):
-            console.print(Text("read.no-cause"))
-        console.print(Text("read.scope"))
+            console.item(Mark.WARNING, Text("read.not-understood", params))
+        console.gap()
+        self._show_result(console)
+        console.note(Text("read.summary", self.totals))
+        if any(self.totals["verdicts"].values()):
+            console.note(Text("read.verdicts", self.totals["verdicts"]))
+        console.note(Text("read.scope"))
+
+    def _show_result(self, console: Console) -> None:
+        """Say how it went, unless the error of `check` will."""
+        if urgent := [finding for finding in self.findings if finding.act]:
+            params = {"count": len(urgent), **_finding_params(urgent[0])}
+            console.result(Mark.BAD, Text("read.result.found", params))
+        elif self._doubt():
+            return
+        elif self.totals["verdicts"]["act"]:
+            result = Text("read.result.act", self.totals["verdicts"])
+            console.result(Mark.WARNING, result)
+        elif self.findings:
+            result = Text("read.result.see", {"count": len(self.findings)})
+            console.result(Mark.WARNING, result)
+        else:
+            console.result(Mark.GOOD, Text("read.no-cause"))
 
     def document(self, console: Console) -> Json:
         """Return the lines, the summary and the findings."""
@@ -181,22 +195,23 @@ class LogReport(Result):
         }
 
     def _show_finding(self, console: Console, finding: LogFinding) -> None:
-        urgency = "first" if finding is self.findings[0] else "act"
-        label = "then" if finding.after else urgency if finding.act else "see"
-        console.print(Text(f"read.found.{label}", _finding_params(finding)))
-        if finding.after is not None:
-            console.print(Text("read.found.after", _finding_params(finding.after)))
-        if finding.keep is not None:
-            console.print(Text("read.found.keep", {"text": finding.keep}))
-        candidates = finding.failure.candidates() if finding.failure else []
-        for rank, candidate in enumerate(candidates, 1):
-            params = {"rank": rank, "text": candidate.phrase}
-            console.print(Text("read.found.maybe", params))
-        if not candidates:
-            console.print(Text("read.found.repair", {"text": finding.repair}))
-        image_vars = _env_vars(finding.key, console.text(finding.repair), self.images)
-        for image, variables in image_vars.items():
-            console.print(Text("read.found.image", {"image": image, "text": variables}))
+        mark = Mark.BAD if finding.act and not finding.after else Mark.WARNING
+        console.item(mark, Text("read.found", _finding_params(finding)))
+        with console.indented():
+            if finding.after is not None:
+                cause = Text("read.found.after", _finding_params(finding.after))
+                console.field("cause", cause)
+            if finding.keep is not None:
+                console.field("first", finding.keep)
+            candidates = finding.failure.candidates() if finding.failure else []
+            for rank, candidate in enumerate(candidates, 1):
+                console.field("maybe", [f"{rank}. ", candidate.phrase])
+            if not candidates:
+                console.field("repair", finding.repair)
+            repair = console.text(finding.repair)
+            for image, variables in _env_vars(finding.key, repair, self.images).items():
+                params = {"image": image, "text": variables}
+                console.field("repair", Text("read.found.image", params))
 
     def _finding_json(self, console: Console, finding: LogFinding) -> Json:
         candidates = finding.failure.candidates() if finding.failure else []
@@ -255,22 +270,9 @@ def _distinct(entries: list[LogEntry]) -> list[LogEntry]:
     return sorted(distinct.values(), key=lambda entry: entry.line.level == "WARN")
 
 
-def _narration_lines(console: Console, entries: list[LogEntry]) -> Iterator[str]:
-    """Yield a narration line per log entry, collapsing runs of unimportant lines."""
-    should_collapse = console.level == STORY
-    for (_, key), group in groupby(entries, key=lambda e: (e.writer, e.key)):
-        lines = list(group)
-        if should_collapse and key in COLLAPSED_KEYS and len(lines) > 1:
-            description = Text(f"log.{key}", lines[0].params)
-            folded = Text("read.folded", {"count": len(lines), "what": description})
-            yield _line_prefix(lines[0]) + text(folded, console.lang)
-        else:
-            yield from (_format_entry(console, entry) for entry in lines)
-
-
 def _guess_images(entries: list[LogEntry]) -> list[Dialect]:
     """Return the container images that may have produced this log."""
-    start = " ".join(entry.line.raw for entry in entries[:_BATCH_LINES]).lower()
+    start = " ".join(entry.line.raw for entry in entries[:_START_LINES]).lower()
     images = (BITNAMI, CONFLUENT)
     signs = {image: (image.name, image.conf_dir, image.data_dir) for image in images}
     named = [image for image in signs if any(sign in start for sign in signs[image])]
@@ -328,40 +330,6 @@ def _is_shown(entry: LogEntry, shown: LineFilter) -> bool:
     return error and entry.verdict is not None and entry.verdict.kind == "act"
 
 
-def _line_prefix(entry: LogEntry) -> str:
-    mark = _MARK_BY_KIND[entry.verdict.kind] if entry.verdict else " "
-    return f" {format_time(entry.line.at_ms):<12} {entry.who:<4} {mark} "
-
-
-def _describe_entry(entry: LogEntry) -> Text:
-    if not entry.key:
-        return Text("read.unknown", {"text": entry.line.message or entry.line.raw})
-    if entry.params.get("server") == "null":  # 3.4, before the socket is connected
-        return Text("read.attempt-failed")
-    meaning = Text(f"log.{entry.key}", entry.params)
-    if entry.verdict is None and not entry.key.startswith(_CONNECTION_PREFIXES):
-        return meaning
-    message = entry.line.message if entry.line.has_layout else ""  # else: prefixed
-    addresses = _find_addresses(
-        OWN_ADDRESS.sub("", " ".join((message, *entry.line.more[:1])))
-    )
-    address = entry.params.get("server", "?")
-    if addresses and addresses[-1] not in address:
-        address = addresses[-1]
-    if address == "?" or "0.0.0.0" in address or address in text(meaning, "en"):
-        return meaning
-    return Text("read.address", {"what": meaning, "address": address})
-
-
-def _format_entry(console: Console, entry: LogEntry) -> str:
-    sentence = text(_describe_entry(entry), console.lang)
-    if entry.why is not None:
-        sentence += " | " + text(entry.why, console.lang)
-    if entry.verdict is not None:
-        sentence += " | " + text(entry.verdict.phrase(), console.lang)
-    return _line_prefix(entry) + sentence  # `Console.raw` adapts the glyphs
-
-
 def _entry_json(console: Console, entry: LogEntry) -> dict[str, Any]:
     return {
         "node": entry.node or 0,  # 0 also if the writer is unknown
@@ -370,7 +338,7 @@ def _entry_json(console: Console, entry: LogEntry) -> dict[str, Any]:
         "time": format_time(entry.line.at_ms),
         "level": entry.line.level,
         "key": entry.key or None,
-        "meaning": console.text(_describe_entry(entry)),
+        "meaning": console.text(describe_entry(entry)),
         "why": console.text(entry.why) if entry.why else None,
         "verdict": entry.verdict.kind if entry.verdict else None,
         "how": console.text(entry.verdict.how) if entry.verdict else None,

@@ -43,13 +43,13 @@ export function lessonView(lesson, goToLine) {
       el("p", {}, t("code.tried", { tried: local(lesson.tried) })),
       ...(lesson.cost ? [el("p", {}, t("code.cost", { cost: local(lesson.cost) }))] : []),
       el("p", { class: "note" }, t("code.no-proof")),
-      ...stages.map((stage) => el("p", { class: "code-stage" }, local(stage))),
+      ...stages.map((stage) => el("p", { class: "code-stage" }, `✓ ${local(stage)}`)),
       lesson.nextStep && el("p", {}, t("code.next-step"), " ", el("code", {}, local(lesson.nextStep))),
     ];
   }
   return [
-    stages.length > 1 && el("p", { class: "code-stage passed" }, local(stages.at(-2))),
-    stages.length > 0 && el("p", { class: "code-stage" }, local(stages.at(-1))),
+    stages.length > 1 && el("p", { class: "code-stage passed" }, `✓ ${local(stages.at(-2))}`),
+    stages.length > 0 && el("p", { class: "code-stage" }, `→ ${local(stages.at(-1))}`),
     el("h2", {}, `✕ ${local(lesson.summary)}`),
     (line > 0 || Boolean(call)) && el("p", { class: "call" },
       line > 0 && button({ id: "code-line", class: "link-like" }, () => goToLine(line), t("code.line", { line })),

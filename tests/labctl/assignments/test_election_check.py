@@ -67,7 +67,7 @@ def test_command_suggested_after_a_pass_finds_the_file(sandbox, monkeypatch):
     path.parent.mkdir()
     path.write_text(EAGER, encoding="utf-8")
     output = sandbox.run(["code", "check", str(path)]).out
-    assert output.split()[-3:] == ["up", "--election", str(path)]
+    assert f"labctl up --election {path} " in output.splitlines()[-1]
 
 
 @pytest.mark.full(
@@ -157,8 +157,9 @@ def test_failure_shows_property_line_and_votes_and_is_kept_as_a_lab(sandbox):
     result = check_command(sandbox, source)
     assert result.code == 1
     for expected in (
-        "✓ stage 2 of 5, Arrive late",
-        "→ stage 3 of 5, Elect again: leaders die",
+        "✓ Stage 2: Arrive late",
+        "✗ Stage 3: Elect again (leaders die",
+        "· Stage 4: Lose votes",
         "History: n1 voted for n2, whose history is older than its own",
         f"{FILE}:{line_of(source, 'self.lab.send')}",
         "n1, since on_start with epoch 2",

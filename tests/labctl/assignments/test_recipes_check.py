@@ -53,7 +53,7 @@ def test_starter_file_fails_and_the_report_points_to_its_line(name, lang):
     report = check(source)
     assert f"def {SPECS[name].signature}:" in source.text
     assert report.failure.kind == STARTER_VIOLATIONS[name]
-    output = "\n".join(text(line, lang) for line in show.lines(report, source))
+    output = show.as_text(report, source, lang)
     assert f"{name}.py:{report.failure.call.line}" in output
 
 
@@ -66,7 +66,7 @@ def test_second_code_check_replaces_the_lab_opened_by_the_first(tmp_path, monkey
         assert box.run("code check counter.py").code == 1
         report = box.run("code check orphan.py").out
         assert "A waits forever" in report
-        assert "next     labctl tree" in report
+        assert "labctl tree --lab" in report
         tree = box.run("tree").out
         assert "counter" not in tree
         assert tree.count("ephemeral") == 2

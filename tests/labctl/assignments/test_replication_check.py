@@ -141,10 +141,10 @@ def test_failure_shows_property_line_and_harm_and_is_kept_as_a_lab(sandbox):
     assert result.code == 1
     line = line_of(source, '"ACK", txn.zxid')
     for expected in (
-        "✓ stage 1 of 5, Shake hands",
+        "✓ Stage 1: Shake hands",
         "Disk: n1 acknowledged 0x100000001",
         f"{FILE}:{line}",
-        'lab.send("ACK", 0x100000001) ✕',
+        'lab.send("ACK", 0x100000001) ← the mistake',
         "/a was saved and is now gone",
     ):
         assert expected in " ".join(result.out.split())

@@ -14,7 +14,7 @@ from labctl.assignments.rules.lesson import command_meaning
 from labctl.assignments.rules.scenarios import FIXED_SCENARIOS
 from labctl.assignments.rules.search import replay
 from labctl.assignments.rules.trial import Trial, TrialLabs, TrialStep, play
-from labctl.assignments.show import lines
+from labctl.assignments.show import as_text
 from labctl.assignments.track import no_progress
 from labctl.classroom.exercises import library
 from labctl.errors import BUG, LabError
@@ -59,7 +59,8 @@ def test_starter_rules_lose_a_write_and_the_failing_lab_stays_available(
         assert result.code == 1
         assert "/a was saved and is now gone" in result.out
         assert "epoch 2; /a is gone here" in result.out
-        assert "rules.py:16: in step 5, vote_beats(" in result.out
+        assert "rules.py:16" in result.out
+        assert "in step 5, vote_beats(" in result.out
         assert "add --lab default" in sandbox.run("why --lab other").err
         assert "other labs: default;" in sandbox.run("down --yes --lab other").out
         Path("rules.py").unlink()  # the lab has its own copy
@@ -72,9 +73,29 @@ def test_starter_rules_lose_a_write_and_the_failing_lab_stays_available(
 @pytest.mark.slow
 def test_step_that_writes_the_lost_znode_names_the_server_without_it():
     source = Source(WRONG_RULES["quorum-half"], "rules.py")
-    shown = [text(line, "en") for line in lines(checked_mistake("quorum-half"), source)]
+    shown = as_text(checked_mistake("quorum-half"), source, "en").splitlines()
     (write,) = (line for line in shown if '"create /a 1"' in line)
     assert write.endswith("# saved; n3 serves without /a")
+
+
+@pytest.mark.parametrize(
+    ("code", "marked", "expected"),
+    [
+        ("if a:\n\tb\n\tif c:\n\t\td\n\te", 4, {2: "b", 3: "if c:", 4: "    d"}),
+        ('a\ndef f():\n  """Doc."""\n  b\n\nc', 2, {2: "def f():", 4: "  b"}),
+        ("a\r\n\r\ndef f(:\r\n", 3, {1: "a", 3: "def f(:"}),
+        ("a", 7, {}),
+    ],
+)
+def test_excerpt_has_the_lines_before_or_the_body_of_a_function(code, marked, expected):
+    assert Source(code, "student.py").excerpt(marked) == expected
+
+
+def test_failure_marks_the_line_and_shows_the_code_as_it_is():
+    source = Source("a = '**[red]`'\nb = '\x1b[2J' +\n", "student.py")
+    shown = as_text(check(source), source, "en")
+    assert "  1 │ a = '**[red]`'" in shown
+    assert "→ 2 │ b = ' [2J' +" in shown
 
 
 @pytest.mark.parametrize(
@@ -141,8 +162,8 @@ def test_a_correct_solution_passes(name):
 )
 def test_printed_text_is_shown_with_an_error(body):
     source = Source(body, "student.py")
-    shown = [text(line, "en") for line in lines(check(source), source)]
-    assert "printed  hi" in shown
+    shown = as_text(check(source), source, "en")
+    assert "printed hi" in " ".join(shown.split())
 
 
 @pytest.mark.slow

@@ -12,9 +12,9 @@ from labctl.assignments.rules import search
 from labctl.assignments.rules.built_scenarios import build_scenarios
 from labctl.assignments.rules.sweep import sweep
 from labctl.assignments.rules.trial import play
-from labctl.assignments.show import lines
+from labctl.assignments.show import as_text
 from labctl.assignments.track import no_progress
-from labctl.i18n.text import LANGUAGES, text
+from labctl.i18n.text import LANGUAGES
 from labctl.usercode.rules import BUILT_IN, StudentRules, rule_call
 from labctl.usercode.source import CodeError, Source
 from node import rules
@@ -67,7 +67,7 @@ def test_violation_without_a_run_fails_and_names_the_input():
     report = search.check(LATE_EXPIRY, no_progress)
     assert (report.status, report.stages) == (Status.FAILED, ())
     for lang in LANGUAGES:
-        shown = "\n".join(text(line, lang) for line in lines(report, LATE_EXPIRY))
+        shown = as_text(report, LATE_EXPIRY, lang)
         assert "session_expiry(0, 4000, 2000)" in shown
         assert "6001" in shown
     answers = json.loads(json.dumps(dict(report.answers)))

@@ -48,7 +48,7 @@ def test_watch_mode_checks_each_saved_version_of_the_file_once(file, monkeypatch
         return lambda: file.write_text(text)
 
     edits = (save("first"), file.unlink, save(""), save("second"))
-    assert "rules.py, check 2" in watch(monkeypatch, check, *edits)
+    assert "rules.py (check 2)" in watch(monkeypatch, check, *edits)
     assert checked_sources == ["first", "second"]
 
 
@@ -61,7 +61,7 @@ def test_saving_the_file_cancels_the_running_check(file, monkeypatch):
         finished.append(source.text)
         return Report(Status.EMPTY)
 
-    assert watch(monkeypatch, check).count("nothing to check yet") == 1
+    assert watch(monkeypatch, check).count("Nothing to check yet") == 1
     assert finished == ["second"]
 
 
@@ -80,4 +80,4 @@ def test_progress_bar_is_drawn_only_on_a_terminal_and_then_erased(monkeypatch, s
     *bar_frames, report = out.getvalue().split("\r")
     bars = [line.strip() for line in bar_frames if line]
     assert bars == ([f"[{'#' * 10:<30}] 1/3", ""] if stream is FakeTerminal else [])
-    assert "nothing to check yet" in report
+    assert "Nothing to check yet" in report

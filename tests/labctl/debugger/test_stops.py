@@ -32,7 +32,7 @@ def box(monkeypatch):
 
 
 def stops(output):
-    return re.findall(r"stopped  n(\d) in (\S+)", output)
+    return re.findall(r"n(\d) stopped in (\S+)", output)
 
 
 def story(output):

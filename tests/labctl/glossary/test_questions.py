@@ -105,9 +105,9 @@ def test_an_unclear_story_gets_three_short_answers_and_no_experiment(sandbox):
     )
     answer = sandbox.run(["explain", story]).out
     assert "no sure answer" in answer
-    assert answer.count("· labctl explain ") == 3
+    assert answer.count(" labctl explain ") == 3
     assert "a client never goes back in time, whichever server it moves to.\n" in answer
-    assert "try it" not in answer
+    assert "Try it" not in answer
 
 
 def test_a_story_about_servers_is_never_about_the_exercises():
@@ -129,14 +129,14 @@ def test_a_likely_answer_to_a_story_is_the_whole_entry(sandbox):
     story = "two of my five nodes both claimed to lead on Monday, is my data at risk?"
     answer = sandbox.run(["explain", story]).out
     assert answer.startswith(sandbox.run("explain split-brain").out)
-    assert "best match  Split brain · labctl explain split-brain" in answer
+    assert "only the best match" in answer
 
 
 def test_a_nearest_entry_offers_its_experiment(sandbox):
     question = "Who owns an ephemeral node after a leader change?"
     answer = sandbox.run(["explain", question]).out
     assert "only the nearest" in answer
-    assert "try it   labctl ex start kill-leader" in answer
+    assert "Try it labctl ex start kill-leader" in " ".join(answer.split())
 
 
 @pytest.mark.parametrize(
@@ -156,7 +156,7 @@ def test_an_answer_has_a_readable_title(sandbox):
 def test_weak_match_is_shown_as_a_suggestion_not_an_answer(sandbox):
     reply = sandbox.run("explain who won the world cup")
     assert (reply.code, reply.out) == (NO_MATCH, "")
-    assert "Who wins an election · labctl explain rule" in reply.err
+    assert "labctl explain rule: Who wins an election" in reply.err
 
 
 @pytest.mark.parametrize(
@@ -171,8 +171,8 @@ def test_without_an_exact_answer_the_two_nearest_passages_are_shown(
 ):
     heading, *lines = sandbox.run(["explain", question]).out.splitlines()
     assert "only the nearest" in heading
-    assert len([line for line in lines if "try it" not in line]) == 4
-    assert words in " ".join(lines[:2])
+    first, _second = (line for line in lines if line.split()[:1] == ["more"])
+    assert words in first
 
 
 @pytest.mark.parametrize(
@@ -229,7 +229,7 @@ def test_explaining_a_term_does_not_import_the_diagnosis_package():
 )
 def test_the_terms_that_a_question_names_come_first(sandbox, question, terms):
     output = sandbox.run(["explain", question]).out
-    assert re.findall(r"· labctl explain (\S+)", output) == terms.split()
+    assert re.findall(r"labctl explain (\S+)", output) == terms.split()
 
 
 @pytest.mark.parametrize(
