@@ -17,7 +17,6 @@ from labctl.classroom.attempts.checklist import (
 )
 from labctl.classroom.attempts.earned import reporting_loss, settled_marks
 from labctl.classroom.attempts.feedback import (
-    CHECK_COMMAND,
     answer_command,
     duration_of,
     for_lab,
@@ -25,6 +24,7 @@ from labctl.classroom.attempts.feedback import (
     print_commands,
     print_text,
     repair_commands,
+    show_commands,
     show_obstacle,
     show_question,
     show_step,
@@ -276,9 +276,7 @@ def _show_progress(
     has_lab = attempt.has_lab(active, console)
     blocker = find_obstacle(step, window, marks, has_lab=has_lab)
     if blocker.is_on_track:
-        lines = [*repair_commands(active, blocker), CHECK_COMMAND]
-        print_commands(console, "ex.do.now", lines)
-        offer_hint(active, step, console)
+        show_commands(active, step, repair_commands(active, blocker), console)
     else:
         show_obstacle(active, blocker, console)
 
@@ -366,10 +364,9 @@ def check(console: Console) -> int:
         _show_explanation(step, marks, console)
         _show_step_result(active, step, marks, console)
         return DONE
-    console.gap()
     show_total(marks, console)
-    for question in open_questions:
-        show_question(step, question, marks.variables, console)
+    if open_questions:
+        show_question(step, open_questions[0], marks.variables, console)
     if blocker is None:
         console.result(theme.Mark.WARNING, Text("level.not-reached"))
         console.note(Text("level.how"))
@@ -393,7 +390,9 @@ def _show_checklist(
 ) -> None:
     evidence = evidence_of(lines, records, _event_numbers(active, console), console)
     show_marks(lines, marks, evidence, console)
-    if evidence and not shows_evidence(console):
+    if not evidence or all(mark.passed is None for mark in lines):
+        return
+    if not shows_evidence(console):
         console.note(Text("ex.evidence.more"))
     elif any(item.name for item in evidence.values()):
         console.note(Text("ex.evidence.how", {"lab": lab_option(active.lab)}))

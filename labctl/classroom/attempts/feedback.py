@@ -63,8 +63,8 @@ def show_step(
         console.print(Styled(f"+ {step.puzzle.bug.planted}", theme.BAD))
     if step.is_exhibit:
         console.print(Text("ex.look.first"))
-    for question in unanswered(attempt, step):
-        show_question(step, question, variables, console)
+    if questions := unanswered(attempt, step):  # `ex predict` shows the next one
+        show_question(step, questions[0], variables, console)
     show_task(attempt, step, variables, console)
 
 
@@ -82,20 +82,37 @@ def show_task(
         show_obstacle(attempt, Obstacle(Text("blocked.upgraded")), console)
         return
     if step.is_goal:
-        console.gap()
-        for label, content in goal_of(attempt, step, variables, console.lang):
-            console.field(label, content)
+        _show_goal(attempt, step, variables, console)
     else:
         lines = commands(attempt.exercise, step, variables, attempt.lab)
-        key = "ex.do" if unanswered(attempt, step) else "ex.do.now"
-        print_commands(console, key, [*lines, CHECK_COMMAND])
+        show_commands(attempt, step, lines, console)
     if step.limit:
         limit = step.limit.render(console.lang, variables).strip()
         console.warning(Text("ex.limit", {"text": limit}))
+
+
+def show_commands(
+    attempt: Attempt, step: Step, lines: Sequence[str], console: Console
+) -> None:
+    """Print a step's commands, and how to get its marks or a hint."""
+    print_commands(
+        console, "ex.do" if unanswered(attempt, step) else "ex.do.now", lines
+    )
+    price = _hint_price(attempt, step)
+    console.print(
+        Text("ex.finish.hint", {"price": price}) if price else Text("ex.finish")
+    )
+
+
+def _show_goal(
+    attempt: Attempt, step: Step, variables: Variables, console: Console
+) -> None:
+    console.gap()
+    for label, content in goal_of(attempt, step, variables, console.lang):
+        console.field(label, content)
     if step.puzzle:
         console.note(Text("level.how"))
-    if step.is_goal:
-        console.suggest(Text("ex.offer.check.goal"))
+    console.suggest(Text("ex.offer.check.goal"))
     offer_hint(attempt, step, console)
 
 
@@ -151,11 +168,16 @@ def repair_commands(attempt: Attempt, obstacle: Obstacle) -> list[str]:
 
 def offer_hint(attempt: Attempt, step: Step, console: Console) -> None:
     """Offer `ex hint` with its cost, if a hint remains."""
+    if price := _hint_price(attempt, step):
+        console.suggest(Text("ex.offer", {"price": price}), label="hint")
+
+
+def _hint_price(attempt: Attempt, step: Step) -> Text | None:
     hint_count = hints_taken(attempt)
-    if hint_count < len(step.hints) and not is_finished(attempt.journal):
-        cost = step.hints[hint_count].cost
-        offer = Text("ex.offer" if cost else "ex.offer.free", {"cost": f"{cost:g}"})
-        console.suggest(offer, label="hint")
+    if hint_count >= len(step.hints) or is_finished(attempt.journal):
+        return None
+    cost = step.hints[hint_count].cost
+    return Text("ex.price", {"cost": f"{cost:g}"}) if cost else Text("ex.price.free")
 
 
 def show_title(exercise: Exercise, console: Console, step: Step | None = None) -> None:
@@ -180,14 +202,20 @@ def show_question(
     step: Step, question: Question, variables: Variables, console: Console
 ) -> None:
     """Print a question, and how to answer it."""
-    print_question(question, variables, console)
+    print_question(step, question, variables, console)
     console.command(answer_command(step, question))
 
 
-def print_question(question: Question, variables: Variables, console: Console) -> None:
+def print_question(
+    step: Step, question: Question, variables: Variables, console: Console
+) -> None:
     """Print a question with its options."""
-    prompt = question.ask.render(console.lang, variables)
-    console.heading(Text("ex.ask", {"ask": prompt}))
+    params = {
+        "ask": question.ask.render(console.lang, variables),
+        "number": step.questions.index(question) + 1,
+        "all": len(step.questions),
+    }
+    console.heading(Text("ex.ask.numbered" if step.questions[1:] else "ex.ask", params))
     print_options(console, [x.render(console.lang, variables) for x in question.names])
 
 

@@ -154,7 +154,7 @@ def _show_page(talk: Talk, page: Page, position: Position, console: Console) -> 
 def _show_question(
     talk: Talk, step: Step, question: Question, console: Console
 ) -> None:
-    print_question(question, talk.variables, console)
+    print_question(step, question, talk.variables, console)
     console.gap()
     if talk.folder:
         form = answer_command(step, question)

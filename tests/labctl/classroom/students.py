@@ -5,14 +5,14 @@ import re
 from labctl.classroom.attempts import attempt
 from labctl.classroom.exercises.exercise import fill
 
-_COMMAND_PATTERN = re.compile(r"^ +(labctl (?!ex check$).*)$", re.MULTILINE)
+_COMMAND_PATTERN = re.compile(r"^ +(labctl .*)$", re.MULTILINE)
 _PREDICT_COMMAND_PATTERN = re.compile(r"^ +(labctl ex predict N.*)$", re.MULTILINE)
 _LIST_PATTERN = re.compile(
     r"^(?:Then run|Now run|To finish the step, run|然后执行|现在执行)\n((?: .*\n)*)",
     re.MULTILINE,
 )
 _CAUSE_PATTERN = re.compile(
-    r"^\S (?:This step is blocked|Not done yet): (.*)", re.MULTILINE
+    r"^\S (?:This step is blocked|This step is not done): (.*)", re.MULTILINE
 )
 
 
@@ -25,12 +25,12 @@ class Student:
         return "".join(self.run(line) for line in lines)
 
     def predict(self, output_text):
-        self.type(
-            *(
-                form.replace(" N", " 1")
-                for form in _PREDICT_COMMAND_PATTERN.findall(output_text)
-            )
-        )
+        while forms := _PREDICT_COMMAND_PATTERN.findall(output_text):
+            output_text = self.type(forms[0].replace(" N", " 1"))
+            if forms[0] in _PREDICT_COMMAND_PATTERN.findall(
+                output_text
+            ):  # the answer was refused
+                return
 
     def finish_step(self):
         """Follow `ex check`'s advice; its first suggestion must finish the step."""
@@ -57,7 +57,7 @@ class Student:
 
 
 def commands(output_text):
-    """Return the commands that are listed to be run, without the closing check."""
+    """Return the commands that are listed to be run."""
     return _COMMAND_PATTERN.findall("".join(_LIST_PATTERN.findall(output_text)))
 
 

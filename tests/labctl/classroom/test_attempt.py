@@ -13,6 +13,7 @@ from labctl.classroom.attempts.scripted_lab import ScriptedLab
 from labctl.classroom.exercises import library
 from labctl.classroom.journal import Chain, HintTaken, chain_of
 from labctl.console.console import Console
+from labctl.console.line import PROTOCOL
 from labctl.errors import CONFLICT, NO_MATCH, USAGE, LabError
 from labctl.i18n.text import text
 from labctl.lab.runs import write
@@ -90,9 +91,9 @@ def test_evidence_has_no_event_number_after_the_lab_is_gone(
     (home / "runs").mkdir()
     records = records_for_command(attempt_state.began_ms, "labctl up --nodes 4")
     write(home / "runs" / "20990101-120000-default.jsonl.gz", records)
-    assert student.check(Console("en")) == 0
+    assert student.check(Console("en", PROTOCOL)) == 0
     output = capsys.readouterr().out
-    assert re.search(r"\n +n3 \? → ▲ LEADING", output)
+    assert re.search(r"\n +event +n3 \? → ▲ LEADING", output)
     assert "--event" not in output
 
 
@@ -102,7 +103,9 @@ def test_recorded_prediction_echoes_the_question_with_per_student_values(
     attempt_state, _ = attempt.begin(START_OPTIONS._replace(name="stale-read"))
     student.predict("22", "shown", Console("en"))
     path = attempt.marks(attempt_state, Console("en"))[0].variables["path"]
-    assert f"What does n1 return for {path}? 22" in capsys.readouterr().out
+    output = capsys.readouterr().out
+    assert "locked in: 22" in output
+    assert f"What does n1 return for {path}?" in output
 
 
 @pytest.mark.parametrize("done", [False, True])
@@ -117,7 +120,7 @@ def test_hint_shows_its_cost_and_is_free_after_the_step(
     output = capsys.readouterr().out.splitlines()[0]
     marks, _ = attempt.marks(attempt.current(), console)
     assert marks.hints == (0 if done else 0.25)
-    assert output.endswith("so it costs nothing" if done else "costs 0.25")
+    assert output.endswith("so it costs nothing" if done else "costs 0.25 points")
 
 
 def records_for_command(since_ms: float, command: str) -> tuple[Record, ...]:

@@ -114,7 +114,7 @@ def test_a_step_stays_open_until_every_stage_passes(sandbox):
     assert "1 of 15" in check(sandbox, "counter", NO_RETRY_SOURCE).out
     assert "points" not in check(sandbox, "rules", "def is_quorum(): 1 / 0").out
     assert (
-        "this file is for step 3"
+        "This file is for step 3"
         in check(sandbox, "lock", "def run_locked(): 1 / 0").out
     )
     worse_output = check(

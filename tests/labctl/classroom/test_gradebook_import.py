@@ -146,7 +146,7 @@ def test_moodle_percentages_reveal_the_maximum(desk, cells, score):
     ],
 )
 def test_scores_that_do_not_fit_the_column_come_with_a_warning(desk, export, remedy):
-    warning = gradebook(desk, export, code=9)[0].splitlines()[-2]
+    warning = gradebook(desk, export, code=9)[0].splitlines()[-3]
     assert "do not import" in warning
     assert remedy in warning
 

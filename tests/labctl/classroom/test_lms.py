@@ -385,8 +385,8 @@ def test_an_unpacked_submission_may_be_larger_than_a_packed_one():
 def test_gradescope_is_told_why_nothing_was_graded(
     sandbox, tmp_path, names, code, reason
 ):
+    (tmp_path / "in").mkdir()
     for name in names:
-        (tmp_path / "in").mkdir(exist_ok=True)
         (tmp_path / "in" / name).touch()
     assert sandbox.run("grade in -f gradescope -o results.json").code == code
     report = json.loads((tmp_path / "results.json").read_bytes())

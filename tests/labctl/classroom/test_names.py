@@ -86,7 +86,7 @@ def test_gradebook_reports_an_inexact_match_once_for_all_exercises(sandbox, rost
     result = sandbox.run("grade in --roster roster.csv -o grades.csv")
     assert result.out.count("is taken as") == 1
     assert roster.with_name("grades.csv").read_text("utf-8").count("is taken as") == 1
-    assert "scoring  first-quorum: " in result.out, "a level has no predictions"
+    assert "Scoring of first-quorum: " in result.out, "a level has no predictions"
 
 
 def test_gradebook_reports_each_inexact_match_and_guesses_none(sandbox, roster):

@@ -109,7 +109,7 @@ def fork(stale, event):
 def graded(desk):
     desk.ok("ex submit -o w.sub.gz")
     (row,) = json.loads(desk.ok("grade w.sub.gz --json"))["submissions"]
-    return row["score"], desk.ok("grade w.sub.gz").splitlines()[0]
+    return row["score"], desk.ok("grade w.sub.gz").partition("\n\n")[0]
 
 
 def test_a_forked_journal_is_graded_with_a_neutral_remark(desk):

@@ -195,12 +195,9 @@ def test_the_hint_after_a_command_names_the_next_action_of_the_step(sandbox):
     assert next_command(run(sandbox, "down -y")) == "labctl ex predict N"
     run(sandbox, "ex predict 3")
     for line, next_line in zip(lines, [*lines[1:], "labctl ex check"], strict=True):
-        hints = [
-            line
-            for line in run(sandbox, line).splitlines()
-            if line.startswith(" next ")
-        ]
-        assert hints == [f" next     {next_line}"]
+        output = run(sandbox, line)
+        assert output.count("\nNext ") == 1
+        assert next_command(output) == next_line
 
 
 @pytest.mark.system(in_quick=["0"])
@@ -223,7 +220,7 @@ def test_hint_is_free_once_the_step_is_solved_even_if_it_was_not_checked(sandbox
 
 
 def test_listing_shows_finished_exercises_and_recommends_prerequisites(sandbox):
-    assert run(sandbox, "ex ls").endswith("labctl ex start start-order\n")
+    assert next_command(run(sandbox, "ex ls")) == "labctl ex start start-order"
     run(
         sandbox,
         "ex start first-quorum",
@@ -234,11 +231,13 @@ def test_listing_shows_finished_exercises_and_recommends_prerequisites(sandbox):
     )
     end = run(sandbox, "down -y", "up --together", "ex check")
     assert "first-quorum is finished" in end
-    assert end.endswith("chapter 3 of the course, then labctl ex start next-in-line\n")
+    assert end.endswith(
+        "labctl ex start next-in-line   after chapter 3 of the course\n"
+    )
     assert "✓ first-quorum The first quorum 4 of 6" in " ".join(
         run(sandbox, "ex ls").split()
     )
-    assert "labctl kill leader ·" in run(sandbox, "down -y", "up")
+    assert next_command(run(sandbox, "down -y", "up")) == "labctl kill 2"
 
 
 def test_attempt_paused_before_its_first_command_gets_a_fresh_lab():

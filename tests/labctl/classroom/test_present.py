@@ -172,5 +172,5 @@ def test_misconception_heading_shows_the_randomized_exercise_values():
     console, output = terminal()
     position = Position("", 0, {"held/shown": {str(new_leader): 3}})
     present._show_page(talk, Page("reveal", 0, 1), position, console)
-    heading = console.text(Text("present.who-said", {"said": f"n{new_leader}"}))
+    heading = console.text(Text("present.who-said", {"said": new_leader}))
     assert heading.strip() in output.getvalue()

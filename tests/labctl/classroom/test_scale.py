@@ -102,7 +102,7 @@ def test_real_work_keeps_its_points_and_its_hint_costs(name):
 
 
 def test_commands_of_a_step_earn_one_point_here_and_in_a_rerun(sandbox):
-    assert "1 of 3 in this step" in run(
+    assert "1 of 3 points in this step" in run(
         sandbox, "ex start first-quorum", "ex predict 1", "up", "ex check"
     )
     assert graded(sandbox) == graded(sandbox, "--rerun") == (1, 6)
@@ -121,7 +121,7 @@ def test_the_point_of_a_step_needs_all_of_its_checks():
 
 def test_own_exercise_keeps_its_points(sandbox, tmp_path, monkeypatch):
     copy_as_own("first-quorum", tmp_path / "own", monkeypatch)
-    assert "a hint costs 0.5" in run(sandbox, *FIRST_STEP[:2])
+    assert "hint costs 0.5 points" in run(sandbox, *FIRST_STEP[:2])
     run(sandbox, "up")
     assert graded(sandbox) == (5, 10)
     assert "scale" not in run(sandbox, "grade work.sub.gz")

@@ -108,7 +108,7 @@ def test_students_see_only_the_neutral_names(sandbox):
         output += sandbox.run(f"ex show {name}").out
         output += sandbox.run(f"ex start {public_name(name)}").out
         assert id_of(public_name(name)) == name
-        assert f" {public_name(name)}: " in output
+        assert f"labctl ex start {public_name(name)} " in output
     assert [name for name in RENAMED if name in output] == []
 
 
