@@ -116,12 +116,16 @@ def _explain_why(
     cluster = timeline.at(timeline.end)
     explanations = [with_mismatches(r, cluster, diverged) for r in explanations]
     remarks += map(Remark, code_problems(timeline))
-    name = timeline.recording.name
-    leader = cluster.quorum_leader()
-    args = ["--event", str(event)] if event else [*(targets or ())]
-    args += ["--run", run] if run else []
+    name, leader = timeline.recording.name, cluster.quorum_leader()
+    args = _why_args(targets or [], event, run)
     shown = None if event else timeline
-    return WhyReport(name, explanations, remarks, leader, shown, tuple(args))
+    return WhyReport(name, explanations, remarks, leader, shown, args)
+
+
+def _why_args(targets: list[str], event: int, run: str) -> tuple[str, ...]:
+    """Return the arguments that ask the same question again."""
+    subject = ["--event", str(event)] if event else targets
+    return (*subject, "--run", run) if run else tuple(subject)
 
 
 @read_command("labctl export --format html -o story.html", unattended=False)

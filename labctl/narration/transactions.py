@@ -67,7 +67,7 @@ def log_rows(
 def _rows_of(
     cluster: ClusterState, entries: Mapping[int, Mapping[int, bytes]], zxid: int
 ) -> Iterable[LogRow]:
-    """Yield a row for each transaction with this zxid; a standalone server reuses it."""
+    """Yield a row for each transaction with this zxid: standalone servers clash."""
     fates = _status_by_node(cluster, entries, zxid)
     held = {sid: log[zxid] for sid, log in entries.items() if zxid in log}
     if not held:

@@ -66,7 +66,7 @@ class VoteMatrix(Result):
                     "time": Styled(f"t+{(row.at_ms - rows[0].at_ms) / 1000:.2f}", NOTE),
                     "round": str(row.round),
                     **{f"n{sid}": _format_cell(row, sid) for sid in voters},
-                    "why": _change_reason(row, cluster),
+                    "why": change_reason(row, cluster),
                 }
                 for row in rows
             ]
@@ -119,7 +119,7 @@ def _format_cell(row: VoteRow, sid: int) -> Content:
     return f"{vote}*" if sid == row.voter else Styled(vote, NOTE)
 
 
-def _change_reason(row: VoteRow, cluster: ClusterState) -> Text:
+def change_reason(row: VoteRow, cluster: ClusterState) -> Text:
     vote = row.change.vote
     params = {**vote._asdict(), "voter": row.voter, "from": row.change.heard_from}
     params["zxid"] = show(vote.zxid)

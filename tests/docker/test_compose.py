@@ -208,7 +208,7 @@ def test_compose_project_is_a_lab_that_labctl_never_removes(project, cli):
     assert project.states()[1] == ""
     assert cli.run("wipe", "1", "--yes").returncode == 5
     assert "quorum: yes (3/3 voters)" in cli.ok("start", "2")
-    assert "outside labctl" not in cli.ok("why", "2").partition("how it came")[0]
+    assert "outside labctl" not in cli.ok("why", "2").partition("How it came")[0]
     project.run("stop", "zoo2")
     assert "n2 was stopped outside labctl" in cli.ok("why", "2")
     cli.ok("start", "2")

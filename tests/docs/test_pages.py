@@ -34,7 +34,7 @@ REQUIRED_LINES = {
         "new leader: n2 → n3, epoch 1 → 2",
         "/a = 1",
         "syncs n2 by DIFF",
-        "side n3: 1 of 3 voters",
+        "n3: 1 of 3 voters",
     ],
     "docs/guides/simulation.md": ["no client has a session", "/lock = 1"],
     "docs/course/scenarios.md": [
@@ -48,7 +48,7 @@ REQUIRED_LINES = {
     "docs/guides/inspecting.md": [
         "$ labctl kill leader",
         "n3>n1#1 PROPOSAL",
-        "n1/zoo.cfg (no server.2)",
+        "n1/zoo.cfg: (no server.2)",
         "running, but not serving: n1",
     ],
     "docs/course/debugger.md": [

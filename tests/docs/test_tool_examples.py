@@ -206,9 +206,9 @@ def test_lab_runs_on_podman(cli, tmp_path):
     output = run([*_UNSHARE, "bash", "-ec", script], tmp_path, cli.environment)
     assert output.count("running quorumlab-") == 3
     assert "f1: unplug n1" in output
-    assert output.count("no faults remain") == 2
+    assert output.count("No faults remain") == 2
     if "cannot change the limits" in output:  # Podman 4.3
-        assert "no fault is active" in output.partition("cannot change the limits")[2]
+        assert "No fault is active" in output.partition("cannot change the limits")[2]
     assert "leader n3 · epoch" in output
     assert output.count("With 1 of 3 voters up, nobody can lead") == 2
     assert "still running: app\nthe network is gone\nNothing is left over" in output

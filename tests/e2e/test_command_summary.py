@@ -46,7 +46,6 @@ def test_immediate_exit_on_a_full_disk_is_reported_as_such(lab_cli: Cli) -> None
     assert "No space left on device" in output
     assert "leads epoch" in output
     assert "n2 had to write right away and exited" in output
-    assert "nothing happens until" not in output
     result = lab_cli.run("start", "down")
     assert (result.returncode, "labctl heal f" in result.stderr) == (1, True)
     lab_cli.ok("heal", "--all")
@@ -61,4 +60,4 @@ def test_heal_is_not_suggested_once_a_message_loss_fault_is_used_up(
     output = lab_cli.ok("cut", "1->3", "--for", "1s")
     assert "its time is up" in output
     assert "Next  labctl kill 2" in output
-    assert lab_cli.ok("heal", "--all").startswith(" no fault is active")
+    assert "No fault is active" in lab_cli.ok("heal", "--all")

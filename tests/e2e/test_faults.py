@@ -86,7 +86,7 @@ def test_held_commits_cause_a_stale_read_until_healed(lab_cli: Cli) -> None:
     fast_client.create("/x", b"old")
     lagging_client.sync("/x")
     output = lab_cli.ok("hold", "leader->3", "--from", "COMMIT")
-    assert "n2 is the leader" in output
+    assert "hold n2→n3" in output
     assert "a read on n3 still shows the old value" in output
     fast_client.set("/x", b"new")
     assert fast_client.get("/x")[0] == b"new"
@@ -106,8 +106,8 @@ def test_one_way_cut_is_detected_by_the_receiving_side(lab_cli: Cli) -> None:
     story = lab_cli.ok("cut", "3->2", "--detail=story")
     assert "one way only" in story
     assert "noticed  n2 after" in story
-    assert "n2 leads epoch 1 with n1" in story
-    assert "outside: n3" in story
+    assert "(2/3 voters) · leader n2 · epoch 1" in story
+    assert "n3: a fault blocks the way" in story
     links = json.loads(lab_cli.ok("net", "-o", "json"))["links"]
     states = {(item["from"], item["to"]): item["state"] for item in links}
     assert states[3, 2] == "cut"

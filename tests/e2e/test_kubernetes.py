@@ -66,7 +66,7 @@ def test_lab_and_rendered_manifests_run_on_real_kubernetes(
         cluster, "delete", "pod", f"quorumlab-{cli.environment['LABCTL_LAB']}-{leader}"
     )
     cli.ok("wait", "leader")
-    answer, _, chain = cli.ok("why").partition("how it came to this")
+    answer, _, chain = cli.ok("why").partition("How it came to this")
     assert f"n{leader}'s container was removed outside labctl" in answer
     assert "container removed" in chain
     assert "quorum: yes (3/3 voters)" in cli.ok("start", str(leader))

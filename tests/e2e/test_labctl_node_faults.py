@@ -121,7 +121,7 @@ def test_node_recovers_from_a_torn_log_and_from_a_wipe(lab_cli: Cli) -> None:
         assert result.returncode == 5
         assert "a majority that may have forgotten" in result.stderr
         story = lab_cli.ok("wipe", "1")
-        assert "killed first" in story
+        assert "Killing n1" in story
         assert re.search(r"n1: \d+ files deleted", story)
         assert re.search(r"syncs n1 by (SNAP|DIFF)", lab_cli.ok("start", "1"))
         first_client = client_of(lab_cli, 1)
@@ -146,7 +146,7 @@ def check_paused_node_recovers(cli: Cli) -> None:
     assert cli.status()["nodes"][0]["state"] == "DOWN"
     cli.ok("start", "1")
     cli.ok("pause", "1")
-    assert "killed first" in cli.ok("wipe", "1")
+    assert "Killing n1" in cli.ok("wipe", "1")
     assert re.search(r"syncs n1 by (SNAP|DIFF)", cli.ok("start", "1", "--detail=story"))
     status = cli.status()
     assert status["faults"] == []
@@ -215,7 +215,7 @@ def test_write_can_be_stepped_from_proposal_to_commit(lab_cli: Cli) -> None:
         second_message = next(m for m in held_messages(lab_cli) if not m["first"])
         result = lab_cli.run("deliver", second_message["id"])
         assert (result.returncode, "not first in line" in result.stderr) == (5, True)
-        assert "step mode is off" in lab_cli.ok("go")
+        assert "Step mode is off" in lab_cli.ok("go")
         assert b"/behind" in client.read_reply("create")
         assert lab_cli.status()["stepping"] is False
 
@@ -223,7 +223,7 @@ def test_write_can_be_stepped_from_proposal_to_commit(lab_cli: Cli) -> None:
 @pytest.mark.slow
 def test_election_can_be_stepped_vote_by_vote(lab_cli: Cli) -> None:
     lab_cli.ok("step")
-    assert "the lab is stepping" in lab_cli.ok("kill", "leader")
+    assert "The lab is stepping" in lab_cli.ok("kill", "leader")
     assert {m["type"] for m in held_messages(lab_cli)} == {"NOTIFICATION"}
     story = lab_cli.ok("step", "30")
     expected_phrases = [

@@ -36,7 +36,7 @@ def test_crash_wipe_and_step_work_in_containers(cli: Cli) -> None:
             document = json.loads(cli.ok("step", "1", "-o", "json"))
             kinds += [message["type"] for message in document["waiting"]]
         assert pending_create.get(timeout=60) == "/by-hand"
-        assert "step mode is off" in cli.ok("go")
+        assert "Step mode is off" in cli.ok("go")
     finally:
         client.stop()
         client.close()

@@ -91,7 +91,7 @@ def test_real_fault_expires_even_if_labctl_is_killed(cli: Cli) -> None:
     cli.up()
     cli.kill_after_fault("cut", "2->1", "--real", "--for", "5s")
     assert drop_rule_count(cli, 2) == 1
-    wait_for(lambda: "no fault is active" in cli.ok("fault", "ls"), "its time is up")
+    wait_for(lambda: "No fault is active" in cli.ok("fault", "ls"), "its time is up")
     assert drop_rule_count(cli, 2) == 0
     cli.kill_after_fault("cut", "3", "--real", "--for", "5s")
     assert srvr(cli, 3) == "", "its only cable is pulled: clients are cut off, too"
@@ -125,4 +125,4 @@ def test_real_fault_on_a_process_lab_is_rejected(cli: Cli) -> None:
     result = cli.run("cut", "2->1", "--real")
     assert (result.returncode, len(result.stderr.splitlines())) == (2, 2)
     assert "this needs containers" in result.stderr
-    assert "no fault is active" in cli.ok("fault", "ls")
+    assert "No fault is active" in cli.ok("fault", "ls")

@@ -39,11 +39,11 @@ def test_log_never_cuts_a_zxid_or_a_state(lang, size):
     LogComparison(rows, sids).show(console)
     out.seek(0)
     lines = out.read().splitlines()
-    state = console.text(Text("fate.committed"))
+    state = console.text(Text("fate.committed")) if size <= 3 else "✓"
     for row in rows:
-        own = [line for line in lines if line.startswith(f"{row.zxid:#x} ")]
+        own = [line for line in lines if f" {row.zxid:#x} " in line]
         assert "".join(own).count(state) == size
-    assert "/ghost" in lines[-2]  # the last line explains sessions
+    assert any("/ghost" in line for line in lines)
     assert max(map(cell_len, lines)) <= 80
 
 

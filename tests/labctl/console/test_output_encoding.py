@@ -42,12 +42,12 @@ def test_console_falls_back_to_english_if_it_cannot_encode_chinese(
 ) -> None:
     monkeypatch.setattr("sys.stdout", io.TextIOWrapper(io.BytesIO(), encoding="cp1252"))
     console = Console("zh")
-    assert console.text(Text("fault.none")) == "no fault is active"
+    assert console.text(Text("fault.none")) == "No fault is active."
     console.prints_json = True  # a program reads JSON, which has escapes
     assert console.lang == "zh"
     assert console.page_lang == "zh"
     monkeypatch.setattr("sys.stdout", io.TextIOWrapper(io.BytesIO(), encoding="gbk"))
-    assert Console("zh").text(Text("fault.none")) == "现在没有故障"
+    assert Console("zh").text(Text("fault.none")) == "现在没有故障。"
 
 
 @pytest.mark.parametrize(

@@ -46,7 +46,6 @@ def text_keys(fault):
         yield f"NodeFaultSet.{fault.action}"
         yield f"NodeFaultSet.{fault.action}.why"
         yield f"NodeFaultCleared.name.{fault.action}"
-        yield f"fault.expect.{fault.action}"
 
 
 def flags_of(fault):

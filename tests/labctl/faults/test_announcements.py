@@ -56,7 +56,7 @@ def test_faults_that_do_not_meet_get_no_remark(box: Sandbox, faults: str) -> Non
 def test_disk_that_fills_later_is_not_called_full(box: Sandbox) -> None:
     output = run(box, "disk all --full-after 100")
     assert "disk: full after 100 more syncs" in output
-    assert "writes succeed until then" in output
+    assert "quorum: yes (3/3" in output
     assert "next write" not in output
     run(box, "do 'set /a 1'")
 

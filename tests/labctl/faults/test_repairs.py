@@ -50,7 +50,7 @@ def test_no_write_commits_with_full_disks_or_lost_messages(box, faults, sentence
     assert not status(box)["can_commit"]
     for view in ("status", "why"):
         assert sentence in run(box, view)
-        assert "repair labctl heal f1" in run(box, view)
+        assert "Next labctl heal f1" in run(box, view)
     assert box.run(WRITE).code
 
 
@@ -81,7 +81,7 @@ def test_heal_repairs_a_connection_after_its_loss_is_used_up(box):
     assert box.run(NAMED_WRITE).code
     assert status(box)["faults"] == []
     for view in ("status", "why"):
-        assert "repair labctl heal f1" in run(box, view)
+        assert "Next labctl heal f1" in run(box, view)
     run(box, f"heal f1;{WRITE}")
 
 
@@ -120,7 +120,7 @@ def test_command_in_a_patient_lab_returns_with_the_verdict(box, commands, verdic
     run(box, "up --patient")
     began_ms = box.now_ms
     output = run(box, commands)
-    assert "not waiting for a timeout" in output
+    assert "Not waiting for a timeout" in output
     assert verdict in output
     assert box.now_ms - began_ms < 30_000
 

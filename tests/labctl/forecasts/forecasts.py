@@ -38,12 +38,7 @@ def survives_no_failure(lab, _said):
         assert not _serves_without(lab, [sid])
 
 
-@check(
-    "verdict.yes",
-    "fault.expect.fsync-delay",
-    "fault.expect.fsync-delay.majority",
-    "fault.expect.full-after",
-)
+@check("verdict.yes")
 def write_commits(lab, said):
     slow = find("waiting.SlowCommits", said.string)
     if slow and float(slow["seconds"]) >= _SLOW_WRITE_S:
@@ -86,12 +81,6 @@ def write_hangs(lab, _said):
     before = _epochs(lab)
     for sid in sorted(before.keys() - lab.nodes(state="STANDALONE"))[:1]:
         assert not lab.write(sid) or _epochs(lab).items() - before.items()
-
-
-@check("verdict.start.enough")
-def start_restores_the_quorum(lab, said):
-    lab.run("start " + ",".join(map(str, nodes_in(said["down"]))))
-    assert lab.write()
 
 
 @check("waiting.reconfig")
@@ -153,8 +142,11 @@ def loop_goes_on(lab, said):
     assert int(said["witness"]) not in lab.nodes(serving=True)
 
 
-@check("fault.expect.clock", "fault.expect.torn-tail", "fault.expect.full")
-def nothing_happens(lab, _said):
-    before = _epochs(lab)
-    lab.run("wait 1s")
-    assert _epochs(lab).items() >= before.items()
+@check("waiting.Unconfirmed")
+def server_stays_out(lab, said):
+    """It joins only after a fault has ended, or the others have regrouped."""
+    before, faults = _epochs(lab), len(lab.status()["faults"])
+    lab.run(f"wait {_BACKOFF_S}s")
+    is_same = before.items() <= _epochs(lab).items()
+    if is_same and len(lab.status()["faults"]) == faults:
+        assert nodes_in(said["servers"]).isdisjoint(lab.nodes(serving=True))

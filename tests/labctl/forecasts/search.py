@@ -33,7 +33,7 @@ def play(lab, steps):
             *_, (code, output) = map(lab.run, step.split("; "))
             # A restart may conclude halfway; only its last conclusion is a forecast.
             output = output.rpartition("the restart goes on")[2] + lab.describe()
-            yield code, re.sub(r"(?m)^ t\+.*\n", "", output)  # rows tell of the past
+            yield code, re.sub(r"(?m)^ +t\+.*\n", "", output)  # rows tell of the past
 
 
 def try_on_copies(lab, output):
@@ -92,4 +92,4 @@ def compare_with_harmless_fault(steps, fault, seed=1, *, tries_forecasts=False):
 
 def _verdict_in(output):
     keys = [key for key in (*CHECKS, *REPAIRS) if find(key, output)]
-    return keys, re.findall(r"quorum: \w+|not serving.*|still LOOKING.*", output)
+    return keys, re.findall(r"quorum: \w+|[Nn]ot serving.*|still LOOKING.*", output)

@@ -3,16 +3,20 @@
 import re
 from functools import cache
 
+from labctl.i18n.markup import without_markup
 from labctl.i18n.text import CATALOG
 
+_GAP = "\0"
 _NUMBERS = {"sid", "leader", "spare", "short", "number", "candidate", "witness"}
 _LISTS = {"servers", "followers"}
 
 
 @cache
 def pattern_of(key):
-    template = CATALOG[key][0].replace("{lab}", "").strip()
-    pattern = ""
+    # A suggestion's purpose follows its command after a gap, instead of the colon.
+    template = re.sub(r"(`|\{commands\}): ", rf"\1{_GAP}", CATALOG.marked_up(key)[0])
+    template = without_markup(template).replace("{lab}", "").strip()
+    pattern = "^! " if template.startswith("{where}") else ""
     for index, part in enumerate(re.split(r"\{(?:typed )?(\w+)\}", template)):
         if index % 2 == 0:
             pattern += re.escape(part).replace(r"\(s\)", "s?")
@@ -22,12 +26,15 @@ def pattern_of(key):
             pattern += rf"(?P<{part}>\d+)"
         elif part in _LISTS:
             pattern += rf"(?P<{part}>n\d+(?:, n\d+)*)"
-        elif part in ("where", "fault"):
+        elif part == "where":
+            pattern += r"(?P<where>n\d\S*)"
+        elif part == "fault":
             pattern += rf"(?P<{part}>\S+)"
         elif part == "commands":
             pattern += "(?P<commands>labctl [^·\\n]+?)"
         else:
             pattern += f"(?P<{part}>.+?)"
+    pattern = pattern.replace(_GAP, "(?:: | {2,})")
     return re.compile(pattern + " *$" * template.endswith("}"), re.MULTILINE)
 
 

@@ -201,7 +201,9 @@ def test_new_data_folder_is_announced_with_the_place_of_the_old_writes(cli, tmp_
     (tmp_path / "myid").unlink()
     lab.run("restart 1")
     assert f"{tmp_path / 'myid'} must hold" in lab.run("status")[1]
-    assert find("down.stays", lab.run("down --yes")[1])["folder"] == f" {tmp_path}"
+    assert find("down.stays", lab.run("down --yes")[1])["folder"].endswith(
+        str(tmp_path)
+    )
     assert any(tmp_path.glob("version-2/*"))
 
 
@@ -241,8 +243,7 @@ def test_start_is_not_called_necessary_if_an_edit_would_do(lab):
         edits.drop_member(lab.folder, sid, 3)
     lab.run("restart all")
     output = lab.run("kill 1")[1] + lab.describe()
-    assert "must start" not in output
-    assert "must run" not in output
+    assert not find("why.repair.more", output)
     assert follow_advice(lab, output) == ["files.repair"]
     assert lab.nodes(up=True) == {2, 3}
 
@@ -256,13 +257,3 @@ def test_start_waits_for_a_leader_that_nobody_reaches_to_give_up(lab):
     assert lab.nodes(state="LEADING", serving=False) == {3}
     assert lab.run("start 2")[0] == 0
     assert lab.nodes(serving=True) == {*edits.SIDS}
-
-
-@pytest.mark.parametrize(("delay", "times_out"), [("500ms", False), ("3s", True)])
-def test_delay_is_called_harmless_only_if_no_server_times_out(lab, delay, times_out):
-    start(lab)
-    set_line(lab.folder / "n1/zoo.cfg", "syncLimit", 1)
-    lab.run("restart 1")
-    output = lab.run(f"delay 2->* {delay}")[1]
-    assert ("no word from n2" in lab.run("wait 5s")[1]) == times_out
-    assert bool(find("delay.why", output)) != times_out

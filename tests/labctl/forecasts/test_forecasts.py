@@ -11,7 +11,6 @@ from labctl.config.topology import PATIENT_SETTINGS
 from labctl.events.ensemble import Ensemble
 from labctl.events.findings import Backoff
 from labctl.i18n.text import CATALOG, Text
-from labctl.lab.open_lab import OpenLab
 from tests.labctl.forecasts import search, steps
 from tests.labctl.forecasts.forecasts import CHECKS
 from tests.labctl.forecasts.labs import RealLab
@@ -23,13 +22,11 @@ FORECAST_KEYS = (
     "waiting.",
     "why.repair.",
     "short.spare",
-    "fault.expect.",
+    "next.repair",
     "files.",
     "edit.lab-line",
 )
-FORECAST_WORDS = re.compile(
-    r"^ *repair  .*labctl|can survive the|so ask again|writes hang"
-)
+FORECAST_WORDS = re.compile(r"can survive the|so ask again|writes hang")
 # Sentences under those keys that leave nothing to carry out.
 OF_THE_PRESENT = """
     waiting.both waiting.Uncounted waiting.ClientsHindered waiting.UnheardVotes
@@ -60,13 +57,9 @@ SITUATIONS = {
     "waiting.HeldWrites": ["hold *->2 --from ACK"],
     "waiting.SlowWrites": ["disk all --fsync-delay 30s"],
     "waiting.LostWrites": ["cut 2->* --lose PROPOSAL --out-of-model"],
-    "waiting.FullDisks fault.expect.full": ["disk 1,3 --full"],
-    "waiting.SlowCommits fault.expect.fsync-delay.majority": [
-        "disk all --fsync-delay 1s"
-    ],
-    "fault.expect.fsync-delay": ["disk 2 --fsync-delay 30s"],
-    "fault.expect.full-after": ["disk all --full-after 9"],
-    "fault.expect.clock fault.expect.torn-tail": ["clock 2 +1h", "disk 2 --torn-tail"],
+    "waiting.FullDisks": ["disk 1,3 --full"],
+    "waiting.SlowCommits": ["disk all --fsync-delay 1s"],
+    "waiting.Unconfirmed": ["cut 1-3; kill 1; start 1"],
     "waiting.Backoff why.repair.wait": [
         "cut 1-3 --lose vote --count 256 --out-of-model --for 40s;"
         " step 0; kill 2; go; wait 2s"
@@ -117,7 +110,7 @@ SITUATIONS = {
         partial(edits.replace, sid=1, pattern=r"^quorumlab\.lab=.*\n", replacement=""),
         "restart 1",
     ],
-    "verdict.start.enough": [
+    "why.repair.more verdict.yes": [
         lambda folder: [
             edits.append(folder, n, "group.1=1:2:3", "weight.1=2") for n in edits.SIDS
         ],
@@ -247,14 +240,16 @@ def test_kill_waits_for_a_leader_that_counted_on_an_observer():
     with search.simulated_lab() as lab:
         *_, (_, output) = search.play(lab, ["up", edit, "restart 1", "kill 3"])
         search.try_on_copies(lab, output)
-    assert "no leader" in output
+    assert "No leader" in output
 
 
 @pytest.mark.slow
 def test_search_catches_a_promise_from_the_count_alone():
-    promise = Text("short.spare", {"spare": 1})
+    def promise(lab, _views, _status):
+        lab.console.print(Text("short.spare", {"spare": 1}))
+
     with (
-        patch.object(OpenLab, "_spare_voters", return_value=promise),
+        patch("labctl.lab.conclusion._print_spare_voters", promise),
         pytest.raises(AssertionError, match=r"failure of \(2,\) stops it"),
     ):
         search.carry_out(["up", *WRONG_QUORUM_PORT])

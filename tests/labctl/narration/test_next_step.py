@@ -5,6 +5,7 @@ import pytest
 from labctl.console.console import Console
 from labctl.faults import stepping
 from labctl.narration.peer_message import Message
+from tests.support.suggested_commands import suggested_commands
 
 
 def test_next_step_hint_suggests_delivering_a_held_message(
@@ -17,10 +18,6 @@ def test_next_step_hint_suggests_delivering_a_held_message(
         ((), ""),
     ):
         console.render(stepping.HeldMessages("class", (1, 2, 3), waiting, ()))
-        output = capsys.readouterr().out.splitlines()[-1]
-        suggestion = (
-            f"labctl {deliver_command} --lab class · " if deliver_command else ""
-        )
-        assert output.endswith(
-            f"labctl step --lab class · {suggestion}labctl go --lab class"
-        )
+        commands = suggested_commands(capsys.readouterr().out)
+        expected = filter(None, (deliver_command, "step", "go"))
+        assert [*commands] == [f"labctl {line} --lab class" for line in expected]

@@ -220,7 +220,7 @@ def test_replay_can_step_backwards(
     monkeypatch.setattr("sys.stdin", io.StringIO("\n\nb\nq\n"))
     step(run("first-quorum"), Console("en"), TimeRange(from_s=0.1))
     out = capsys.readouterr().out.splitlines()
-    node_names = [line.split()[1] for line in out if line.startswith(" t+")]
+    node_names = [line.split()[1] for line in out if line.lstrip().startswith("t+")]
     assert node_names[0] != node_names[1] != node_names[2]
     assert node_names[3] == node_names[1]
     assert any("back at" in line for line in out)

@@ -26,7 +26,7 @@ def outputs(*commands):
 
 def rows(output):
     """Return the narration's rows, without their times and padding."""
-    lines = [line for line in output.splitlines() if line.startswith(" t+")]
+    lines = [line for line in output.splitlines() if line.lstrip().startswith("t+")]
     return [" ".join(line.split()[1:]) for line in lines]
 
 
@@ -55,10 +55,10 @@ def test_kill_shows_each_change_of_state_and_why_answers_first():
         "n3 leads epoch 2 a new term of office; it serves clients",
     ]
     assert "one more failure stops the service" in killed
-    assert why.splitlines()[:3] == [
-        " n3 leads because it won 2 of 3 votes (n1, n3): a majority",
-        " n3 beat n1: equally new data, so the higher id (3) wins",
-        " not running during that election: n2",
+    assert [line.strip() for line in why.splitlines()[:3]] == [
+        "✓ n3 leads because it won 2 of 3 votes (n1, n3): a majority.",
+        "n3 beat n1: equally new data, so the higher id (3) wins.",
+        "Not running during that election: n2.",
     ]
     assert ".py:" not in why
     assert "node/election/machine.py:" in verbose
@@ -93,8 +93,8 @@ def test_why_counts_the_voters_that_a_cut_off_server_reaches():
     )
     assert "n5 reaches only 2 of 5 voters (n3, n5), and a majority is 3" in cut_off
     assert "f1 (partition 3,5 / 1,2,4) cuts n5 off from n1, n2, n4" in cut_off
-    assert "higher id" not in cut_off.partition("how it came")[0]
-    assert "cuts n5 off from n2, n4:" in mended
+    assert "higher id" not in cut_off.partition("How it came")[0]
+    assert "cuts n5 off from n2, n4." in mended
 
 
 def test_timeout_names_the_active_fault():
@@ -135,7 +135,7 @@ def test_why_shows_the_data_that_the_election_compared():
         *("start 1,3,5", "why", "why -v"),
     )
     assert "epoch 2 > 1" in why
-    table = [" ".join(line.split()) for line in why.splitlines()[3:7]]
+    table = [" ".join(line.split()) for line in why.splitlines()[4:8]]
     assert table == [
         "voter its epoch its last zxid votes for",
         "n1 2 0x200000003 n1",
@@ -184,6 +184,6 @@ def test_an_option_that_the_lab_lacks_is_reported_in_words():
 
 def test_why_does_not_blame_a_repaired_outage_for_a_pause():
     *_, why = outputs("up", "kill 1,3", "start 1,3", "pause all", "why")
-    chain = why.partition("how it came to this")[2]
+    chain = why.partition("How it came to this")[2]
     assert "paused" in chain
     assert "killed" not in chain

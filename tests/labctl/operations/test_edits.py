@@ -67,9 +67,9 @@ def test_file_counts_only_once_its_server_has_restarted(box):
 def test_standalone_server_is_a_split_brain_in_every_view(box):
     edits.make_standalone(box.folder, 1)
     started = said(box, "restart 1")
-    assert "n1/zoo.cfg (no server.2) n2/zoo.cfg:10 server.2=127.0.0.1:2889" in started
+    assert "n1/zoo.cfg: (no server.2) n2/zoo.cfg:10: server.2=127.0.0.1:2889" in started
     assert states(box) == ["STANDALONE", "LEADING", "FOLLOWING"]
-    assert said(box, "why 1").startswith("n1 is ! STANDALONE")
+    assert said(box, "why 1").startswith("✗ n1 is ! STANDALONE")
     assert "Standalone: n1." in said(box, "why")
     said(box, "do --node 1 'create /master A'")
     said(box, "do --node 2 'create /master B'")
@@ -120,7 +120,7 @@ def test_wrong_port_is_blamed_without_a_long_wait(box):
     said(box, "start 3", TIMED_OUT)
     for line in ("status", "why 3"):
         output = said(box, line)
-        assert "n3/zoo.cfg:9 server.1=127.0.0.1:2888:3908" in output
+        assert "n3/zoo.cfg:9: server.1=127.0.0.1:2888:3908" in output
         assert "back-off" not in output
     edits.replace(box.folder, 3, ":3908", ":3888")
     for line in ("status", "up"):
@@ -137,22 +137,22 @@ def test_server_is_called_back_at_the_port_that_it_announces(box):
 def test_line_that_stops_a_server_is_not_recommended_to_the_others(box):
     edits.replace(box.folder, 1, "^tickTime=2000", "tickTime=2s")
     output = said(box, "restart 1", ASKED_FALSE)
-    assert "n1/zoo.cfg:1 tickTime=2s" in output
+    assert "n1/zoo.cfg:1: tickTime=2s" in output
     assert "every server" not in output
 
 
 def test_clash_is_blamed_on_the_edited_file_also_after_its_server_has_exited(box):
     edits.move_port(box.folder, 1, "clientPort=", offset=1)
     for output in (said(box, "restart 1", ASKED_FALSE), said(box, "status")):
-        assert "! n1/zoo.cfg:5 clientPort 2182" in output
+        assert "! n1/zoo.cfg:5: clientPort 2182" in output
 
 
 def test_voter_that_all_files_list_but_the_lab_lacks_is_named(box):
     for sid in edits.SIDS:
         edits.add_members(box.folder, sid, count=1)
     said(box, "restart all")
-    assert "need 3) · n1 must start" in said(box, "kill 1")
-    assert "the files list server.4, which this lab" in said(box, "status")
+    assert re.search(r"need 3\).* labctl start 1 a quorum needs 1", said(box, "kill 1"))
+    assert "The files list server.4, which this lab" in said(box, "status")
 
 
 def test_standalone_server_that_rejoins_with_its_own_writes_is_found(box):
@@ -179,10 +179,10 @@ def test_servers_that_swap_their_ids_are_followed_by_their_nodes(box):
     edits.set_myid(box.folder, 1, 3)
     edits.set_myid(box.folder, 3, 1)
     assert "n1 has the id 3" in said(box, "restart all")
-    assert "n1 stays leader, 2 of 3 voters up" in said(box, "kill 2")
+    assert "(2/3 voters) · leader n1" in said(box, "kill 2")
     assert (status(box)["leader"], status(box)["can_commit"]) == (1, True)
-    assert said(box, "why 3").startswith("n3 is ● FOLLOWING under n1")
-    assert said(box, "why").startswith("n1 leads")
+    assert said(box, "why 3").startswith("✓ n3 is ● FOLLOWING under n1")
+    assert said(box, "why").startswith("✓ n1 leads")
     assert box.run("do --node 3 'create /x 1'").code == 0
 
 
@@ -298,7 +298,7 @@ def test_follower_that_reaches_the_leader_under_a_wrong_id_counts_for_it(box):
     assert states(box) == ["FOLLOWING", "LEADING", "DOWN"]
     assert events(box, UpToDate)[-1].leader == 3  # as n1 believes
     assert status(box)["can_commit"]
-    assert said(box, "why").startswith("n2 leads")
+    assert said(box, "why").startswith("✓ n2 leads")
     said(box, "do --node 1 'create /w 1'")
 
 
@@ -362,7 +362,7 @@ def test_edited_timing_is_not_blamed_for_an_election_backoff(box):
         box.run(line)
     assert states(box)[0] == "LOOKING"
     for line in ("status", "why"):
-        assert "not serving: n1. n1 started with files" not in said(box, line)
+        assert "Not serving: n1. n1 started with files" not in said(box, line)
 
 
 def test_restart_does_not_await_a_server_whose_timeout_is_below_a_delay(box):
@@ -384,7 +384,7 @@ def test_edited_timing_shares_no_blame_with_a_wrong_port(box):
     path.write_text(path.read_text().replace(":2889:", ":2999:"))
     box.run("restart 3")
     for line in ("status", "why"):
-        assert "not serving: n3. n3 started with files" in said(box, line)
+        assert "Not serving: n3. n3 started with files" in said(box, line)
 
 
 @pytest.mark.system

@@ -100,7 +100,7 @@ def test_growing_by_files_loses_an_acknowledged_write_and_says_so(lab):
         path.write_text(text)
     assert "are lost" not in said(lab, "start 3,4,5; log")
     for line in ("start 1,2", "log"):
-        assert "acknowledged writes are lost: 3 committed" in said(lab, line)
+        assert "Acknowledged writes are lost: 3 committed" in said(lab, line)
     assert lab.names_on(1) == {"kept", "zookeeper"}
 
 

@@ -26,8 +26,8 @@ def test_logs_and_log_say_when_they_leave_lines_out():
         box.run("do 'create /a 1'")  # with its session, three transactions
         assert "left out" not in box.run("log -n 3").out
         table = box.run("log -n 2").out
-        assert sum(line.startswith("0x1") for line in table.splitlines()) == 2
-        assert "earlier transactions are left out" in table
+        assert sum(line.lstrip().startswith("0x1") for line in table.splitlines()) == 2
+        assert "Earlier transactions are left out" in table
 
 
 def test_stack_trace_stays_with_its_line_among_java_lines():

@@ -62,7 +62,7 @@ def check_views_and_advice(box):
     status = json.loads(box.run("status --json").out)
     (answer,) = json.loads(box.run("why --json").out)["answers"]
     scene = last_scene(box)
-    headline = re.match(r"quorum: \w+", output(box, "status"))[0]
+    headline = re.match(r". (quorum: \w+)", output(box, "status"))[1]
     assert answer["state"].startswith(headline)
     assert status["can_commit"] == scene["quorum"] == (headline == "quorum: yes")
     assert scene["stalled"] == (headline == "quorum: stalled")
@@ -89,17 +89,17 @@ def check_views_and_advice(box):
             "pause 2",
             "n2 is silent. n1, n3 still follow it, so writes hang."
             " They give up after syncLimit × tickTime = 3600 s.",
-            "repair labctl resume 2",
+            "Next labctl resume 2",
         ),
-        ("partition 2 / rest", "n2 is silent. n1, n3 still", "repair labctl heal f1"),
+        ("partition 2 / rest", "n2 is silent. n1, n3 still", "Next labctl heal f1"),
         ("pause 1,3", "n1, n3 are silent. n2 still leads", "labctl resume 1,3"),
         ("pause 1;cut 3->2", "n1, n3 are silent.", "labctl heal --all"),
         ("hold 2->1,2->3 --from PROPOSAL", "writes hang: their", "labctl heal f1"),
-        ("delay leader->* 2h", "n2 is silent. n1, n3 still", "repair labctl heal f1"),
+        ("delay leader->* 2h", "n2 is silent. n1, n3 still", "Next labctl heal f1"),
         ("delay 1-2,2-3 40m", "an ACK from n1, n3 takes longer", "labctl heal f1"),
         ("hold 2->* --from COMMIT;do 'ls /'", "n2 is silent.", "labctl heal f1"),
-        ("kill 1,2;pause 3", "2 more must run", "resume 3, then labctl start 1"),
-        ("kill 1,2;partition 1 / 2,3", "1 more must run", "labctl start 2"),
+        ("kill 1,2;pause 3", "quorum: no", "resume 3, then labctl start 1"),
+        ("kill 1,2;partition 1 / 2,3", "quorum: no", "labctl start 2"),
     ],
 )
 def test_status_and_why_name_the_wait_and_the_repair(box, faults, sentence, advice):
@@ -126,9 +126,9 @@ def test_slow_disks_are_named_before_and_after_the_leader_steps_down(box):
     for headline in ("quorum: stalled", "quorum: (no|stalled)"):
         for view in ("status", "why"):
             shown = output(box, view)
-            assert re.match(headline, shown)
+            assert re.match(f"✗ {headline}", shown)
             assert "f1 (disk fsync-delay 60000 ms)" in shown
-            assert "repair labctl heal f1" in shown
+            assert "Next labctl heal f1" in shown
             assert "back-off" not in shown
         assert box.run("do --node leader 'create /w 1'").code
         output(box, "wait no-quorum")
@@ -155,7 +155,7 @@ def test_slow_disk_of_the_leader_matters_when_its_ack_is_needed(box, faults):
 def test_back_off_is_not_blamed_while_a_fault_may_be_the_cause(fault):
     servers = [Server(sid, True, state="LOOKING") for sid in (1, 2, 3)]
     verdict = decide(servers, Quorum((1, 2, 3)), [fault])
-    assert f"may be f1 ({fault.kind} " in text(wait_text(verdict), "en")
+    assert f"Still active: f1 ({fault.kind} " in text(wait_text(verdict), "en")
     assert verdict.repair.heal == ("f1",)
 
 
@@ -183,7 +183,7 @@ def test_no_command_is_advised_for_a_server_on_a_silent_host(n1_runs, leader, ad
         Server(3, True, False, state, bool(leader), leader),
     ]
     verdict = decide(servers, Quorum((1, 2, 3)), [network_fault(2, (1, 3), "h2")])
-    assert text(repair_text(verdict), "en").endswith(advice)
+    assert text(repair_text(verdict), "en").startswith(f"{advice}: ")
 
 
 @pytest.mark.system

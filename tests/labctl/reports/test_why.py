@@ -48,7 +48,7 @@ def test_why_without_quorum_suggests_starting_a_node() -> None:
     assert "1 of 3 voters live, need 2: no leader, no service" in in_english(
         reason.state
     )
-    assert "1 more must run, for example: labctl start 1" in in_english(reason.repair)
+    assert "labctl start 1: a quorum needs 1 more" in in_english(reason.repair)
 
 
 @pytest.mark.slow

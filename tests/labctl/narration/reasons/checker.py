@@ -15,7 +15,7 @@ from labctl.i18n.text import text
 from labctl.narration.answer import answer_lines
 from labctl.narration.summary import Summary
 from labctl.narration.timeline import Timeline, start_state
-from labctl.narration.votes import VoteMatrix
+from labctl.narration.votes import change_reason, decision_texts, vote_rows
 from labctl.narration.why import explain_event, explain_lab, explain_node
 from labctl.pictures.entries import Entries
 from labctl.reports.why import document
@@ -169,13 +169,16 @@ class Checker:
                 current_context = Context(self.facts, reason.sid, None)
                 self._report("why", sentence, errors_in(sentence, current_context))
             self._check_short_answer(reason, timeline)
-        console = _FakeVotesConsole()
-        VoteMatrix(timeline.at(self.number)).show(console)
-        for *_, sentence in console.rows:
+        cluster = timeline.at(self.number)
+        rows = vote_rows(cluster)
+        for row in rows:
+            sentence = text(change_reason(row, cluster), "en")
             self._expect(
                 "votes", sentence, is_true=_is_vote_change(sentence, self.facts)
             )
-        for sentence in console.sentences:
+        voters = {row.voter for row in rows}.intersection(cluster.voters)
+        for decision in (line for s in voters for line in decision_texts(cluster, s)):
+            sentence = text(decision, "en")
             if match := re.match(r"n(\d+) decides", sentence):
                 node = self.facts.nodes[int(match[1])]
                 facts = copy(self.facts)
@@ -299,31 +302,3 @@ def _is_vote_change(sentence, facts):
                 predicate(*old_and_new_vote(c), int(match[1], 0)) for c in changes
             )
     return False
-
-
-class _FakeVotesConsole:
-    """A fake console that captures the table that `votes` prints."""
-
-    quiet = False
-
-    def __init__(self):
-        self.rows = []
-        self.sentences = []
-
-    def text(self, phrase):
-        return text(phrase, "en")
-
-    def print(self, phrase):
-        self.sentences.append(self.text(phrase))
-
-    def table(self, *_columns, **_style):
-        return self
-
-    def add_column(self, *_heading, **_style):
-        pass
-
-    def add_row(self, *cells):
-        self.rows.append(cells)
-
-    def show(self, _table):
-        pass

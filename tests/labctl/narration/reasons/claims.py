@@ -18,7 +18,7 @@ _JUDGEMENT_PATTERN = re.compile(
     r"majority|quorum(?! port)|better|best|newer|higher|highest|same|too few|enough"
     r"|\d of \d|more than|changed rule|leads|nobody may"
     # What happened to another process, or will happen next.
-    r"|exited|died|crashed|is down|not running|is listening|already back|stays leader"
+    r"|exited|died|crashed|is down|[Nn]ot running|is listening|already back|stays leader"
     r"|found it|was the leader|serves nobody|survive"
 )
 _JUSTIFICATION_PATTERN = re.compile(
@@ -712,7 +712,7 @@ def living_count_matches(c, available, voters):
 
 @claim(
     ", but no majority serves under a leader",
-    "enough voters are up",
+    "Enough voters are up",
 )
 def enough_running(c):
     return len(c.facts.running() & c.facts.voters) >= c.facts.need
@@ -723,16 +723,16 @@ def rival_leaders(c, leaders):
     return leaders == c.facts.leaders()
 
 
-@claim(r"(?:repair +|(?<=example): )labctl \w+ [-\w,]+(?: then labctl start [\d,]+)?$")
+@claim(r"^labctl .*: let writes commit again$")
 def is_advice(c):
     """`test_verdict.py` follows such advice; here it only must not be needless."""
-    return not c.text.startswith("repair") or not c.facts.can_commit()
+    return not c.facts.can_commit()
 
 
 @claim(
     "and read labctl logs <#>",
     r"<N> joins once the epoch is at least \d+, and each election raises it",
-    r"a new epoch lets <N> join\. But its data is of epoch \d+: .*",
+    r"A new epoch lets <N> join\. But its data is of epoch \d+: .*",
 )
 def stays_out(c, sid):
     """`tests/labctl/forecasts` follows such advice; here it must not be needless."""
@@ -761,7 +761,7 @@ def vote_breaks_the_rule(c, sid):
     return old > new and old.leader == sid
 
 
-@claim("<#> more must run, for example")
+@claim(r"^labctl start [\d,]+: a quorum needs <#> more voters?")
 def is_short_by(c, shortfall):
     return shortfall == c.facts.need - len(c.facts.running() & c.facts.voters)
 

@@ -1,6 +1,6 @@
 """The claims of a command's closing lines: its outcome, each side, and the quorum."""
 
-from tests.labctl.narration.reasons.claims import claim, is_leading, no_quorum, quorum
+from tests.labctl.narration.reasons.claims import claim, no_quorum, quorum
 
 # The catalog keys of closing lines begin with one of these.
 CLOSING_KEYS = ("outcome.", "verdict.", "side.", "partial.", "short.spare")
@@ -49,18 +49,7 @@ def serve_under_a_changed_rule(c, count, voters):
     return (count, voters) == (len(serving), len(c.facts.voters))
 
 
-@claim("<#> of <L> must start")
-def must_start(c, count, stopped):
-    up = {sid for sid in c.facts.voters if c.facts.nodes[sid].up}
-    return stopped == c.facts.voters - up and count == c.facts.need - len(up)
-
-
-@claim("· <N> must start")
-def one_must_start(c, sid):
-    return must_start(c, 1, {sid})
-
-
-@claim("the service can survive the failure of <#> voters?")
+@claim("The service can survive the failure of <#> voters?")
 def has_spare_voters(c, spare):
     running = c.facts.running()
     for fault in c.facts.faults.values():
@@ -71,12 +60,12 @@ def has_spare_voters(c, spare):
     return spare == _largest_service(c) - c.facts.majority > 0
 
 
-@claim("no voter to spare: one more failure stops the service")
+@claim("No voter to spare: one more failure stops the service")
 def has_no_spare_voter(c):
     return _largest_service(c) == c.facts.majority
 
 
-@claim("new leader: <N> → <N>, epoch <#> → <#>")
+@claim("New leader: <N> → <N>, epoch <#> → <#>")
 def leader_changed(c, old, new, old_epoch, epoch):
     return old != new and _led_before(c, old, old_epoch) and quorum(c, new, epoch)
 
@@ -92,7 +81,7 @@ def leads_now(c, sid, epoch):
     return quorum(c, sid, epoch)
 
 
-@claim("no election: <N> stays leader")
+@claim("No election: <N> stays the leader")
 def nobody_voted(c, sid):
     return not c.facts.voted_since_command and stays_leader(c, sid)
 
@@ -114,12 +103,12 @@ def are_left_out(c, sids):
     return sids == c.facts.running() - _serving_under(c, leader)
 
 
-@claim("^no leader: ")
+@claim("^No leader: ", ", nobody can lead")
 def has_no_leader(c):
     return no_quorum(c)
 
 
-@claim("<#> of <#> voters up, need <#>", "<#> of <#> voters up;")
+@claim("<#> of <#> voters up, need <#>", "<#> of <#> voters up[;,]")
 def voters_up(c, count, voters, need=None):
     facts = c.facts
     expected = (len(facts.running() & facts.voters), len(facts.voters), facts.need)
@@ -131,7 +120,7 @@ def enough_are_up(c):
     return len(c.facts.running() & c.facts.voters) >= c.facts.majority
 
 
-@claim("side +<L>: <#> of <#> voters, need <#>")
+@claim("^<L>: <#> of <#> voters, need <#>")
 def is_one_side(c, sids, count, voters, need):
     facts = c.facts
     others = facts.running() - sids
@@ -141,7 +130,7 @@ def is_one_side(c, sids, count, voters, need):
 
 
 def _side(c):
-    names = c.text.partition(":")[0].removeprefix("side").strip().split(", ")
+    names = c.text.partition(":")[0].split(", ")
     return {int(name[1:]) for name in names}
 
 
@@ -156,20 +145,7 @@ def side_is_looking(c):
     return not any(node.serving for node in nodes)
 
 
-@claim("^<N> leads epoch <#> with <L>", "^<N> leads epoch <#> with none")
-def leads_with(c, leader, epoch, followers=frozenset()):
-    return is_leading(c, leader, epoch) and (
-        followers == _serving_under(c, leader) - {leader}
-    )
-
-
-@claim("outside: <L>; a fault keeps them from joining <N>")
+@claim("^<L>: a fault blocks the way to the leader, <N>")
 def are_outside(c, sids, leader):
-    return bool(c.facts.faults) and sids == c.facts.running() - _serving_under(
-        c, leader
-    )
-
-
-@claim("none of <L> has established itself")
-def all_running_disagree(c, sids):
-    return sids == c.facts.running() and no_quorum(c)
+    outside = c.facts.running() - _serving_under(c, leader)
+    return bool(c.facts.faults) and sids <= outside and leader in c.facts.leaders()

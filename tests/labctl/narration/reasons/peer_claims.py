@@ -44,25 +44,36 @@ def keeps_leading(c):
     return c.event.have >= c.facts.majority and not steps_down
 
 
-@claim(r"f<#> \(.+\) cuts <N> off from <L>: labctl heal f<#>")
-def fault_cuts_off(c, number, sid, others, healed):
+@claim(r"f<#> \(.+\) cuts <N> off from <L>")
+def fault_cuts_off(c, number, sid, others):
     is_blocked = not any(c.facts.can_exchange_votes(sid, other) for other in others)
-    return is_blocked and fault_is_between(c, number, sid, others, healed)
+    return is_blocked and fault_is_between(c, number, sid, others)
 
 
-@claim(r"f<#> \(.+\) is active between <N> and <L>: labctl heal f<#>")
-def fault_is_between(c, number, sid, others, healed):
+@claim(r"f<#> \(.+\) is active between <N> and <L>")
+def fault_is_between(c, number, sid, others):
     fault = c.facts.faults.get(f"f{number}")
     ends = [set(map(int, link.split(">"))) for link in fault.links] if fault else []
     expected = {end for pair in ends if sid in pair for end in pair} - {sid}
-    return number == healed and others == expected
+    return others == expected
 
 
-@claim("^not running: <L>")
+@claim("^Not running: <L>")
 def are_down(c, sids):
     return sids == {sid for sid in c.facts.voters if not c.facts.nodes[sid].up}
 
 
-@claim("^paused: <L>")
+@claim("^Paused: <L>")
 def are_paused(c, sids):
     return sids == {sid for sid in c.facts.voters if c.facts.nodes[sid].paused}
+
+
+@claim(r"f<#> \(.+\) is active, and affects <L>")
+def fault_affects(c, number, sids):
+    fault = c.facts.faults.get(f"f{number}")
+    return fault is not None and sids == {*fault.nodes}
+
+
+@claim("; still joining: <L>")
+def are_joining(c, sids):
+    return sids <= c.facts.running() and not any(c.facts.nodes[s].serving for s in sids)

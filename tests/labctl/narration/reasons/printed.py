@@ -5,7 +5,7 @@ from typing import NamedTuple
 from unittest.mock import patch
 
 from labctl.console.console import Console
-from labctl.i18n.text import text
+from labctl.i18n.text import Text, text
 from labctl.lab import commentary
 from labctl.narration.narrator.narrate import narrate
 from labctl.system import clock
@@ -37,8 +37,9 @@ class Printed:
             self.lines[record.id] = narrate(cluster, record)
             return self.lines[record.id]
 
-        def keep(_console, message, **_options):
-            if message.key.startswith(CLOSING_KEYS):
+        def keep(_console, *args, **_options):
+            message = next((arg for arg in args if isinstance(arg, Text)), None)
+            if message and message.key.startswith(CLOSING_KEYS):
                 line = ClosingLine(
                     text(message, "en"), self.narrated_id, clock.now_ms()
                 )
@@ -46,7 +47,7 @@ class Printed:
 
         with (
             patch.object(commentary, "narrate", narrate_and_keep),
-            patch.object(Console, "print", keep),
+            patch.multiple(Console, print=keep, field=keep, result=keep, warning=keep),
             patch.object(Console, "narrate", lambda *_args, **_options: None),
             patch.object(Console, "narrate_row", lambda *_args: None),
         ):

@@ -115,7 +115,7 @@ def unheard(c, sid, rivals):
     return sid == c.sid and not any(c.election.heard_from(rival) for rival in rivals)
 
 
-@claim("not running during that election: <L>")
+@claim("Not running during that election: <L>")
 def were_absent(c, sids):
     return sids == c.facts.voters - c.election.up_at_decision
 

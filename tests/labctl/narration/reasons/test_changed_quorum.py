@@ -12,7 +12,7 @@ from tests.labctl.narration.reasons.sequences import check
 
 def output(sandbox, command):
     result = sandbox.run(command)
-    return result.out + result.err
+    return " ".join((result.out + result.err).split())
 
 
 @pytest.mark.system
@@ -55,12 +55,13 @@ def test_repair_advice_uses_the_changed_quorum_size():
         started = output(sandbox, "start 1")
         why_output = output(sandbox, "why")
     assert "1 of 3, needs 3; changed rule: a majority of 3 is 2" in kill_output
-    assert f"{rule}) · 2 of n1, n2 must start" in kill_output
-    assert f"{rule}) · 2 of n1, n2 must start" in status
-    assert "earlier verdict, 30 s after the lab opened: a majority (n1, n2)" in status
-    assert f"no leader: 2 of 3 voters up; {rule}" in started
+    for shown in (kill_output, status):
+        assert f"{rule})" in shown
+        assert "labctl start 1,2 a quorum needs 2 more voters" in shown
+    assert "broken earlier, 30 s after the lab opened: a majority (n1, n2)" in status
+    assert f"No leader: 2 of 3 voters up; {rule}" in started
     assert f"2 of 3 voters live; {rule}" in why_output
-    assert "1 more must run, for example: labctl start 2" in why_output
+    assert "labctl start 2 a quorum needs 1 more voter" in why_output
 
 
 def test_checker_accepts_explanations_under_a_unanimous_quorum_rule():

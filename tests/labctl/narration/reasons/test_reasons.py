@@ -184,7 +184,7 @@ def test_closing_lines_count_a_voter_whose_pause_ended_meanwhile(up, partition, 
 def test_command_waits_for_an_observer_whose_pause_ended_meanwhile():
     checker = check(["up --observers 1", "pause 4 --for 12s", "partition 2 / rest"])
     assert checker.findings == []
-    side = "side     n1, n3, n4: 2 of 3 voters, need 2: serves, n3 leads epoch 2"
+    side = "n1, n3, n4: 2 of 3 voters, need 2: serves, n3 leads epoch 2"
     assert side in checker.sentences
 
 
@@ -196,11 +196,11 @@ def test_held_commit_stalls_a_leader_without_a_spare_follower():
     assert "quorum: stalled · no write can commit" in checker.sentences
 
 
-def test_closing_line_names_the_only_server_that_must_start():
+def test_closing_lines_and_repair_of_two_servers_are_checked():
     checker = check(["up --nodes 2", "kill 1"])
     assert checker.findings == []
-    verdict = "quorum: no (0/2 voters serving, need 2) · n1 must start"
-    assert verdict in checker.sentences
+    assert "quorum: no (0/2 voters serving, need 2)" in checker.sentences
+    assert "labctl start 1: a quorum needs 1 more voter" in checker.sentences
 
 
 def test_caption_of_a_read_shows_the_returned_value():

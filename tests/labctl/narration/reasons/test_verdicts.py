@@ -85,7 +85,9 @@ def test_violation_is_reported_with_a_planted_bug_but_not_without(bug):
         )
         return
     with Sandbox() as sandbox:
-        assert re.search(f"✕ verdict  {pattern_of(kind)}", play(sandbox, bug, commands))
+        assert re.search(
+            f"Guarantee broken: {pattern_of(kind)}", play(sandbox, bug, commands)
+        )
     with harmless_bug(), Sandbox() as sandbox:
         play(sandbox, NO_BUG, commands)
         assert recorded_verdicts(sandbox.folder) == []
@@ -98,11 +100,13 @@ def test_violation_appears_in_command_output_status_replay_and_html():
     chinese_verdict = "/b 已保存，现在却不见了：正在服务的 n1 上没有它"
     with Sandbox() as sandbox:
         partition_output = play(sandbox, "half-is-enough", ["up", "partition 1 / rest"])
-        assert "✕ verdict  n1, n2 both lead and accept writes" in partition_output
+        assert (
+            "Guarantee broken: n1, n2 both lead and accept writes" in partition_output
+        )
         sandbox.precompute()
         sandbox.unload()  # the monitor must survive a snapshot
         output = sandbox.run("do --node 2 'create /b 1'").out
-        assert output.endswith(f"✕ verdict  {english}\n")
+        assert output.endswith(f"Guarantee broken: {english}\n")
         assert "both lead" not in output
         assert "quorum had it on disk" not in output
         for command in ("status", "replay --brief"):
