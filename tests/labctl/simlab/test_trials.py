@@ -50,4 +50,4 @@ def test_trial_writes_its_state_only_for_a_command_that_reads_it():
         assert not (box.folder / SCRIPT_FILE).exists()
         assert list(box.folder.glob("n*/events.jsonl")) == []
         assert box.run("logs 2").code == 0
-        assert "stopped n1, n3" in box.run("down --yes -v").out
+        assert "stopped n1, n3" in " ".join(box.run("down --yes -v").out.split())
