@@ -53,6 +53,7 @@ class Messages(NamedTuple):
     """What one server sent and received in an election, or in a term."""
 
     heading: Text
+    start: Text  # the state in which the server began
     lines: tuple[Text, ...]
 
 

@@ -1,5 +1,6 @@
 """Shows a check's report, as text or as JSON."""
 
+from collections.abc import Sequence
 from io import StringIO
 from typing import Any
 
@@ -7,9 +8,12 @@ from labctl.assignments.report import Cost, Failure, Report, Status, Step
 from labctl.console.console import Console
 from labctl.console.content import Content, Styled
 from labctl.console.theme import NOTE, Mark
+from labctl.console.wrap import cell_len
 from labctl.i18n.text import Text
 from labctl.usercode.source import Source
 from node.usercode.runner import printable
+
+_SHORT_STEP_CELLS = 30
 
 
 def print_report(console: Console, report: Report, source: Source) -> None:
@@ -61,12 +65,13 @@ def _print_failure(console: Console, failure: Failure, source: Source) -> None:
     _print_code(console, failure, source)
     for messages in failure.messages:
         console.heading(messages.heading)
+        console.note(messages.start)
         for line in messages.lines:
             console.print(line)
     if failure.steps:
-        console.heading(Text("code.steps"))
-        rows = [_step_row(number, step) for number, step in enumerate(failure.steps, 1)]
-        console.table(rows, headings=False)
+        key = "code.steps" if failure.runs_on_servers else "recipes.steps"
+        console.heading(Text(key))
+        _print_steps(console, failure.steps)
     if failure.note:
         console.gap()
         console.print(failure.note)
@@ -87,9 +92,17 @@ def _print_code(console: Console, failure: Failure, source: Source) -> None:
         console.field("printed", line)
 
 
-def _step_row(number: int, step: Step) -> dict[str, Content]:
-    remark: Content = [Styled("  # ", NOTE), step.remark] if step.remark else ""
-    return {"number": str(number), "step": [step.action, remark]}
+def _print_steps(console: Console, steps: Sequence[Step]) -> None:
+    """Print the numbered steps; the remarks after short ones are aligned."""
+    widths = [cell_len(console.text(step.action)) for step in steps]
+    column = max((width for width in widths if width <= _SHORT_STEP_CELLS), default=0)
+    rows: list[dict[str, Content]] = []
+    for number, (step, width) in enumerate(zip(steps, widths, strict=True), 1):
+        parts: list[Content] = [step.action]
+        if step.remark:
+            parts += [" " * (column - width), Styled("  # ", NOTE), step.remark]
+        rows.append({"number": str(number), "step": parts})
+    console.table(rows, headings=False)
 
 
 def document(report: Report, console: Console) -> dict[str, Any]:

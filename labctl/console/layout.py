@@ -59,7 +59,7 @@ def table(
     excess = _width([*columns.values()]) - width
     if excess > 0 and shortened in columns:
         room = max(_width([columns[shortened]]) - int(excess), _SHORTENED_CELLS_MIN)
-        columns[shortened] = [_shorten(c, room, ellipsis) for c in columns[shortened]]
+        columns[shortened] = [shorten(c, room, ellipsis) for c in columns[shortened]]
     keys, *others = columns.values()
     group = [keys]
     for column in others:
@@ -82,7 +82,8 @@ def _width(columns: Sequence[Column]) -> int:
     return sum(max(map(cells, column)) + GAP for column in columns) - GAP
 
 
-def _shorten(cell: Row, room: int, ellipsis: str) -> Row:
+def shorten(cell: Row, room: int, ellipsis: str) -> Row:
+    """Cut a row that is wider than `room`."""
     from rich.cells import set_cell_size
 
     if cells(cell) <= room:

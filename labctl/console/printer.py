@@ -185,7 +185,7 @@ class Printer(TextFilter):
         self._write(self._margin + line for line in lines)
 
     def listing(self, lines: Mapping[int, str], marked: Collection[int] = ()) -> None:
-        """Print lines of a source file by their numbers; they are never wrapped."""
+        """Print lines of a source file by their numbers; a terminal cuts long ones."""
         digits = len(str(max(lines, default=0)))
         for number, source in lines.items():
             is_marked = number in marked
@@ -193,9 +193,12 @@ class Printer(TextFilter):
             parts: Content = [
                 Styled(arrow, BAD) if is_marked else " " * len(arrow),
                 Styled(f" {number:>{digits}} │ ", NOTE),
-                Styled(source, STRONG if is_marked else ""),
             ]
-            self._write([self._margin + self._row(parts)])
+            head, code = self._margin + self._row(parts), self._row(source)
+            if cells(head + code) > self._width:
+                room = max(int(self._width) - cells(head), _LABEL_CELLS)
+                code = layout.shorten(code, room, self.fit("…"))
+            self._write([head + with_role(code, STRONG if is_marked else "")])
 
     def gap(self) -> None:
         """Leave a blank line, if anything is printed both before and after it."""

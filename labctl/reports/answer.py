@@ -142,7 +142,8 @@ class LogAnswer(Result):
 
 def _print_passage(console: Console, passage: Passage) -> None:
     console.heading(passage.title)
-    console.print(passage.text)
+    parts = enumerate(passage.text.split("`"))  # a page's code is between backticks
+    console.print([Styled(part, COMMAND if index % 2 else "") for index, part in parts])
     is_command = passage.source.startswith("labctl")
     console.field("more", Styled(passage.source, COMMAND if is_command else ""))
 

@@ -64,8 +64,8 @@ class Source(NamedTuple):
             for node in ast.walk(self.parse()):
                 if isinstance(node, ast.FunctionDef) and node.lineno == number:
                     code = node.body[1:] if ast.get_docstring(node) else node.body
-                    first, last = (code or node.body)[0].lineno, node.end_lineno or 0
-                    return range(first, last + 1)[:_BODY_LINES_MAX]
+                    end = (node.end_lineno or number) + 1
+                    return range(code[0].lineno if code else end, end)[:_BODY_LINES_MAX]
         return range(0)
 
     def parse(self) -> ast.Module:

@@ -72,7 +72,8 @@ def _trace(violation: Violation) -> Messages:
     params["last_zxid"] = show(term.start.last_zxid)
     if term.calls[-1].failure:
         lines.append(Text("replication.call-failed"))
-    return Messages(Text("replication.term", params), tuple(lines))
+    heading = Text("replication.term", params)
+    return Messages(heading, Text("replication.began", params), tuple(lines))
 
 
 def _trace_lines(violation: Violation) -> Iterator[Text]:

@@ -58,7 +58,7 @@ class Diagnosis(Result):
 
     findings: list[Finding]  # the most severe first
     unread: list[Text]  # what could not be examined
-    files: tuple[str, ...]  # none: the findings are about this machine
+    has_files: bool
     lacks_settings: bool
 
     @property
@@ -75,8 +75,8 @@ class Diagnosis(Result):
 
     def show(self, console: Console) -> None:
         """Print the findings, the verdict, and what was not checked."""
-        subject = "files" if self.files else "machine"
-        console.heading(Text(f"doctor.heading.{subject}", {"files": self.files}))
+        subject = "files" if self.has_files else "machine"
+        console.heading(Text(f"doctor.heading.{subject}"))
         console.gap()
         specific = [item for item in self.findings if item.key not in _COMMON_KEYS]
         facts = _by_fact(_with_unknown_keys_grouped(specific))
@@ -94,11 +94,10 @@ class Diagnosis(Result):
         steps = []
         if faults:
             mark, verdict = Mark.BAD, "mixed" if warnings else "bad"
-            again = "again" if self.files else "machine"
-            steps = [Text(f"doctor.next.{again}", {"files": self.files})]
+            steps = [Text("doctor.next.again")]
         elif self.lacks_settings:
             mark, verdict = Mark.WARNING, "unsure"
-        elif not self.files:
+        elif not self.has_files:
             mark, verdict = Mark.GOOD, "good"
             steps = [Text("doctor.next.up"), Text("doctor.next.files")]
         elif warnings:
@@ -109,7 +108,7 @@ class Diagnosis(Result):
         console.result(mark, Text(f"doctor.sum.{verdict}", counts))
         if names := tuple(map(console.text, self.unread)):
             console.print(Text("doctor.sum.unread", {"names": names}))
-        if self.files:
+        if self.has_files:
             scope = "unchecked" if console.summarizes else "scope"
             console.note(Text(f"doctor.sum.{scope}"))
         console.suggest(*steps)
@@ -122,7 +121,7 @@ class Diagnosis(Result):
             "must_mend": self.must_fix,  # its older name
             "findings": [*rows, *_legacy_rows(self.findings, console.lang)],
             "not_read": [*map(console.text, self.unread)],
-            "scope": console.text(Text("doctor.sum.scope")) if self.files else None,
+            "scope": console.text(Text("doctor.sum.scope")) if self.has_files else None,
         }
 
 
@@ -139,8 +138,7 @@ def doctor(files: Sequence[Path]) -> Diagnosis:
     findings.sort(
         key=lambda item: ([*_MARKS].index(item.severity), item.key in _COMMON_KEYS)
     )
-    names = tuple(escape_controls(str(file)) for file in files)
-    return Diagnosis(findings, unreadable, names, lacks_settings)
+    return Diagnosis(findings, unreadable, bool(files), lacks_settings)
 
 
 def require_valid_config(console: Console, files: Sequence[Path]) -> None:
@@ -215,6 +213,8 @@ def _show_facts(console: Console, facts: Sequence[Sequence[Finding]]) -> None:
                 if words and identity not in shown:
                     console.field(part, content)
                 shown.add(identity)
+        if first.severity != FINE:
+            console.gap()
 
 
 def _repairs(findings: Sequence[Finding], lang: str) -> list[Content]:

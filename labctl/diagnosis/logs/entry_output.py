@@ -64,8 +64,13 @@ def _rows(console: Console, entries: Sequence[LogEntry]) -> Iterator[_Row]:
 def _row(entry: LogEntry, sentence: str) -> _Row:
     kind = entry.verdict.kind if entry.verdict else "expected"
     time = f"{format_time(entry.line.at_ms):<12} "
-    writer = f"{entry.who:<3} {_MARK_BY_KIND[kind]}"
+    writer = f"{writer_name(entry.who):<6} {_MARK_BY_KIND[kind]}"
     return _Row(time, writer, sentence, ATTENTION if kind == "act" else "")
+
+
+def writer_name(who: str) -> str:
+    """Return the name of a log's writer for a reader; JSON has its abbreviation."""
+    return "client" if who == "cl" else who
 
 
 def _sentence(entry: LogEntry, lang: str) -> str:

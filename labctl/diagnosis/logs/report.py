@@ -12,7 +12,11 @@ from labctl.console.results import Json, Result
 from labctl.console.theme import Mark
 from labctl.diagnosis.logs.causes import Basis
 from labctl.diagnosis.logs.entry import LogEntry
-from labctl.diagnosis.logs.entry_output import describe_entry, print_entries
+from labctl.diagnosis.logs.entry_output import (
+    describe_entry,
+    print_entries,
+    writer_name,
+)
 from labctl.diagnosis.logs.explain import explain_log
 from labctl.diagnosis.logs.finding import LogFinding
 from labctl.diagnosis.logs.findings import find
@@ -163,10 +167,13 @@ class LogReport(Result):
             console.item(Mark.WARNING, Text("read.not-understood", params))
         console.gap()
         self._show_result(console)
-        console.note(Text("read.summary", self.totals))
-        if any(self.totals["verdicts"].values()):
+        if self.totals["unknown"] or not console.summarizes:
+            console.note(Text("read.summary", self.totals))
+        if any(self.totals["verdicts"].values()) and not console.summarizes:
             console.note(Text("read.verdicts", self.totals["verdicts"]))
         console.note(Text("read.scope"))
+        if not (self._doubt() or any(finding.act for finding in self.findings)):
+            console.suggest(Text("next.doctor"))
 
     def _show_result(self, console: Console) -> None:
         """Say how it went, unless the error of `check` will."""
@@ -212,6 +219,7 @@ class LogReport(Result):
             for image, variables in _env_vars(finding.key, repair, self.images).items():
                 params = {"image": image, "text": variables}
                 console.field("repair", Text("read.found.image", params))
+        console.gap()
 
     def _finding_json(self, console: Console, finding: LogFinding) -> Json:
         candidates = finding.failure.candidates() if finding.failure else []
@@ -292,7 +300,7 @@ def _env_vars(key: str, repair: str, images: list[Dialect]) -> dict[str, str]:
 
 
 def _finding_params(finding: LogFinding) -> dict[str, object]:
-    prefix = f"{finding.who} " if finding.who else ""
+    prefix = f"{writer_name(finding.who)} " if finding.who else ""
     return {"who": prefix, "line": finding.line, "what": finding.what}
 
 

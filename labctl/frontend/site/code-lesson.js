@@ -15,7 +15,7 @@ import { local, t } from "../core/i18n.js";
  * @property {Translated[]} [stages] Those that have passed, and the next one.
  * @property {{passed: number, all: number} | null} [stageCount] Where stages are taken in order.
  * @property {Translated | null} [nextStep] A command for the terminal.
- * @property {{heading: Translated, lines: Translated[]}[]} [messages] Of an election or a term, by server.
+ * @property {{heading: Translated, start: Translated, lines: Translated[]}[]} [messages] Of an election or a term, by server.
  * @property {boolean} hasRun A failing run of the servers is in the tab's lab.
  * @property {string} [kind] Of the violation.
  * @property {Translated} [summary]
@@ -57,8 +57,8 @@ export function lessonView(lesson, goToLine) {
     printed.length > 0 && el("pre", {}, printed.join("\n")),
     hint && el("p", { class: "hint" }, local(hint)),
     note && el("p", { class: "note" }, local(note)),
-    ...messages.flatMap(({ heading, lines }) => [
-      el("p", {}, el("b", {}, local(heading))),
+    ...messages.flatMap(({ heading, start, lines }) => [
+      el("p", {}, el("b", {}, local(heading)), " · ", local(start)),
       el("pre", { class: "trace" }, lines.map((text) => local(text)).join("\n")),
     ]),
     steps.length > 0 && el("ol", {}, ...steps.map(({ action, remark }) =>

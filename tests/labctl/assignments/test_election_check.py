@@ -162,7 +162,8 @@ def test_failure_shows_property_line_and_votes_and_is_kept_as_a_lab(sandbox):
         "· Stage 4: Lose votes",
         "History: n1 voted for n2, whose history is older than its own",
         f"{FILE}:{line_of(source, 'self.lab.send')}",
-        "n1, since on_start with epoch 2",
+        "The votes of n1",
+        "It began this election with epoch 2",
         "from n2: LOOKING, round 1, for n2 (epoch 1, zxid 0x0)",
         "only Zab saves that write",
     ):

@@ -3,6 +3,7 @@
 The cases are modelled on public reports; hosts, times and ids are made up.
 """
 
+import re
 import tomllib
 from collections.abc import Mapping
 from contextlib import nullcontext
@@ -104,7 +105,7 @@ def test_each_case_is_diagnosed_with_its_cause_and_repair(
         output = text(raised.value.message, lang) + (text(hint, lang) if hint else "")
     else:
         keys = diagnose(case, lang, tmp_path)
-        output = capsys.readouterr().out
+        output = re.sub(" +", " ", capsys.readouterr().out)
         assert {key for key in case["keys"] if not _has_key(key, keys)} == set(), keys
         assert keys & set(case.get("never", ())) == set()
         assert not case.get("only") or keys == set(case["keys"])

@@ -199,7 +199,7 @@ def test_root_cause_finding_is_listed_before_its_consequence(layout, read):
         assert findings[1].after.key == key
         assert findings[1].at_ms - findings[0].at_ms == 8000
         assert findings[0].at_ms % 1000 == 250
-        assert "look first at" in output
+        assert "Look first at" in output
 
 
 def test_root_cause_is_found_at_the_end_of_a_long_stack_trace(read):
@@ -287,7 +287,7 @@ def test_a_healthy_start_needs_no_action(read):
         + "java.nio.channels.ClosedChannelException\n"
     )
     assert [finding.key for finding in findings] == ["image-anonymous"]
-    assert "0 unknown" in output
+    assert "(100.0 %)" in output
     assert "2 expected, 0 to act on" in output
 
 

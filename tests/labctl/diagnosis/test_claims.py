@@ -1,6 +1,7 @@
 """`read`, `doctor` and `explain` draw no conclusion that their input does not show."""
 
 import json
+import re
 
 import pytest
 
@@ -73,7 +74,7 @@ def test_finding_lists_possible_causes_in_its_advice_not_its_description(
     for cause in causes:
         assert cause in finding["repair"]
         assert cause not in finding["what"]
-    assert "usual ones, not all" in run("read", log).out
+    assert "Not checked: unusual causes" in run("read", log).out
 
 
 @pytest.mark.parametrize(
@@ -144,17 +145,18 @@ def test_missing_myid_is_reported_only_for_a_local_server(
     (tmp_path / "data").mkdir()
     config = f"dataDir={tmp_path / folder}\n" + ENSEMBLE_CONFIG.format(own=own)
     out = run("doctor", config).out
-    assert ("there is no" in out, "not read: myid" in out) == (missing, not missing)
+    assert ("there is no" in out, "Not read: myid" in out) == (missing, not missing)
 
 
 def test_summary_mentions_warnings_instead_of_saying_all_is_fine(run):
     for address, expected_verdict in (
-        ("0.0.0.0", "the warnings (!)"),
-        ("203.0.113.1", "no fault"),
+        ("0.0.0.0", "! 1 warning"),
+        ("203.0.113.1", "✓ No fault"),
     ):
         reply = run("doctor", "dataDir=/srv/zk\n" + ENSEMBLE_CONFIG.format(own=address))
         assert reply.code == 0
-        assert expected_verdict in reply.out.splitlines()[-1]
+        (verdict,) = re.findall(r"(?m)^[✓!✗] .*", reply.out)
+        assert verdict.startswith(expected_verdict)
 
 
 @pytest.mark.parametrize(

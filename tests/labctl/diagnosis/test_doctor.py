@@ -211,8 +211,8 @@ def test_doctor_exits_with_1_when_something_must_be_fixed(
     paths = ensemble(tmp_path, add("electionAlg=1"))
     assert Console("en").render(report.doctor(paths)) == 1
     output = capsys.readouterr().out
-    assert "✕ fix it" in output
-    assert "why     the other algorithms were removed" in output
+    assert "✗ " in output
+    assert "why the other algorithms were removed" in " ".join(output.split())
     with pytest.raises(LabError):
         Console("en").render(report.doctor([tmp_path / "none.cfg"]))
 

@@ -153,7 +153,7 @@ def test_doctor_does_not_lint_other_files(text, run):
 def test_excerpts_templates_and_unknown_images_are_inconclusive(text, run):
     reply = run("doctor", text)
     assert reply.code == 9
-    assert "fix it" not in reply.out
+    assert "✗" not in reply.out
     assert "has no key" not in reply.out
 
 

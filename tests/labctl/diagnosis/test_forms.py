@@ -139,12 +139,12 @@ def test_verdict_lists_the_files_that_were_not_read(
         n: item for n, item in form(Ensemble()).items() if not n.startswith(absent)
     }
     code = Console("en").render(report.doctor([write(files, tmp_path)]))
-    *_, unread_line, verdict = capsys.readouterr().out.splitlines()
-    assert name in unread_line.partition("not read: ")[2]
+    *_, verdict, unread_line, _scope = capsys.readouterr().out.splitlines()
+    assert name in unread_line.partition("Not read: ")[2]
     if (form.__name__, absent) in FILES_WITH_ALL_SETTINGS:
-        assert (code, verdict.split()[0]) == (9, "inconclusive:")
+        assert (code, verdict.split()[1]) == (9, "Inconclusive:")
     else:
-        assert (code, verdict) == (0, " no fault found in what was checked")
+        assert (code, verdict) == (0, "✓ No fault found in what was checked.")
 
 
 @pytest.mark.parametrize("switch", ["yes", "true", "1", True])
@@ -301,7 +301,7 @@ def test_data_dir_without_a_volume_is_reported(image, volumes, lost, tmp_path):
 def test_operator_resource_is_reported_as_not_fully_checked(tmp_path, capsys):
     resource = {"kind": "Kafka", "spec": {"zookeeper": {"replicas": 3}}}
     Console("en").render(report.doctor([write({"zk.yaml": resource}, tmp_path)]))
-    assert "not read: what the operator generates" in capsys.readouterr().out
+    assert "Not read: what the operator generates" in capsys.readouterr().out
 
 
 def test_wurstmeister_image_is_not_mistaken_for_the_official_one(tmp_path):

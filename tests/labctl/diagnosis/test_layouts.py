@@ -127,8 +127,9 @@ def test_detected_layout_is_reported_in_one_line(
     Console("en").render(
         LogReport(explain_log(attribute_lines(read_lines(lines))), LineFilter())
     )
-    first = capsys.readouterr().out.splitlines()[0]
-    assert first == " layout   compose › kafka 6, of 6 lines"
+    heading, layout, *_ = capsys.readouterr().out.splitlines()
+    assert "6 log lines" in heading
+    assert layout.split(maxsplit=1) == ["layout", "compose › kafka 6"]
 
 
 def test_truncated_line_is_still_recognized() -> None:

@@ -12,15 +12,15 @@ SAMPLES = Path(__file__).with_name("samples")
 EXPECTED_BY_SAMPLE = {
     "pasted-blanks.cfg": (1, ["no-break space", "' 2888' has a blank"], "trims"),
     "pasted-blank.yml": (1, ["yml:3", "no-break space"], "mapping values"),
-    "saved-as-unicode.cfg": (1, ["UTF-16", "UTF-8", "1 to fix"], "no dataDir"),
-    "heap-and-limit.yml": (1, ["heap of 2g", "256m"], "no fault"),
+    "saved-as-unicode.cfg": (1, ["UTF-16", "UTF-8", "1 problem to fix"], "no dataDir"),
+    "heap-and-limit.yml": (1, ["heap of 2g", "256m"], "No fault"),
     "nodeport-only.yml": (0, ["headless Service zk-headless", "Not checked"], "fine"),
-    "syntax-newer-than-image.yml": (1, ["needs 3.5", "3.4.14"], "no fault"),
-    "buried.yml": (0, ["2 voters", "keeps its data", "general: purge"], "fills up"),
+    "syntax-newer-than-image.yml": (1, ["needs 3.5", "3.4.14"], "No fault"),
+    "buried.yml": (0, ["2 voters", "keeps its data"], "fills up"),
     "java-never-starts.log": (
         9,
         ["not understood, line 3: Unrecognized VM"],
-        "look first",
+        "Look first",
     ),
     "literal-unresolved.log": (0, ["1. a 3.4 client"], "misspelled"),
     "peer-times-out.log": (0, ["not refused", "1. a firewall"], "start it"),
@@ -106,15 +106,24 @@ def test_unknown_exception_below_a_known_line_is_inconclusive(sandbox, tmp_path)
     )
 
 
+def test_general_advice_is_left_to_verbose_but_not_the_limits_of_the_check(sandbox):
+    command = ["doctor", str(SAMPLES / "buried.yml")]
+    brief, verbose = sandbox.run(command).out, sandbox.run([*command, "-v"]).out
+    assert "purge old snapshots" not in brief
+    assert verbose.index("keeps its data") < verbose.index("purge old snapshots")
+    assert "Not checked" in brief
+    assert "Not checked" in verbose
+
+
 def test_follower_timeout_is_not_classified_as_expected(sandbox, tmp_path):
     log = tmp_path / "zk.log"
     message = "Unexpected exception causing shutdown while sock still open"
     exception = "java.net.SocketTimeoutException: Read timed out"
     log.write_text(log_line(1, 1, "LearnerHandler", message, exception))
-    out = sandbox.run(["read", str(log)]).out
+    out = sandbox.run(["read", str(log), "-v"]).out
     assert "0 expected" in out
     assert "silent for longer than syncLimit" in out
-    assert "no cause was found" in out
+    assert "does not rule one out" in out
 
 
 @pytest.mark.parametrize(

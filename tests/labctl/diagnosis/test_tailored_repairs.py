@@ -145,7 +145,7 @@ def test_unknown_keys_share_a_line_and_the_count_matches_the_lines(tmp_path):
     foreign = "".join(f"shop.item{n}=1\n" for n in range(18))
     output = report(write_files(tmp_path, r"clientPort=.*\n", foreign))
     assert output.count("none of these 18 keys") == 1
-    assert (output.count("✕ fix it"), output.count("! consider")) == (1, 1)
+    assert (output.count("✕ fix it"), output.count("1 warning")) == (1, 1)
     assert "1 to fix, 1 other" in output
 
 
@@ -208,7 +208,7 @@ def test_a_shared_port_counts_once_and_has_a_repair_for_each_file(tmp_path):
     output = " ".join(report(paths).split())
     repairs = re.findall(r"(zoo\d).cfg:\d+: clientPort=(\d+)", output)
     assert repairs == [("zoo2", "2182"), ("zoo3", "2183")]
-    assert "1 to fix" in output
+    assert "1 problem to fix" in output
 
 
 @pytest.mark.parametrize("key", ["tickTime", "snapCount", "reconfigEnabled"])
