@@ -53,7 +53,7 @@ REQUIRED_LINES = {
     ],
     "docs/course/debugger.md": [
         "Vote(leader=1, zxid=0x100000003, peer_epoch=1)",
-        "stopped n1 in vote_beats",
+        "n1 stopped in vote_beats",
         "vote_beats()->True",
         "TimerFired(name='finalize')",
         "Elected(state=LEADING",

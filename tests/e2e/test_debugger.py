@@ -19,7 +19,7 @@ def test_readme_stops_at_the_deciding_comparison(tmp_path):
         assert terminal.run(up)[0] == 0
         terminal.type(kill)
         terminal.wait_until("(Pdb)")
-        for text in ("lost leader n2", "stopped  n1 in vote_beats", "message  from n3"):
+        for text in ("lost leader n2", "n1 stopped in vote_beats", "message  from n3"):
             assert text in terminal.shown()
         assert [line for line in terminal.cut() if str(tmp_path) not in line] == []
         terminal.type("p no_such_name")

@@ -143,7 +143,7 @@ def test_run_is_recorded_explained_replayed_and_diffed(cli: Cli) -> None:
     assert kinds[:2] == ["VerbGiven", "NodeEnded"]
     assert "n3 decides LEADING" in cli.ok("votes")
     assert "✕ DOWN" in cli.ok("why", "2")
-    assert "in your lab" in cli.ok("explain", "quorum")
+    assert "In your lab" in cli.ok("explain", "quorum")
     log = json.loads(cli.ok("log", "-o", "json"))
     assert log["v"] == 1
     first = _down_and_get_run_id(cli)

@@ -85,7 +85,7 @@ def test_lab_survives_quitting_at_a_breakpoint_in_the_source(checkout):
     checkout.insert("node/rules.py", 'return ("write", "fsync", "ack")', "breakpoint()")
     code, output = checkout.run("kill 2", "c\np a.peer_epoch + 41\nq\n")
     assert code == INTERRUPTED, output
-    assert output.count("stopped  n3 in vote_beats") == 2
+    assert output.count("n3 stopped in vote_beats") == 2
     assert "(Pdb) 42" in output
     assert checkout.lab_state() == before
     code, output = checkout.run("kill 2 --break new_epoch", "c\n" * 20)

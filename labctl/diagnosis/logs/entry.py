@@ -38,7 +38,7 @@ class LogEntry:
 
     @property
     def who(self) -> str:
-        """The line's writer as it is shown: n1, a host, "cl" for a client, or ""."""
+        """The line's writer: n1, a host, "cl" for a client, or ""."""
         if self.key.startswith(CLIENT_PREFIX):
             return CLIENT
         return self.host or (f"n{self.node}" if self.node is not None else "")

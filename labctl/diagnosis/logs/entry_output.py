@@ -11,7 +11,7 @@ from labctl.console.content import Content, Styled
 from labctl.console.line import STORY
 from labctl.console.theme import ATTENTION, NOTE
 from labctl.diagnosis.logs.causes import OWN_ADDRESS
-from labctl.diagnosis.logs.entry import LogEntry
+from labctl.diagnosis.logs.entry import CLIENT, LogEntry
 from labctl.diagnosis.logs.layout import format_time
 from labctl.diagnosis.logs.templates import COLLAPSED_KEYS
 from labctl.i18n.text import Text, text
@@ -70,7 +70,7 @@ def _row(entry: LogEntry, sentence: str) -> _Row:
 
 def writer_name(who: str) -> str:
     """Return the name of a log's writer for a reader; JSON has its abbreviation."""
-    return "client" if who == "cl" else who
+    return "client" if who == CLIENT else who
 
 
 def _sentence(entry: LogEntry, lang: str) -> str:

@@ -89,6 +89,12 @@ def test_ascii_screen_has_no_other_character(terminal):
     assert terminal.getvalue().isascii()
 
 
+def test_listing_cuts_a_line_that_is_wider_than_the_terminal(terminal):
+    console = Console("en", out=terminal)
+    console.listing({1: "x" * 500})
+    assert terminal.getvalue().count("x") == console.out.width - len("    1 │ …")
+
+
 def test_json_gets_the_lines_without_margins_symbols_or_gaps():
     console = Console("en")
     console.prints_json = True

@@ -41,8 +41,8 @@ def test_doctor_is_inconclusive_if_it_cannot_read_a_generated_config(
         == INCONCLUSIVE
     )
     output = capsys.readouterr().out
-    assert "inconclusive" in output
-    assert "none of the checks found a problem" not in output
+    assert "Inconclusive" in output
+    assert "No fault found" not in output
 
 
 @pytest.mark.parametrize("content", [DOCKER_RUN, f"NAME=zk\n{DOCKER_RUN}"])

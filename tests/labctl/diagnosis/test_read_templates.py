@@ -104,7 +104,9 @@ def test_log_template_themes_and_catalog_texts_match_each_other() -> None:
     used_themes = {template.theme for template in templates()}
     assert {theme for theme in used_themes if f"log.{theme}" not in CATALOG} == set()
     unused_themes = set(CATALOG.below("log.")) - used_themes - KEYS
-    assert unused_themes == {"none", "sessions"}, "those belong to `labctl log`"
+    assert unused_themes == {"none", "sessions", "head", "clash"}, (
+        "those of `labctl log`"
+    )
     kinds = [set(CATALOG.below(f"{kind}.")) for kind in ("expected", "act", "depends")]
     shared = [a & b for n, a in enumerate(kinds) for b in kinds[n + 1 :]]
     assert shared[0] | shared[2] == set(), "a thing is not expected and to be acted on"

@@ -41,7 +41,7 @@ REASON_BY_SLIP = {
 }
 # Valid files that are not three voters: what `doctor` and `up` must say about them.
 TOO_FEW_VOTERS = {
-    "observer": ("even", "only two servers vote"),
+    "observer": ("even", "Only two servers vote"),
     "voter-without-file": ("even", "there is no file"),
     "no-server-lines": ("c-no-servers", "lists no servers"),
 }

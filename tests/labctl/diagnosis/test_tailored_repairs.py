@@ -145,8 +145,8 @@ def test_unknown_keys_share_a_line_and_the_count_matches_the_lines(tmp_path):
     foreign = "".join(f"shop.item{n}=1\n" for n in range(18))
     output = report(write_files(tmp_path, r"clientPort=.*\n", foreign))
     assert output.count("none of these 18 keys") == 1
-    assert (output.count("✕ fix it"), output.count("1 warning")) == (1, 1)
-    assert "1 to fix, 1 other" in output
+    assert (output.count(" ✗ "), output.count(" ! ")) == (1, 1)
+    assert "1 problem to fix, and 1 warning" in output
 
 
 def test_a_byte_order_mark_is_reported_with_the_key_that_it_hides(tmp_path):
@@ -180,8 +180,8 @@ def test_kazoos_connect_request_is_known_and_its_address_is_plain(prefix, tmp_pa
     path = tmp_path / "client.log"
     path.write_text("".join(f"{prefix}{line}\n" for line in attempt * 3))
     with Sandbox(seed=1) as sandbox:
-        output = sandbox.run(["read", str(path)]).out
-    assert " 0 unknown" in output
+        output = sandbox.run(["read", str(path), "-v"]).out
+    assert "Recognized 9 of 9 lines" in output
     assert "never got a connection to 127.0.0.1:2183" in output
     assert "(127.0.0.1):" not in output
 

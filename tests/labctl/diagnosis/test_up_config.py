@@ -59,7 +59,7 @@ def test_up_reports_config_errors_like_doctor_and_starts_nothing(
 
 
 def finding_text(finding: Finding, lang: str) -> str:
-    return f"{finding.where}  {text(finding.what, lang)}".strip()
+    return f"{finding.where}: {text(finding.what, lang)}".removeprefix(": ")
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)

@@ -42,7 +42,7 @@ def test_a_question_about_a_server_is_answered_from_the_lab(sandbox):
     sandbox.run("up")
     sandbox.run("kill leader")
     for line in ("why did n3 win", "why 为什么n3赢了", "explain why did n3 win?"):
-        assert sandbox.run(line).out == sandbox.run("why leader").out
+        assert sandbox.run(line).out == sandbox.run("why 3").out
     assert "2 of 3 voters" in sandbox.run("why is 2 enough").out
     assert "failover" in sandbox.run("why what if n1 dies").out
     assert "leader" in sandbox.run("why leadr").err
