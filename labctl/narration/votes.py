@@ -120,6 +120,7 @@ def _format_cell(row: VoteRow, sid: int) -> Content:
 
 
 def change_reason(row: VoteRow, cluster: ClusterState) -> Text:
+    """Say why a voter has changed its vote."""
     vote = row.change.vote
     params = {**vote._asdict(), "voter": row.voter, "from": row.change.heard_from}
     params["zxid"] = show(vote.zxid)

@@ -262,10 +262,18 @@ def explain_lab(timeline: Timeline) -> Reason:
 def _outage_event(timeline: Timeline, causes: tuple[str, ...]) -> int:
     """Return the number of the last event that cost the ensemble its leader, or 0.
 
-    A fault counts only if it is one of the `causes` that the repair removes.
+    A fault counts only if it is one of the `causes` that the repair removes. A failed
+    attempt to take a role counts only if no server has lost one.
     """
+    failed_attempt = 0
     for number in range(timeline.end, 0, -1):
-        event = timeline.recording.records[number - 1].event
+        record = timeline.recording.records[number - 1]
+        event = record.event
+        if isinstance(event, events.LeaderLost | events.LeadershipLost):
+            peer = timeline.at(number - 1).peers.get(record.node)
+            if peer and not peer.serving:
+                failed_attempt = failed_attempt or number
+                continue
         if isinstance(event, _LEADER_LOSS_EVENTS):
             return number
         # No server reports a silent fault, and any loss before that fault was repaired.
@@ -273,7 +281,7 @@ def _outage_event(timeline: Timeline, causes: tuple[str, ...]) -> int:
         is_silent = is_obstacle or isinstance(event, NodePaused)
         if is_silent and timeline.at(number - 1).verdict().can_commit:
             return number
-    return 0
+    return failed_attempt
 
 
 def describe_state(cluster: ClusterState, sid: int) -> Text:

@@ -18,6 +18,7 @@ from labctl.i18n.text import Text, text
 from labctl.narration.answer import answer_lines
 from labctl.narration.failures import join_failures
 from labctl.narration.outside import outside_actions, outside_outages
+from labctl.narration.row import Row
 from labctl.narration.student_election import stop_text
 from labctl.narration.summary import Summary
 from labctl.narration.timeline import Timeline
@@ -266,14 +267,17 @@ def _show_summary(reason: Reason, timeline: Timeline, console: Console) -> None:
     console.gap()
     console.note(Text("short.why.chain"))
     console.origin_ms = reason.chain[0].record.at_ms
-    size = len(timeline.at(timeline.end).peers)
-    summary = Summary(lambda row: console.narrate_row(row.line, row.nodes, size))
+    rows: list[Row] = []
+    summary = Summary(rows.append)
     for step in reason.chain:
         # A signal's row gives the role that the server had before the signal.
         is_signal = isinstance(step.record.event, NodeEnded | NodePaused)
         number = step.number - 1 if is_signal else step.number
         summary.add(step.line, timeline.at(number))
     summary.flush()
+    size = 1 + max((len(row.nodes) for row in rows), default=0)  # no wider than needed
+    for row in rows:
+        console.narrate_row(row.line, row.nodes, size)
 
 
 def _show_reason(reason: Reason, console: Console) -> None:

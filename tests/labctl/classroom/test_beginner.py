@@ -25,7 +25,7 @@ def sandbox(tmp_path, monkeypatch):
 
 @pytest.mark.parametrize("lang", ["en", "zh"])
 @pytest.mark.parametrize("size", [3, 5, 7, 9])
-def test_log_never_cuts_a_zxid_or_a_state(lang, size):
+def test_log_never_cuts_a_zxid_or_a_state(monkeypatch, lang, size):
     sids = range(1, size + 1)
     committed = dict.fromkeys(sids, "committed")
     rows = [
@@ -35,7 +35,7 @@ def test_log_never_cuts_a_zxid_or_a_state(lang, size):
     ]
     out = io.TextIOWrapper(io.BytesIO(), encoding="utf-8")
     console = Console(lang, out=out)
-    console.out.width = 80
+    monkeypatch.setattr(type(console.screen), "width", 80)
     LogComparison(rows, sids).show(console)
     out.seek(0)
     lines = out.read().splitlines()

@@ -6,11 +6,11 @@ import re
 
 import pytest
 from rich.cells import cell_len
-from rich.console import Console as RichConsole
 
 from labctl.console.console import Console
 from labctl.console.line import PROTOCOL, STORY
 from labctl.console.progress import print_progress
+from labctl.console.screen import Screen
 from labctl.errors import TIMED_OUT
 from labctl.execution.sandbox import Sandbox
 from labctl.i18n.catalog import FOLDER
@@ -30,6 +30,13 @@ def rows(output):
     return [" ".join(line.split()[1:]) for line in lines]
 
 
+@pytest.fixture
+def terminal(monkeypatch):
+    """Lay the output out for 80 columns; a pipe has no edge."""
+    monkeypatch.setattr(Screen, "width", 80)
+
+
+@pytest.mark.usefixtures("terminal")
 @pytest.mark.parametrize(("size", "lang"), [(3, "en"), (5, "en"), (5, "zh")])
 def test_first_commands_each_fit_80_by_24(size, lang):
     commands = (f"up --nodes {size}", "kill leader", "why")
@@ -155,13 +162,12 @@ def test_heal_gives_the_real_cause_of_a_snap_and_no_outdated_vote():
     ]
 
 
+@pytest.mark.usefixtures("terminal")
 @pytest.mark.parametrize(("size", "line_count"), [(5, 1), (7, 2)])
 def test_a_connection_string_never_breaks_inside_an_address(size, line_count):
     addresses = ",".join(f"127.0.0.1:{2181 + index}" for index in range(size))
-    console, screen = Console("en"), io.StringIO()
-    console.out = RichConsole(
-        file=screen, width=80, force_terminal=True, color_system=None
-    )
+    screen = io.StringIO()
+    console = Console("en", out=screen)
     console.print(Text("connect", {"string": addresses}))
     _, *lines = screen.getvalue().splitlines()
     assert len(lines) == line_count

@@ -18,8 +18,8 @@ _JUDGEMENT_PATTERN = re.compile(
     r"majority|quorum(?! port)|better|best|newer|higher|highest|same|too few|enough"
     r"|\d of \d|more than|changed rule|leads|nobody may"
     # What happened to another process, or will happen next.
-    r"|exited|died|crashed|is down|[Nn]ot running|is listening|already back|stays leader"
-    r"|found it|was the leader|serves nobody|survive"
+    r"|exited|died|crashed|is down|[Nn]ot running|is listening|already back"
+    r"|stays (the )?leader|found it|was the leader|serves nobody|survive"
 )
 _JUSTIFICATION_PATTERN = re.compile(
     r": a majority(?! of \d)|still a majority|more than half|may serve|no better vote"
@@ -426,7 +426,7 @@ def lost_majority(c):
     return c.event.have < c.facts.majority
 
 
-@claim(": a majority$")
+@claim(r": a majority\.?$")
 def is_majority(c):
     counted_sids, eligible_sids = counted_and_eligible(c)
     return len(counted_sids & eligible_sids) >= c.facts.majority
