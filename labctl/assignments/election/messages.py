@@ -52,7 +52,7 @@ def messages_of(election: Election) -> Iterator[Messages]:
     lines += _last(_lines(election[split:]), _LATER_LINES_MAX)
     params = {"sid": start.leader, "epoch": start.peer_epoch, "zxid": show(start.zxid)}
     heading = Text("election.yours" if start.code else "election.ours", params)
-    yield Messages(heading, Text("election.began", params), tuple(lines))
+    yield Messages(heading, Text("election.start-state", params), tuple(lines))
 
 
 def _last(lines: list[Text], count: int) -> list[Text]:

@@ -73,7 +73,7 @@ def _trace(violation: Violation) -> Messages:
     if term.calls[-1].failure:
         lines.append(Text("replication.call-failed"))
     heading = Text("replication.term", params)
-    return Messages(heading, Text("replication.began", params), tuple(lines))
+    return Messages(heading, Text("replication.start-state", params), tuple(lines))
 
 
 def _trace_lines(violation: Violation) -> Iterator[Text]:

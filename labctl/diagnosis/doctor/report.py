@@ -108,9 +108,8 @@ class Diagnosis(Result):
         console.result(mark, Text(f"doctor.sum.{verdict}", counts))
         if names := tuple(map(console.text, self.unread)):
             console.print(Text("doctor.sum.unread", {"names": names}))
-        if self.has_files:
-            scope = "unchecked" if console.summarizes else "scope"
-            console.note(Text(f"doctor.sum.{scope}"))
+        scope = "unchecked" if console.summarizes else "scope"
+        console.note(Text(f"doctor.sum.{scope if self.has_files else 'no-files'}"))
         console.suggest(*steps)
 
     def document(self, console: Console) -> Json:

@@ -372,7 +372,7 @@ export class CodeScreen {
     let state = t(`code.${kind}.starter`);
     const isStepOpen = this.step?.track === this.track && this.step.marks.some(([passed]) => !passed);
     if (this.#saved !== null) state = t("code.edited");
-    if (this.#hasPassed(this.track)) state = t(isStepOpen ? "code.step-open" : "code.has-passed");
+    if (this.#hasPassed(this.track)) state = isStepOpen ? t("code.step-open") : `✓ ${t("code.has-passed")}`;
     return [
       el("h2", {}, t(`code.${kind}.title`)),
       el("p", {}, t(`code.${kind}.intro`)),

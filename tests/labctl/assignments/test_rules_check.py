@@ -62,12 +62,12 @@ def test_starter_rules_lose_a_write_and_the_failing_lab_stays_available(
         assert "rules.py:16" in result.out
         assert "in step 5, vote_beats(" in result.out
         assert "add --lab default" in sandbox.run("why --lab other").err
-        assert "other labs: default;" in sandbox.run("down --yes --lab other").out
+        assert "Other labs: default;" in sandbox.run("down --yes --lab other").out
         Path("rules.py").unlink()  # the lab has its own copy
         assert sandbox.run("undo").code == 0
         assert "/a was saved and is now gone" in sandbox.run("start 3").out
         removed = sandbox.run("down --yes").out
-        assert "lab default is gone: stopped n1, n3; removed " in removed
+        assert "Removed lab default" in removed
 
 
 @pytest.mark.slow
