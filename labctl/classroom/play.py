@@ -56,6 +56,7 @@ def play(prediction: str, base_port: int | None, console: Console) -> None:
         leader = _leader_of(open_lab(lab, console))
         _write(open_lab(lab, console), leader)
         guess = _ask_prediction(prediction, leader, console)
+        console.gap()
         with open_for_change(lab, "kill", console) as running_lab:
             change.kill(running_lab, [str(leader)])
         new_leader = _leader_of(open_lab(lab, console))

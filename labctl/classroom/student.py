@@ -24,9 +24,11 @@ from labctl.classroom.attempts.feedback import (
     print_commands,
     print_text,
     repair_commands,
+    show_cause,
     show_commands,
     show_obstacle,
     show_question,
+    show_repair,
     show_step,
     show_task,
     show_title,
@@ -364,21 +366,30 @@ def check(console: Console) -> int:
         _show_explanation(step, marks, console)
         _show_step_result(active, step, marks, console)
         return DONE
-    show_total(marks, console)
     if open_questions:
         show_question(step, open_questions[0], marks.variables, console)
-    if blocker is None:
-        console.result(theme.Mark.WARNING, Text("level.not-reached"))
-        console.note(Text("level.how"))
-        console.suggest(Text("ex.offer.show"))
-        offer_hint(active, step, console)
-    elif open_questions and blocker.is_on_track:
+    if open_questions and (blocker is None or blocker.is_on_track):
         # Offered as a repair, the commands would be run before the prediction.
         show_task(active, step, marks.variables, console)
     else:
-        show_obstacle(active, blocker, console)
-        offer_hint(active, step, console)
+        _show_what_is_left(active, marks, blocker, console)
     return ASKED_FALSE
+
+
+def _show_what_is_left(
+    active: Attempt, marks: Marks, blocker: Obstacle | None, console: Console
+) -> None:
+    """End the screen of an unfinished step; a playable level has no obstacle."""
+    if blocker:
+        show_cause(active, blocker, console)
+        show_total(marks, console)
+        show_repair(active, blocker, console)
+    else:
+        console.result(theme.Mark.WARNING, Text("level.not-reached"))
+        show_total(marks, console)
+        console.note(Text("level.how"))
+        console.suggest(Text("ex.offer.show"))
+    offer_hint(active, attempt.step_of(active), console)
 
 
 def _show_checklist(

@@ -299,6 +299,7 @@ def _print_all(
 
 def _print_class(graded: Sequence[Graded], console: Console) -> None:
     """Print a row for each submission, and how many were graded."""
+    console.heading(Text("grade.head.class", {"count": len(graded)}))
     accepted = [result for result in graded if result.marks]
     console.table([_row_of(x, console) for x in accepted], optional=["submission"])
     console.gap()

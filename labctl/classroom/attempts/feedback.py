@@ -138,6 +138,12 @@ def goal_of(
 
 def show_obstacle(attempt: Attempt, obstacle: Obstacle, console: Console) -> None:
     """Print what blocks the step, and how to proceed."""
+    show_cause(attempt, obstacle, console)
+    show_repair(attempt, obstacle, console)
+
+
+def show_cause(attempt: Attempt, obstacle: Obstacle, console: Console) -> None:
+    """Print why the step is not done."""
     params = {"cause": obstacle.cause}
     if obstacle.is_on_track or attempt.exercise.tracks:
         console.result(theme.Mark.WARNING, Text("ex.incomplete", params))
@@ -145,6 +151,10 @@ def show_obstacle(attempt: Attempt, obstacle: Obstacle, console: Console) -> Non
         console.result(theme.Mark.BAD, Text("ex.blocked", params))
     if obstacle.left_with:
         console.print(Text("ex.left-scenario.line", mismatch_params(obstacle)))
+
+
+def show_repair(attempt: Attempt, obstacle: Obstacle, console: Console) -> None:
+    """Print the commands that finish the step, or start it over."""
     if obstacle.is_on_track and not obstacle.repair:
         return
     key = "ex.repair" if obstacle.repair else "ex.do.now"
@@ -203,7 +213,9 @@ def show_question(
 ) -> None:
     """Print a question, and how to answer it."""
     print_question(step, question, variables, console)
-    console.command(answer_command(step, question))
+    how = Text("ex.answer", {"example": _placeholder(question)})
+    command = Styled(answer_command(step, question), COMMAND)
+    console.print([command, Styled(["   ", how], theme.NOTE)])
 
 
 def print_question(
@@ -230,9 +242,12 @@ def print_options(console: Console, options: Sequence[Content]) -> None:
 
 def answer_command(step: Step, question: Question) -> str:
     """Return the command that answers a question, with N in place of the answer."""
-    example = {"nodes": "N,N", "order": "N,N,N", "text": '"…"'}.get(question.kind, "N")
     name = f" --question {question.id}" if len(step.questions) > 1 else ""
-    return f"labctl ex predict {example}{name}"
+    return f"labctl ex predict {_placeholder(question)}{name}"
+
+
+def _placeholder(question: Question) -> str:
+    return {"nodes": "N,N", "order": "N,N,N", "text": '"…"'}.get(question.kind, "N")
 
 
 def commands(

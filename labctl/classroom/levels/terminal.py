@@ -104,7 +104,7 @@ def require_move(active: Attempt, args: Sequence[str], console: Console) -> None
     available = available_moves(puzzle, played_moves(window.records))
     if move_name(args) not in available:
         message = Text("level.no-move", {"id": active.exercise.id})
-        raise LabError(message, _moves_hint(available, console), USAGE)
+        raise LabError(message, _moves_hint(available), USAGE)
     if wipes_running_server(args, window.cluster):
         raise LabError.of("level.wipe-running", USAGE)
 
@@ -123,13 +123,18 @@ def advising_moves(active: Attempt, console: Console) -> Iterator[None]:
             records = attempt.records(active, console)
             (window,) = split(active.exercise, records).values()
             available = available_moves(puzzle, played_moves(window.records))
-            error.hint = _moves_hint(available, console)
+            error.hint = _moves_hint(available)
         raise
 
 
-def _moves_hint(moves: Sequence[str], console: Console) -> Text:
-    usages = [console.text(Text(f"level.command.{name}")) for name in moves]
-    return Text("level.no-move.hint", {"moves": " · ".join(usages) or "-"})
+def _moves_hint(moves: Sequence[str]) -> Text:
+    usages: Text | None = None
+    for name in reversed(moves):
+        usage = Text(f"level.command.{name}")
+        usages = (
+            Text("level.moves", {"first": usage, "rest": usages}) if usages else usage
+        )
+    return Text("level.no-move.hint", {"moves": usages or "-"})
 
 
 def claim_impossible(entry: str, console: Console) -> int:

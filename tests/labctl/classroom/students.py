@@ -6,7 +6,7 @@ from labctl.classroom.attempts import attempt
 from labctl.classroom.exercises.exercise import fill
 
 _COMMAND_PATTERN = re.compile(r"^ +(labctl .*)$", re.MULTILINE)
-_PREDICT_COMMAND_PATTERN = re.compile(r"^ +(labctl ex predict N.*)$", re.MULTILINE)
+_PREDICT_COMMAND_PATTERN = re.compile(r"^ +(labctl ex predict N.*?) {3}", re.MULTILINE)
 _LIST_PATTERN = re.compile(
     r"^(?:Then run|Now run|To finish the step, run|然后执行|现在执行)\n((?: .*\n)*)",
     re.MULTILINE,

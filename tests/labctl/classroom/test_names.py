@@ -112,5 +112,5 @@ def test_columns_of_the_class_table_line_up(sandbox, lang):
     names = ["Ada", "张伟", "Ine\u0302s", "阿卜杜热合曼·买买提艾力"]
     for number, name in enumerate(names):
         hand_in(sandbox, number, name)
-    rows = sandbox.run(f"grade in --lang {lang}").out.splitlines()[1 : len(names) + 1]
+    rows = sandbox.run(f"grade in --lang {lang}").out.splitlines()[2 : len(names) + 2]
     assert len({cell_len(row.partition("first-quorum")[0]) for row in rows}) == 1
