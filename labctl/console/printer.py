@@ -118,11 +118,13 @@ class Printer(TextFilter):
         if not self._shows(content):
             return
         right = self._row(Styled(aside, mark.role if mark is Mark.BAD else ""))
-        room = self._width - (cells(right) + GAP if plain(right) else 0)
+        end = int(min(self._width, _ASIDE_END))
+        room = self._width
+        if plain(right) and room != float("inf"):
+            room = end - cells(right) - GAP
         body = self._row(Styled(content, mark.text_role))
         rows = hang(self._margin + self._symbol(mark), body, room)
         if plain(right):
-            end = int(min(self._width, _ASIDE_END))
             rows[0] = pad(rows[0], end - cells(right)) + right
         self._write(rows)
 
