@@ -22,7 +22,7 @@ _QUOTED = re.compile(r""""(?:\\.|[^"\\])*"|'[^']*'|\\.""")
 _MACHINE_KEYS = ("status.lab", "sim.connect")  # the runtime, and how to connect
 _ADVICE_KEYS = (
     *("plan", "step.next", "step.next.deliver"),
-    *("ex.next-action", "ex.look.next", "ex.note", "ex.left-scenario.note"),
+    *("ex.next-action", "ex.note", "ex.left-scenario.note"),
     *("ex.leave.offer", "fault.in-force", "data.silent.hint"),
     *("ex.restore", "ex.retry.runs"),
 )
