@@ -82,6 +82,12 @@ class Verdict(NamedTuple):
         return self.committer is not None
 
     @property
+    def blamed(self) -> tuple[str, ...]:
+        """The faults that the wait names."""
+        faults = self.wait._asdict().get("faults", ()) if self.wait else ()
+        return tuple(fault.fault for fault in faults)
+
+    @property
     def is_stalled(self) -> bool:
         """Whether servers still accept writes that cannot commit."""
         return isinstance(self.wait, Stall)

@@ -6,7 +6,6 @@ from labctl.config.fault_ledger import Ledger
 from labctl.console.theme import Mark
 from labctl.events.cluster_state import ClusterState
 from labctl.events.ensemble import PATIENCE_S, links_of
-from labctl.events.findings import Hindered, Unconfirmed
 from labctl.events.quorum import need_text, rule_text
 from labctl.events.settled import (
     blocked_links,
@@ -237,11 +236,10 @@ def _print_harm(lab: OpenLab, monitor: EventMonitor) -> None:
 def obstacles_text(cluster: ClusterState) -> Text | None:
     """If a running node does not serve, name the faults that the verdict does not."""
     status = cluster.verdict()
-    if all(peer.serving for peer in cluster.alive()) or not status.faults:
+    if all(peer.serving for peer in cluster.alive()):
         return None
-    if isinstance(status.wait, Hindered | Unconfirmed):
-        return None
-    active = [cluster.faults[name] for name in status.faults if name in cluster.faults]
+    unnamed = {*status.faults} - {*status.blamed}
+    active = [fault for name, fault in cluster.faults.items() if name in unnamed]
     names = tuple(f"{fault.fault} ({fault.what})" for fault in active)
     return Text("heal.left", {"faults": names}) if names else None
 

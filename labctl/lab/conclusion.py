@@ -120,7 +120,8 @@ def _repair(
         if view.run.is_disconnected:
             return Text("next.heal", {"fault": network_fault(view.node.sid, ()).fault})
     if active and (status.faults or not is_puzzling):
-        return Text("next.heal", {"fault": active[-1].id})
+        blamed = [entry for entry in active if entry.id in status.blamed]
+        return Text("next.heal", {"fault": (blamed or active)[-1].id})
     return None
 
 

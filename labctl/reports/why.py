@@ -223,7 +223,8 @@ class WhyReport(Result):
         """Return the repair, or else a fault to heal, or else the longer answer."""
         steps = [reason.repair for reason in self.reasons if reason.repair]
         if not steps and self.timeline is not None:
-            faults = self.timeline.at(self.timeline.end).verdict().faults
+            verdict = self.timeline.at(self.timeline.end).verdict()
+            faults = verdict.blamed or verdict.faults
             steps = [Text("next.heal", {"fault": fault}) for fault in faults]
         if not steps and console.summarizes:
             steps = [Text("next.why.more", {"args": ("why", *self.args, "-v")})]

@@ -53,7 +53,7 @@ def write_myid(lab, said):
 
 @repair("files.members.repair")
 def replace_member_lines(lab, said):
-    listing = re.match(r"(\s+server\.\S+)+", said.string[said.end() :])[0]
+    listing = re.findall(r"(?:\n +server\.\S+)+", said.string[: said.start()])[-1]
     for sid in said["nodes"].split(","):
         path = lab.folder / f"n{sid}/zoo.cfg"
         path.write_text(re.sub(r"(?m)^server\..*\n", "", path.read_text()))

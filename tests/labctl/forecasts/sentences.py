@@ -17,6 +17,8 @@ def pattern_of(key):
     template = re.sub(r"(`|\{commands\}): ", rf"\1{_GAP}", CATALOG.marked_up(key)[0])
     template = without_markup(template).replace("{lab}", "").strip()
     pattern = "^! " if template.startswith("{where}") else ""
+    if key.startswith("files.repair"):  # one of them ends with another
+        pattern = "^ +repair +"
     for index, part in enumerate(re.split(r"\{(?:typed )?(\w+)\}", template)):
         if index % 2 == 0:
             pattern += re.escape(part).replace(r"\(s\)", "s?")

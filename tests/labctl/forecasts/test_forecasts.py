@@ -110,12 +110,6 @@ SITUATIONS = {
         partial(edits.replace, sid=1, pattern=r"^quorumlab\.lab=.*\n", replacement=""),
         "restart 1",
     ],
-    "why.repair.more verdict.yes": [
-        lambda folder: [
-            edits.append(folder, n, "group.1=1:2:3", "weight.1=2") for n in edits.SIDS
-        ],
-        "restart all; kill 2,3",
-    ],
     "edit.unapplied": [
         partial(steps.set_everywhere, line="snapCount=77"),
         "disk 2,3 --full",
@@ -220,6 +214,15 @@ def test_start_fails_alike_under_a_harmless_fault(fault):
 
 
 @pytest.mark.slow
+def test_repair_starts_the_voter_whose_weight_makes_a_quorum():
+    def weigh(folder):
+        for sid in edits.SIDS:
+            edits.append(folder, sid, "group.1=1:2:3", "weight.1=2")
+
+    assert "why.repair.more" in search.carry_out(["up", weigh, "restart all; kill 2,3"])
+
+
+@pytest.mark.slow
 def test_repair_heals_a_delay_that_would_defeat_its_election():
     faults = "partition 1 / rest; delay 2->* 1200ms; kill 2; kill 1"
     assert "next.repair" in search.carry_out(["up --observers 1", faults], 29494554)
@@ -272,7 +275,7 @@ def test_search_catches_a_repair_that_loses_a_write():
         patch("labctl.narration.verdict.repair_commands", return_value=commands),
         pytest.raises(AssertionError, match="lacks a write"),
     ):
-        search.carry_out(["up", "kill 1,2"])
+        search.carry_out(["up", "partition 1 / 2 / 3"])
 
 
 @pytest.mark.slow

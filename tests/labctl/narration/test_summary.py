@@ -163,17 +163,13 @@ def test_heal_gives_the_real_cause_of_a_snap_and_no_outdated_vote():
 
 
 @pytest.mark.usefixtures("terminal")
-@pytest.mark.parametrize(("size", "line_count"), [(5, 1), (7, 2)])
-def test_a_connection_string_never_breaks_inside_an_address(size, line_count):
+@pytest.mark.parametrize("size", [5, 7])
+def test_a_connection_string_has_a_line_of_its_own_to_be_copied_from(size):
     addresses = ",".join(f"127.0.0.1:{2181 + index}" for index in range(size))
     screen = io.StringIO()
-    console = Console("en", out=screen)
-    console.print(Text("connect", {"string": addresses}))
-    _, *lines = screen.getvalue().splitlines()
-    assert len(lines) == line_count
-    assert max(map(len, lines)) <= 80
-    assert all(line.endswith(",") for line in lines[:-1])
-    assert "".join(map(str.strip, lines)) == addresses
+    Console("en", out=screen).print(Text("connect", {"string": addresses}))
+    _, line = screen.getvalue().splitlines()
+    assert line.strip() == addresses
 
 
 def test_a_timeout_that_seems_early_says_when_it_began():

@@ -41,8 +41,9 @@ def test_leaders_count_leaves_out_a_follower_that_is_still_joining(box):
 def test_timeout_on_a_slow_link_is_not_credited_to_a_cut_elsewhere(box):
     let_n1_time_out_again_and_again(box)
     output = run(box, "cut 1-3")
-    assert "no word from n2" in output
+    assert "n1 lost leader n2" in output
     assert "noticed n1" not in output
+    assert "f1 (delay 4500 ms). Next labctl heal f1" in output
 
 
 def test_timeout_is_credited_to_a_cut_despite_a_fault_elsewhere(box):
