@@ -14,6 +14,7 @@ from labctl.usercode.source import Source
 from node.usercode.runner import printable
 
 _SHORT_STEP_CELLS = 30
+_STEP_MARGIN_CELLS = 10  # the indent, the number, and the # before a remark
 
 
 def print_report(console: Console, report: Report, source: Source) -> None:
@@ -70,7 +71,7 @@ def _print_failure(console: Console, failure: Failure, source: Source) -> None:
             console.print(line)
     if failure.steps:
         key = "code.steps" if failure.runs_on_servers else "recipes.steps"
-        console.heading(Text(key))
+        console.heading(Text("code.steps.file" if failure.server_code else key))
         _print_steps(console, failure.steps)
     if failure.note:
         console.gap()
@@ -93,14 +94,17 @@ def _print_code(console: Console, failure: Failure, source: Source) -> None:
 
 
 def _print_steps(console: Console, steps: Sequence[Step]) -> None:
-    """Print the numbered steps; the remarks after short ones are aligned."""
+    """Print the numbered steps; a remark is beside its step, or else below it."""
     widths = [cell_len(console.text(step.action)) for step in steps]
     column = max((width for width in widths if width <= _SHORT_STEP_CELLS), default=0)
     rows: list[dict[str, Content]] = []
     for number, (step, width) in enumerate(zip(steps, widths, strict=True), 1):
         parts: list[Content] = [step.action]
         if step.remark:
-            parts += [" " * (column - width), Styled("  # ", NOTE), step.remark]
+            needed = max(column, width) + cell_len(console.text(step.remark))
+            fits = needed + _STEP_MARGIN_CELLS <= console.screen.width
+            space = " " * (column - width) if fits else "\n"
+            parts += [space, Styled("  # ", NOTE), step.remark]
         rows.append({"number": str(number), "step": parts})
     console.table(rows, headings=False)
 

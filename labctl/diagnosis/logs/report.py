@@ -182,11 +182,11 @@ class LogReport(Result):
             console.result(Mark.BAD, Text("read.result.found", params))
         elif self._doubt():
             return
-        elif self.totals["verdicts"]["act"]:
-            result = Text("read.result.act", self.totals["verdicts"])
-            console.result(Mark.WARNING, result)
         elif self.findings:
             result = Text("read.result.see", {"count": len(self.findings)})
+            console.result(Mark.WARNING, result)
+        elif self.totals["verdicts"]["act"]:
+            result = Text("read.result.act", self.totals["verdicts"])
             console.result(Mark.WARNING, result)
         else:
             console.result(Mark.GOOD, Text("read.no-cause"))
