@@ -1,12 +1,12 @@
 """Shows a check's report, as text or as JSON."""
 
 from collections.abc import Sequence
-from io import StringIO
 from typing import Any
 
 from labctl.assignments.report import Cost, Failure, Report, Status, Step
 from labctl.console.console import Console
 from labctl.console.content import Content, Styled
+from labctl.console.spans import SpanStream
 from labctl.console.theme import NOTE, Mark
 from labctl.console.wrap import cell_len
 from labctl.i18n.text import Text
@@ -25,7 +25,7 @@ def print_report(console: Console, report: Report, source: Source) -> None:
 
 def as_text(report: Report, source: Source, lang: str) -> str:
     """Return the result as plain text, without the stages."""
-    out = StringIO()
+    out = SpanStream()  # unlike a StringIO, it has an encoding, which allows Chinese
     _print_result(Console(lang, plain=True, out=out), report, source)
     return out.getvalue().rstrip("\n")
 

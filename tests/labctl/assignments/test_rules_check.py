@@ -98,6 +98,11 @@ def test_failure_marks_the_line_and_shows_the_code_as_it_is():
     assert "→ 2 │ b = ' [2J' +" in shown
 
 
+def test_report_that_is_kept_for_feedback_is_in_its_language():
+    source = Source("a +", "student.py")
+    assert "语法错误" in as_text(check(source), source, "zh")
+
+
 @pytest.mark.parametrize(
     ("code", "line", "message"),
     [

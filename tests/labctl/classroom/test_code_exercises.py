@@ -121,7 +121,7 @@ def test_a_step_stays_open_until_every_stage_passes(sandbox):
         sandbox, "counter", "def increment(zk, name):\n    return 1"
     ).out
     assert "an earlier version of your file passed" in worse_output
-    assert "counter.py:2: " in worse_output
+    assert "counter.py:2" in worse_output
     assert "nothing was written" in worse_output
     assert sandbox.run("ex next").code == ASKED_FALSE
     sandbox.run("ex hint")
