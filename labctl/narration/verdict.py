@@ -124,7 +124,7 @@ def repair_text(
     if any(repair):
         is_short = not verdict.enough_running and not verdict.is_stalled
         needs_more = start or repair.heal or repair.resume or repair.hosts
-        if is_short and not (needs_more or verdict.odd):
+        if is_short and verdict.by.is_plain and not (needs_more or verdict.odd):
             params = {"short": len(repair.start), "nodes": _argument(repair.start)}
             return Text("why.repair.more", params)
         return Text(

@@ -219,7 +219,8 @@ def test_repair_starts_the_voter_whose_weight_makes_a_quorum():
         for sid in edits.SIDS:
             edits.append(folder, sid, "group.1=1:2:3", "weight.1=2")
 
-    assert "why.repair.more" in search.carry_out(["up", weigh, "restart all; kill 2,3"])
+    tried = search.carry_out(["up", weigh, "restart all; kill 2,3"])
+    assert "why.repair.commands" in tried
 
 
 @pytest.mark.slow
@@ -275,7 +276,7 @@ def test_search_catches_a_repair_that_loses_a_write():
         patch("labctl.narration.verdict.repair_commands", return_value=commands),
         pytest.raises(AssertionError, match="lacks a write"),
     ):
-        search.carry_out(["up", "partition 1 / 2 / 3"])
+        search.carry_out(["up", "pause 1,3"])
 
 
 @pytest.mark.slow

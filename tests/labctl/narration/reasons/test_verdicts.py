@@ -143,7 +143,7 @@ def test_sim_reports_a_violation_that_no_client_observed():
         result = sandbox.run("sim --nodes 4 --faults none --bug half-is-enough --brief")
     assert result.code == BROKEN
     assert "✗ seed 1: a server broke a rule that the guarantees" in result.out
-    assert re.search(r"^ check +\S", result.out, re.MULTILINE)
+    assert re.search(r"^ +check +\S", result.out, re.MULTILINE)
 
 
 def test_every_kind_of_violation_has_a_message():
