@@ -122,7 +122,7 @@ def test_a_step_stays_open_until_every_stage_passes(sandbox):
     ).out
     assert "an earlier version of your file passed" in worse_output
     assert "counter.py:2" in worse_output
-    assert "nothing was written" in worse_output
+    assert "Nothing was written" in worse_output
     assert sandbox.run("ex next").code == ASKED_FALSE
     sandbox.run("ex hint")
     assert "0.5 of 15" in sandbox.run("ex submit").out
