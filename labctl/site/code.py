@@ -110,14 +110,14 @@ def _report_json(report: Report, positions: list[int]) -> Json:
     return lesson | (_failure(report.failure, positions) if report.failure else {})
 
 
-def _stage_lines(report: Report) -> list[Text]:
+def _stage_lines(report: Report) -> tuple[Text, ...]:
     """Return a line for each stage that has passed, and what the next one adds."""
     lines = []
     for number, name in enumerate(report.stage_names[: len(report.stages) + 1], 1):
         key = "code.stage.open" if number > len(report.stages) else "code.stage.passed"
         params = {"number": number, "count": len(report.stage_names), "name": name}
         lines.append(Text(key, {**params, "adds": name.variant("{}.adds")}))
-    return lines
+    return tuple(lines)
 
 
 def _failure(failure: Failure, positions: list[int]) -> Json:

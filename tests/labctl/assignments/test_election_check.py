@@ -20,6 +20,7 @@ from labctl.classroom.grader.grading import grade
 from labctl.console.console import Console
 from labctl.execution.sandbox import Sandbox
 from labctl.i18n.text import LANGUAGES, text
+from labctl.site import code as code_screen
 from labctl.system.revision import limited_to
 from labctl.usercode.source import Source
 from node.events import ElectionStarted
@@ -260,3 +261,12 @@ def test_stored_answers_still_pass():
 def test_forged_answers_pass_no_stage(tape):
     answers = {scenario.name: tape for scenario in SCENARIOS}
     assert TRACK.replay(answers, no_progress).stages == ()
+
+
+def test_browser_gets_the_open_stage_in_both_languages(sandbox):
+    request = {"action": "check", "track": TRACK.name, "source": TRACK.starter("en")}
+    shown = json.loads(json.dumps(code_screen.answer(request, sandbox)))["lesson"]
+    ((english, chinese),) = shown["stages"]
+    assert english.startswith("stage 1 of 5, Agree: the first majority")
+    assert chinese.startswith("第 1 关")
+    assert shown["stageCount"] == {"passed": 0, "all": 5}
