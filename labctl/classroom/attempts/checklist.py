@@ -64,6 +64,9 @@ def show_marks(
                 _show_reasons(mark, marks.variables, evidence, console)
                 if moments and mark.id in moments:
                     _show_moment(moments[mark.id], console)
+        elif mark.reply:  # it explains a harmless side effect
+            with console.indented():
+                print_text(console, mark.reply, marks.variables)
 
 
 def _show_reasons(

@@ -13,6 +13,7 @@ from tests.labctl.classroom.points_search import (
     search,
     write_exercises,
 )
+from tests.labctl.classroom.students import mark_of
 from tests.support.desk import Desk
 from tests.support.seeds import fresh_seeds
 
@@ -61,8 +62,8 @@ def test_checker_finds_a_planted_bug(desk, monkeypatch, module, name, bug, lines
 def test_any_command_that_notices_a_solved_step_finishes_it(desk, line):
     desk.ok(*SOLVED, line)
     assert "already done" in desk.run("ex retry --yes").err
-    assert "You said n2" in desk.ok("ex next")
-    assert "You said n2" not in desk.ok("ex next")
+    assert mark_of(desk.ok("ex next"), "Who leads?") == "✓ 3/3"
+    assert "Who leads?" not in desk.ok("ex next")
 
 
 def test_reached_goal_can_be_undone_but_not_spoiled(desk):

@@ -15,7 +15,6 @@ from xml.etree import ElementTree as ET
 
 import fastjsonschema
 import pytest
-from rich.console import Console as RichConsole
 
 from labctl.classroom.exercises import library
 from labctl.classroom.grader.grading import Graded, grade
@@ -204,9 +203,8 @@ def test_failed_check_names_its_event_and_draws_the_cluster_at_that_time(
         picture = ET.fromstring(base64.b64decode(svg_base64))
         assert picture.tag.endswith("svg")
     buffer = io.StringIO()
-    console = Console("en")
-    console.out = RichConsole(file=buffer, width=200)
-    print_result(submission, Path(moment.file), console, full=True)
+    console = Console("en", out=buffer)
+    print_result(submission, Path(moment.file), console)
     assert command in buffer.getvalue()
 
 
@@ -407,7 +405,7 @@ def test_too_many_submissions_are_refused_not_skipped(tmp_path):
 @pytest.mark.parametrize("lang", ["en", "zh"])
 def test_the_text_report_goes_to_the_file_that_is_named(folder, tmp_path, capsys, lang):
     path = folder / "first-quorum-right.sub.gz"
-    grade_all([path], GradeOptions("text"), Console(lang))
+    grade_all([path], GradeOptions("text"), Console(lang, plain=True))
     printed = capsys.readouterr().out
     assert "✓" in printed
     grade_all([path], GradeOptions("text", tmp_path / "grades.txt"), Console(lang))

@@ -61,7 +61,7 @@ def test_offered_reasons_do_not_tell_impossible_levels_from_solvable_ones():
 def test_undone_move_does_not_count_against_the_move_target(sandbox):
     assert "Make n3 the leader" in run_all(sandbox, "ex start next-leader")
     assert sandbox.run("ex check").code == 1
-    assert "Goal reached" in run_all(sandbox, "kill 1", "undo", "kill 2")
+    assert "the goal is reached" in run_all(sandbox, "kill 1", "undo", "kill 2")
     assert "two-of-three" in run_all(sandbox, "ex check")
     assert graded_score(sandbox) == graded_score(sandbox, "--rerun") == 5
     assert "Make n1 the leader" in run_all(sandbox, "ex start crown-the-smallest")

@@ -146,7 +146,7 @@ def test_leaving_keeps_the_work_and_silences_the_exercise(box):
         assert "labctl ex" not in box.run(line).out
     assert commands(box.run("ex start kill-leader").out) == ["labctl kill leader"]
     box.run("kill leader")
-    assert "3 of 3 in this step" in box.run("ex check").out
+    assert "3 of 3 points in this step" in box.run("ex check").out
     box.run("down --yes")
     resumed = box.run("ex start kill-leader").out
     assert "This step is finished" in resumed

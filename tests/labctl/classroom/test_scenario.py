@@ -12,7 +12,7 @@ from labctl.classroom.journal import StepBegan
 from labctl.classroom.scoring.marking import mark
 from labctl.classroom.scoring.predictions import predicted
 from labctl.execution.sandbox import Sandbox
-from tests.labctl.classroom.students import Student, commands
+from tests.labctl.classroom.students import Student, commands, next_command
 
 NAME = "kill-leader"
 WRITE = "do|create /pear 1"  # the path of seed 1
@@ -99,7 +99,7 @@ def test_check_names_the_mismatch_and_a_retry_costs_nothing():
         graded = student.type(f"grade {sandbox.home}/left.sub.gz --rerun")
         assert 'step equal: left the situation with "kill 3"' in graded
         student.type(*commands(student.type("ex retry --yes")))
-        assert "3 of 3 in this step" in student.type("ex check")
+        assert "3 of 3 points in this step" in student.type("ex check")
 
 
 @pytest.fixture
@@ -121,9 +121,9 @@ def test_a_check_that_the_mismatch_cut_off_is_not_reached(student):
 def test_a_typo_is_passed_over_and_a_mismatch_is_announced(student):
     up, write, kill = commands(student.type(f"ex start {NAME} --student Alice"))
     student.type("ex predict 5", up)
-    assert student.type('do "create /fgi 1"').endswith(f"next     {write}\n")
-    assert student.type(write).endswith(f"next     {kill}\n")
-    warning = student.type("kill leader 5").splitlines()[-2]
+    assert next_command(student.type('do "create /fgi 1"')) == write
+    assert next_command(student.type(write)) == kill
+    warning = student.type("kill leader 5").splitlines()[-3]
     assert 'with "kill leader 5" you left the situation' in warning
     assert "labctl ex retry" in warning
     assert "stopped n5, which had to keep running" in student.type("ex check")
