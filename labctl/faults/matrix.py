@@ -32,7 +32,7 @@ class LinkMatrix(Result):
         console.heading(Text("net.head"))
         console.gap()
         console.table([self._row(view) for view in self.views])
-        console.note(Text("net.legend"))
+        console.note(Text("net.legend", {"held": FAULT_SYMBOLS["hold"]}))
         if unplugged := tuple(view.node.sid for view in self.views if view.is_silent):
             console.warning(Text("net.clients.cut-off", {"nodes": unplugged}))
         elif not any(row.command == CLIENT_FAULTS for row in self.rows):

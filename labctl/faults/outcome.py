@@ -36,6 +36,7 @@ def print_detections(lab: OpenLab, monitor: EventMonitor) -> None:
     """
     halted = (view.node.sid for view in monitor.before if view.run.condition != UP)
     earlier = {*faults_in_force(monitor.before), *halted}
+    lab.console.gap()
     losses = sorted(monitor.commentary.losses.values(), key=lambda loss: loss[0].at_ms)
     for record, before in losses:
         sid, is_silence = record.node, record.event.why == "silent"
