@@ -175,7 +175,8 @@ class LogComparison(Result):
     def _cells(self, row: LogRow) -> dict[str, Content]:
         cells: dict[str, Content] = {"zxid": show(row.zxid)}
         if any(other.what for other in self.rows):  # a kept run has no disks
-            cells |= {"txn": row.what or "?", "path": row.path}
+            kind = row.what.replace("create2", "create")  # it differs only in its reply
+            cells |= {"txn": kind or "?", "path": row.path}
         if self.confirmed:
             cells["confirmed"] = self._confirmers(row)
         for sid in self.sids:
