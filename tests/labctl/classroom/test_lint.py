@@ -162,7 +162,7 @@ def test_errors_are_marked_and_end_in_a_verdict(tmp_path):
     with Sandbox() as box:
         result = box.run(["ex", "lint", str(path), "--seeds", "1"])
         assert "students will see {victim} as it is" in result.out
-        assert "✕ own: seed 1: the solution scores 0 %" in result.out
+        assert "✗ own: seed 1: the solution scores 0 %" in result.out
         assert result.out.endswith("own: failed; correct the errors above\n")
         path.write_text("steps: [")
         result = box.run(["ex", "lint", str(path)])

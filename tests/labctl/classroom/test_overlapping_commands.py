@@ -171,7 +171,7 @@ def test_submit_refuses_what_grade_would_reject_and_keeps_the_last_file(desk):
     result = desk.run("ex submit -o w.sub.gz")
     assert result.code == CONFLICT
     assert "changed after it was recorded" in result.err
-    assert "hand this file in" not in result.out
+    assert "Hand this file in" not in result.out
     kept = submission.read(desk.folder / "w.sub.gz")
     assert kept.intact
     assert events_of(PredictionLocked, kept.records)[0].answer == "3"
