@@ -229,4 +229,4 @@ def test_card_marks_a_prediction_after_its_event(still_reader, url):
     for index in range(len(reader.texts("#card .run"))):
         run_command(reader, index)
     assert reader.texts("#card .score b")[:2] == ["✓ 1/1", "✕ 0/2"]
-    assert "you predicted yes · it was no" in reader.texts("#card .score small")
+    assert 'You said "yes", and it was "no".' in reader.texts("#card .score small")

@@ -254,16 +254,16 @@ def test_exercise_can_be_completed_on_the_live_page(browser: Page, cli: Cli) -> 
             "{ const form = document.querySelector('#exercise form');"
             "form.querySelector('input').value = 'n1'; form.requestSubmit(); }"
         )
-        assert "Who leads then? 1" in wait_for_command_output(browser)
+        assert "locked in: n1" in wait_for_command_output(browser)
         for line in ("start 2", "kill 3"):
             assert run(browser, *line.split()).endswith("✓")
         assert "created" in run(browser, "do", "--node", "1", f"create {path} 1")
         for line in ("kill 2", "kill 1", "start 1", "start 3"):
             assert run(browser, *line.split()).endswith("✓")
-        assert "you predicted 1" in run(browser, "ex", "check")
+        assert "Who leads then?" in run(browser, "ex", "check")
         assert browser.console_errors == []
         marks = wait_for_command_output(browser)
-        assert "3 of 3 in this step" in marks, marks + cli.ok("replay", "--speed", "0")
+        assert "6 of 6 points" in marks, marks + cli.ok("replay", "--speed", "0")
 
 
 def test_command_runs_once_when_its_request_or_its_answer_is_lost(page: Page) -> None:

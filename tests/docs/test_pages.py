@@ -20,8 +20,8 @@ REQUIRED_LINES = {
     ],
     "docs/guides/clients.md": ["woke 5 of 6 clients", "a release wakes at most 1"],
     "docs/course/exercises.md": [
-        "5 of 5 (100 %)",
-        "blocked the lab that is up is older",
+        "5 of 5 points (100 %)",
+        "blocked: the lab that is up is older",
     ],
     "docs/guides/faults.md": [
         "noticed by nobody",

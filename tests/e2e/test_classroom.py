@@ -22,7 +22,7 @@ def test_student_completes_an_exercise_and_it_is_graded(cli: Cli) -> None:
     assert "not reached yet" not in early_check.stdout  # labels give answers away
 
     assert cli.run("ex", "predict", "the tall one").returncode == 2
-    assert "n2 is killed? 1" in cli.ok("ex", "predict", "n1")
+    assert "locked in: n1" in cli.ok("ex", "predict", "n1")
     assert cli.run("ex", "predict", "3").returncode == 1  # it is locked
     assert cli.run("ex", "check").stdout.count("not reached yet") == 4
     cli.up()
@@ -30,20 +30,19 @@ def test_student_completes_an_exercise_and_it_is_graded(cli: Cli) -> None:
     cli.ok("kill", "follower:1")
     failed_check_run = cli.run("ex", "check")
     assert failed_check_run.returncode == 1
-    assert "·      The leader was killed (not reached yet)" in failed_check_run.stdout
+    assert "· The leader was killed (not reached yet)" in failed_check_run.stdout
     assert "stopped n1, which had to keep running" in failed_check_run.stdout
     assert cli.run("ex", "next").returncode == 1
     assert "costs 0.25" in cli.ok("ex", "hint")
 
     cli.ok("start", "1")  # a variation: the killed node restarts first
     cli.ok("kill", "leader")
-    check_output = cli.ok("ex", "check")
-    assert "you predicted 1" in check_output
-    assert "it was 3" in check_output
+    check_output = cli.ok("ex", "check", "-v")
+    assert "You said n1, and it was n3." in check_output
     assert (
         "with equal data the higher id wins" in check_output
     )  # the misconception's answer
-    number = re.findall(r"  e(\d+) +n3 ▲ leads epoch 2", check_output)[0]
+    number = re.findall(r" e(\d+) +n3 ▲ leads epoch 2", check_output)[0]
     assert "leads epoch 2" in cli.ok("why", "--event", number)
 
     do_second_step(cli)
@@ -79,7 +78,7 @@ def submit_and_grade(cli: Cli) -> None:
 
 @pytest.mark.slow
 def test_brief_mode_prints_one_line_per_server_and_key_event(cli: Cli) -> None:
-    story = [line for line in cli.up("--brief").splitlines() if line.startswith(" t+")]
+    story = [line for line in cli.up("--brief").splitlines() if line.startswith("  t+")]
     assert len(story) == 6  # three start, one leads, two follow
     assert sum("starts" in line for line in story) == 3
 

@@ -38,7 +38,7 @@ def test_broken_ensemble_exercise_is_recoverable_after_mistakes(student, turn, c
     if turn == "as-is":
         assert "myid" in student.type(up_command)
         assert "edit the line it names" in student.type(kill_command, "labctl ex check")
-    folder = Path(re.search(r"^ (/.*ensemble1)$", console, re.MULTILINE)[1])
+    folder = Path(re.search(r"^ +(/.*ensemble1)$", console, re.MULTILINE)[1])
     (folder / "data3" / "myid").write_text("3\n")
     if turn != "as-is":
         student.type(up_command)
@@ -63,4 +63,4 @@ def test_setting_the_clock_back_costs_no_points(cli, student):
     records = read_records(journal.read_text("utf-8").splitlines())
     ahead = [record._replace(at_ms=record.at_ms + 3_600_000) for record in records]
     journal.write_text("".join(f"{encode(record)}\n" for record in ahead), "utf-8")
-    assert "points   3 of 6" in student.type("labctl up", "labctl ex check")
+    assert "3 of 6 points" in student.type("labctl up", "labctl ex check")
