@@ -9,7 +9,7 @@ from collections.abc import Sequence
 from labctl.console.line import STORY, Action, Line
 from labctl.console.results import Status
 from labctl.console.values import Change, Event, Explanation, Output
-from labctl.i18n.text import text
+from labctl.i18n.text import Text, text
 from labctl.reports.why import WhyReport
 from node.events import Record
 
@@ -66,7 +66,7 @@ def explanation_of(output: Output, report: WhyReport, lang: str) -> Explanation:
             for number in sorted(steps)
         ),
         reasons=tuple(dict.fromkeys(reasons)),
-        repair=text(repairs[0], lang) if repairs else None,
+        repair=text(_without_purpose(repairs[0]), lang) if repairs else None,
     )
 
 
@@ -83,3 +83,9 @@ def _event_of(line: Line, record: Record | None, lang: str) -> Event:
         why=text(line.why, lang) if line.why else None,
         data=record.event._asdict() if record else {},
     )
+
+
+def _without_purpose(repair: Text) -> Text:
+    """Return only the commands of a repair that is made of them."""
+    commands = repair.params.get("commands")
+    return commands if isinstance(commands, Text) else repair

@@ -66,7 +66,7 @@ def _suspects(cluster: ClusterState, sid: int, loss: object) -> set[str | int]:
             ends = {sid, peer}
         case _:
             ends = {*cluster.voters}
-    suspects: set[str | int] = {*ends} - {peer.sid for peer in cluster.alive()}
+    suspects: set[str | int] = {*ends.difference(p.sid for p in cluster.alive())}
     for name in cluster.verdict().faults:
         if fault := cluster.faults.get(name):
             places = [{*link} for link in links_of(fault)]

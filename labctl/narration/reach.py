@@ -46,10 +46,8 @@ def obstacles(cluster: ClusterState, sid: int) -> list[Text]:
 
 def lab_obstacles(cluster: ClusterState, verdict: Verdict) -> list[Text]:
     """Name the faults in the servers' way and, without a quorum, the absent voters."""
-    findings = filter(None, (verdict.wait, *verdict.caveats))
-    told = {
-        f.fault for finding in findings for f in finding._asdict().get("faults", ())
-    }
+    caveats = (caveat._asdict().get("faults", ()) for caveat in verdict.caveats)
+    told = {*verdict.blamed, *(fault.fault for faults in caveats for fault in faults)}
     texts = []
     for name, fault in cluster.faults.items():
         if name in {*verdict.faults, *verdict.repair.heal} - told:
