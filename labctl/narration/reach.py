@@ -6,6 +6,8 @@ from labctl.events.verdict import Verdict
 from labctl.i18n.text import Text
 from labctl.narration.counting import count_text
 
+_ABSENT = ("DOWN", "PAUSED")
+
 
 def minority_text(cluster: ClusterState, sid: int) -> Text | None:
     """Count the voters that a server reaches; None if they are a quorum."""
@@ -45,7 +47,7 @@ def obstacles(cluster: ClusterState, sid: int) -> list[Text]:
 
 
 def lab_obstacles(cluster: ClusterState, verdict: Verdict) -> list[Text]:
-    """Name the faults in the servers' way and, without a quorum, the absent voters."""
+    """Name the faults, the paused voters and, without a quorum, the stopped ones."""
     caveats = (caveat._asdict().get("faults", ()) for caveat in verdict.caveats)
     told = {*verdict.blamed, *(fault.fault for faults in caveats for fault in faults)}
     texts = []
@@ -53,7 +55,8 @@ def lab_obstacles(cluster: ClusterState, verdict: Verdict) -> list[Text]:
         if name in {*verdict.faults, *verdict.repair.heal} - told:
             params = {"fault": name, "what": str(fault.what), "nodes": fault.nodes}
             texts.append(Text("why.fault", params))
-    return texts if verdict.can_commit else texts + absent_voters(cluster)
+    statuses = ("PAUSED",) if verdict.can_commit else _ABSENT
+    return texts + absent_voters(cluster, statuses)
 
 
 def read_only_servers(cluster: ClusterState, only_sid: int | None = None) -> list[Text]:
@@ -63,11 +66,13 @@ def read_only_servers(cluster: ClusterState, only_sid: int | None = None) -> lis
     return [Text("why.read-only", {"nodes": sids})] if sids else []
 
 
-def absent_voters(cluster: ClusterState) -> list[Text]:
+def absent_voters(
+    cluster: ClusterState, statuses: tuple[str, ...] = _ABSENT
+) -> list[Text]:
     """Name the voters that are down or paused, as far as that is known."""
     texts = []
     known = [sid for sid in cluster.voters if not cluster.silent_host(sid)]
-    for status in ("DOWN", "PAUSED"):
+    for status in statuses:
         sids = tuple(s for s in known if cluster.peers[s].status == status)
         if sids:
             texts.append(Text(f"why.absent.{status}", {"nodes": sids}))

@@ -220,12 +220,13 @@ class WhyReport(Result):
         console.suggest(*self._next_steps(console))
 
     def _next_steps(self, console: Console) -> list[Text]:
-        """Return the repair, or else a fault to heal, or else the longer answer."""
+        """Return the repair, or else a fault to end, or else the longer answer."""
         steps = [reason.repair for reason in self.reasons if reason.repair]
         if not steps and self.timeline is not None:
-            verdict = self.timeline.at(self.timeline.end).verdict()
-            faults = verdict.blamed or verdict.faults
-            steps = [Text("next.heal", {"fault": fault}) for fault in faults]
+            cluster = self.timeline.at(self.timeline.end)
+            steps = [
+                s for reason in self.reasons for s in _remedies(cluster, reason.sid)
+            ]
         if not steps and console.summarizes:
             steps = [Text("next.why.more", {"args": ("why", *self.args, "-v")})]
         return steps[:1]
@@ -236,6 +237,19 @@ class WhyReport(Result):
             document(reason, console.lang, console.lab) for reason in self.reasons
         ]
         return {"run": self.run, "answers": answers}
+
+
+def _remedies(cluster: ClusterState, only_sid: int | None) -> Iterator[Text]:
+    """Yield steps that end a pause or a fault; or that start the server asked about."""
+    for sid, peer in sorted(cluster.peers.items()):
+        params = {"ids": sid, "nodes": (sid,)}
+        if peer.status == "PAUSED" and only_sid in (None, sid):
+            yield Text("next.resume", params)
+        elif not peer.up and only_sid == sid and not cluster.silent_host(sid):
+            yield Text("next.start", params)
+    verdict = cluster.verdict()
+    for fault in verdict.blamed or verdict.faults:
+        yield Text("next.heal", {"fault": fault})
 
 
 def _mark(reason: Reason) -> Mark:

@@ -91,6 +91,7 @@ def test_why_names_read_only_mode(box):
         ("partition 1 / 2,3;kill 3", ["f1 (partition 1 / 2,3)", "Not running: n3."]),
         ("hold 2->1 --from COMMIT", ["f1 (hold from COMMIT)"]),
         ("stop 1;pause 3", ["Not running: n1.", "Paused: n3."]),
+        ("pause 1", ["Paused: n1."]),
     ],
 )
 def test_plain_why_names_all_that_is_in_the_way(box, faults, sentences):
@@ -113,6 +114,11 @@ def test_why_traces_an_outage_to_the_fault_that_it_says_to_heal(box, faults):
     _, chain = answer_and_chain(box)
     assert "f1: hold" in chain
     assert "f2" not in chain
+
+
+@pytest.mark.parametrize(("fault", "step"), [("pause", "resume"), ("kill", "start")])
+def test_why_of_an_absent_server_says_how_to_bring_it_back(box, fault, step):
+    assert f"Next labctl {step} 1 " in run(box, f"up;{fault} 1;why 1")
 
 
 def test_server_that_hears_only_the_leader_is_explained(box):
