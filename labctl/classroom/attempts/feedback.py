@@ -98,10 +98,7 @@ def show_commands(
     print_commands(
         console, "ex.do" if unanswered(attempt, step) else "ex.do.now", lines
     )
-    price = _hint_price(attempt, step)
-    console.print(
-        Text("ex.finish.hint", {"price": price}) if price else Text("ex.finish")
-    )
+    console.print(_hint_offer("ex.finish.hint", attempt, step) or Text("ex.finish"))
 
 
 def _show_goal(
@@ -178,16 +175,17 @@ def repair_commands(attempt: Attempt, obstacle: Obstacle) -> list[str]:
 
 def offer_hint(attempt: Attempt, step: Step, console: Console) -> None:
     """Offer `ex hint` with its cost, if a hint remains."""
-    if price := _hint_price(attempt, step):
-        console.suggest(Text("ex.offer", {"price": price}), label="hint")
+    if offer := _hint_offer("ex.offer", attempt, step):
+        console.suggest(offer, label="hint")
 
 
-def _hint_price(attempt: Attempt, step: Step) -> Text | None:
+def _hint_offer(key: str, attempt: Attempt, step: Step) -> Text | None:
+    """Return the text `key` with the next hint's cost; None if no hint remains."""
     hint_count = hints_taken(attempt)
     if hint_count >= len(step.hints) or is_finished(attempt.journal):
         return None
     cost = step.hints[hint_count].cost
-    return Text("ex.price", {"cost": f"{cost:g}"}) if cost else Text("ex.price.free")
+    return Text(key, {"cost": f"{cost:g}"}) if cost else Text(f"{key}.free")
 
 
 def show_title(exercise: Exercise, console: Console, step: Step | None = None) -> None:

@@ -93,7 +93,7 @@ def test_evidence_has_no_event_number_after_the_lab_is_gone(
     write(home / "runs" / "20990101-120000-default.jsonl.gz", records)
     assert student.check(Console("en", PROTOCOL)) == 0
     output = capsys.readouterr().out
-    assert re.search(r"\n +event +n3 .*▲ LEADING", output)
+    assert re.search(r"\n +n3 \? → ▲ LEADING", output)
     assert "--event" not in output
 
 

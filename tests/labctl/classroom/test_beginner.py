@@ -137,6 +137,7 @@ def test_starting_a_finished_exercise_offers_an_own_version(sandbox, lang, finis
 
 def test_the_sides_of_a_partition_are_told_apart_in_chinese(sandbox):
     sandbox.run("up")
-    lines = sandbox.run("partition 1,3/2 --lang zh").out.splitlines()
-    labels = [line.split()[0] for line in lines if "侧   " in line]
-    assert labels == ["一侧", "另一侧"]
+    output = sandbox.run("partition 1,3/2 --lang zh").out
+    majority, minority = output.partition("各侧")[2].splitlines()[:2]
+    assert majority.strip().startswith("n1、n3：")
+    assert minority.strip().startswith("n2：")

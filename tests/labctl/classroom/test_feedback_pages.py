@@ -190,7 +190,7 @@ def test_picture_of_an_election_has_the_votes_and_circles_the_winner(box, wrong)
     [
         (["up", "ex predict 2", "kill 1"], "only if you make it beforehand"),
         (["up"], "still to be run: labctl kill 1"),
-        (["up", "kill 9"], "labctl kill 9  # changed nothing"),
+        (["up", "kill 9"], "labctl kill 9 # changed nothing"),
         (["up", "kill 1 2", "do 'create /x 1'"], "no server was serving clients"),
         (["up", "kill 3"], "the step asks for this instead: labctl kill 1"),
         (["up", "kill 1", "do 'create /x/y 1'"], "# create /x/y: NO_NODE"),

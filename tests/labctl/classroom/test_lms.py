@@ -364,7 +364,8 @@ def test_submissions_are_recognized_by_their_content(sandbox, tmp_path):
     expected = sandbox.run("why --run scratch.sub.gz").out
     for name in ("safari.sub", "renamed.zip", "unpacked.sub.gz"):
         assert "8 of 10" in sandbox.run(f"grade in/{name}").out
-        assert sandbox.run(f"why --run in/{name}").out == expected != ""
+        output = sandbox.run(f"why --run in/{name}").out
+        assert output.replace(f"in/{name}", "scratch.sub.gz") == expected != ""
 
 
 def test_an_unpacked_submission_may_be_larger_than_a_packed_one():
