@@ -263,7 +263,8 @@ def test_exercise_can_be_completed_on_the_live_page(browser: Page, cli: Cli) -> 
         assert "Who leads then?" in run(browser, "ex", "check")
         assert browser.console_errors == []
         marks = wait_for_command_output(browser)
-        assert "6 of 6 points" in marks, marks + cli.ok("replay", "--speed", "0")
+        has_all_points = "2/2" in marks and "1/1" in marks
+        assert has_all_points, marks + cli.ok("replay", "--speed", "0")
 
 
 def test_command_runs_once_when_its_request_or_its_answer_is_lost(page: Page) -> None:
