@@ -65,6 +65,7 @@ def undo(ctx: Context, count: Annotated[int, typer.Argument(min=1)] = 1) -> None
     """Take back the last commands of a simulated lab."""
     from labctl.config.rewrites import reporting_rewrites
     from labctl.execution.simulated import simulation_of
+    from labctl.lab.conclusion import conclude
     from labctl.runtimes.sim_script import CachedClock, read_script, simulated
     from labctl.system import clock
 
@@ -89,7 +90,7 @@ def undo(ctx: Context, count: Annotated[int, typer.Argument(min=1)] = 1) -> None
     for undone_entry in reversed(script.commands[-count:]):
         ctx.console.print(shlex.join(undone_entry.args))
     with clock.use_clock(CachedClock(folder)):
-        ctx.open_lab().conclude()
+        conclude(ctx.open_lab())
 
 
 @timeline_command("labctl runs")

@@ -105,10 +105,7 @@ def render(
     for path in write(lab, tool, folder):
         ctx.console.field("written", str(path))
     ctx.console.result(Mark.GOOD, Text("render.done", {"tool": tool}))
-    steps = [Text(f"render.{tool}.next", {"folder": folder})]
-    if tool != "kubernetes":  # the others use the lab's own ports
-        steps.insert(0, Text("render.stop"))
-    ctx.console.suggest(*steps)
+    ctx.console.suggest(Text(f"render.{tool}.next", {"folder": folder}))
 
 
 @admin("labctl version")

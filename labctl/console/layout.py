@@ -39,7 +39,9 @@ def beside(head: Row, left: Row, right: Row, column: int, width: float) -> list[
     if not plain(right):
         return hang(head, left, width)
     before = head + pad(left, column)
-    if width - cells(before) >= min(cells(right), _TEXT_CELLS_MIN):
+    room = width - cells(before)
+    is_aligned = cells(left) + GAP <= column
+    if cells(right) <= room or (is_aligned and room >= _TEXT_CELLS_MIN):
         return hang(before, right, width)
     return hang(head, left, width) + hang(spaces(cells(head) + GAP), right, width)
 

@@ -80,7 +80,8 @@ def command_page(command: Command, lang: str, width: int) -> Iterator[Row]:
     yield []
     usage = Text("help.usage.verb", {"words": synopsis(command)})
     example = Styled(command.example, COMMAND)
-    for title, content in {"usage": usage, "example": example}.items():
+    fields: dict[str, Content] = {"usage": usage, "example": example}
+    for title, content in fields.items():
         yield pad(_heading(f"table.{title}", lang), _LABEL_WIDTH) + _row(content, lang)
     if command.handler is None:
         yield from ([], _heading("table.verbs", lang))

@@ -34,6 +34,7 @@ from labctl.faults.pausing import pause_nodes
 from labctl.faults.signals import end_processes
 from labctl.faults.waiting import CLOSE_GRACE_S, SETTLE_TIMEOUT_S, settle
 from labctl.i18n.text import Text
+from labctl.lab.conclusion import conclude
 from labctl.lab.monitor import EventMonitor
 from labctl.lab.next_start import next_files, record_starts
 from labctl.lab.open_lab import OpenLab
@@ -196,7 +197,7 @@ def run(lab: OpenLab, steps: Sequence[ChaosStep], for_ms: int) -> None:
         monitor.until(partial(_all_voting, monitor), SETTLE_TIMEOUT_S, what=what)
         settle(lab, monitor, Goal(stable_s=CLOSE_GRACE_S))
         params = {"n": len(steps), "leaderless": f"{timer.leaderless_max_s:.1f}"}
-    lab.conclude(Text("chaos.over", {**params, "votes": monitor.commentary.elections}))
+    conclude(lab, Text("chaos.over", {**params, "votes": monitor.commentary.elections}))
 
 
 def _all_voting(monitor: EventMonitor, cluster: ClusterState) -> bool:

@@ -43,6 +43,7 @@ from labctl.faults.outcome import (
 from labctl.faults.resuming import recall_paused_roles, refresh_resumed_nodes
 from labctl.faults.waiting import CLOSE_GRACE_S, settle
 from labctl.i18n.text import Text
+from labctl.lab.conclusion import conclude
 from labctl.lab.monitor import EventMonitor
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.status import candidates, verdict
@@ -199,7 +200,7 @@ def _disrupt(lab: OpenLab, spec: LinkFaultSpec, what: Text, why: Text) -> None:
                 lab.console.field("noticed", Text("noticed.nobody"))
             outcome = assess_outcome(lab, monitor, even_if_unchanged=False)
             print_sides(lab, monitor.cluster)
-    lab.conclude(outcome, fault_end_text(lab, fault))
+    conclude(lab, outcome, fault_end_text(lab, fault))
 
 
 def _announce(
@@ -276,7 +277,9 @@ def _heal(
         outcome = assess_outcome(lab, monitor, even_if_unchanged=False)
         print_sides(lab, monitor.cluster)
     left = tuple(f"{fault.id} ({fault.what})" for fault in faults(lab))
-    lab.conclude(outcome, Text("heal.left" if left else "heal.whole", {"faults": left}))
+    conclude(
+        lab, outcome, Text("heal.left" if left else "heal.whole", {"faults": left})
+    )
 
 
 def _losses(lab: OpenLab) -> list[tuple[int, Loss]]:

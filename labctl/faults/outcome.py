@@ -16,6 +16,7 @@ from labctl.events.settled import (
 from labctl.faults import stepping
 from labctl.faults.overlap import overlap_texts
 from labctl.i18n.text import Text, text_or_literal
+from labctl.lab.conclusion import conclude
 from labctl.lab.monitor import EventMonitor
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.status import faults_in_force, verdict
@@ -111,7 +112,7 @@ def fault_end_text(lab: OpenLab, fault: str) -> Text | None:
 
 def conclude_fault(lab: OpenLab, fault: str, detail: Text | None = None) -> None:
     """End a command that has set a fault, and does not wait for its effect."""
-    lab.conclude(*overlap_texts(lab, fault), detail, fault_end_text(lab, fault))
+    conclude(lab, *overlap_texts(lab, fault), detail, fault_end_text(lab, fault))
 
 
 def print_sides(lab: OpenLab, cluster: ClusterState) -> None:

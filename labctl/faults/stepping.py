@@ -19,6 +19,7 @@ from labctl.console.theme import NOTE, Mark
 from labctl.errors import CONFLICT, NO_MATCH, USAGE, LabError
 from labctl.events.settled import settled
 from labctl.i18n.text import Text, text_or_literal
+from labctl.lab.conclusion import conclude
 from labctl.lab.monitor import EventMonitor
 from labctl.lab.open_lab import OpenLab
 from labctl.narration.peer_message import Message, content
@@ -128,7 +129,7 @@ def leave_step_mode(lab: OpenLab) -> None:
             stable_s=QUIET_PERIOD_S,
             what=Text("long-wait.settle"),
         )
-    lab.conclude()
+    conclude(lab)
 
 
 @dataclass

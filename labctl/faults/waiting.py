@@ -28,6 +28,7 @@ from labctl.events.verdict import Verdict
 from labctl.faults.resuming import refresh_resumed_nodes
 from labctl.faults.stuck_code import stuck_code_error
 from labctl.i18n.text import Text
+from labctl.lab.conclusion import conclude
 from labctl.lab.monitor import EventMonitor
 from labctl.lab.open_lab import OpenLab
 from labctl.runtimes.exits import exception_hint
@@ -54,7 +55,7 @@ def settle(lab: OpenLab, monitor: EventMonitor, goal: Goal | None = None) -> End
         lab.console.warning(Text("settle.never", {"limit": waited_s}))
     if ending is Ending.FAILED:
         if not (goal.is_start or lab.topology.runs_student_code):
-            lab.conclude()
+            conclude(lab)
         raise _unsettled_error(lab, monitor.cluster, goal.starting or (), waited_s)
     return ending
 

@@ -1,7 +1,6 @@
 """The end of a command's screen: whether there is a quorum, and what to type next."""
 
 from collections.abc import Mapping, Sequence
-from typing import TYPE_CHECKING
 
 from labctl.config.fault_ledger import Ledger
 from labctl.console.console import Console
@@ -12,15 +11,13 @@ from labctl.events.findings import Looping, Undecided, Unexplained
 from labctl.events.lab_events import network_fault
 from labctl.events.verdict import Verdict
 from labctl.i18n.text import Text
+from labctl.lab.open_lab import OpenLab
 from labctl.lab.solo_history import solo_history_texts
 from labctl.lab.spent_faults import full_disk, remaining_faults
 from labctl.lab.status import NodeView, mixed_code_text, verdict
 from labctl.narration.verdict import headline, repair_commands, repair_text, wait_text
 from labctl.runtimes import servers
 from labctl.runtimes.base import PAUSED
-
-if TYPE_CHECKING:
-    from labctl.lab.open_lab import OpenLab
 
 
 def print_verdict(
@@ -37,12 +34,15 @@ def print_verdict(
         console.print(waiting)
 
 
-def conclude(lab: "OpenLab", details: Sequence[Text]) -> None:
+def conclude(lab: OpenLab, *details: Text | None) -> None:
     """Print the quorum status with these details, any warnings, and the next steps."""
+    if lab.console.is_mute:
+        return
+    lab.name_silent_hosts()  # a host may have fallen silent during the command
     console, views = lab.console, lab.look()
     status = verdict(views, lab.changed_rule())
     print_verdict(console, status, {view.node.sid: view.state for view in views})
-    for detail in details:
+    for detail in filter(None, details):
         console.print(detail)
     warnings = [*solo_history_texts(lab.runtime, views)]
     if console.summarizes and not warnings:
@@ -54,7 +54,7 @@ def conclude(lab: "OpenLab", details: Sequence[Text]) -> None:
 
 
 def _print_spare_voters(
-    lab: "OpenLab", views: Sequence[NodeView], status: Verdict
+    lab: OpenLab, views: Sequence[NodeView], status: Verdict
 ) -> None:
     """Say how many voters may fail, if a plain count decides that."""
     all_serving = all(view.serving for view in views if view.up)
@@ -74,14 +74,15 @@ def _print_spare_voters(
         lab.console.print(Text("short.spare", {"spare": spare}))
 
 
-def _next_steps(
-    lab: "OpenLab", views: Sequence[NodeView], status: Verdict
-) -> list[Text]:
+def _next_steps(lab: OpenLab, views: Sequence[NodeView], status: Verdict) -> list[Text]:
     """Return a repair and `why`, the more useful one first; or else a fault to try."""
     is_puzzling = bool(status.odd) or isinstance(status.wait, Looping | Unexplained)
-    is_well = status.quorum and status.can_commit and not is_puzzling
+    serves = status.quorum and status.can_commit
+    is_well = serves and not is_puzzling
     params = {"leader": status.leader}
-    why = Text("next.why.leads" if is_well else "next.why", params)
+    why = Text("next.why")
+    if serves:
+        why = Text("next.why.leads" if is_well else "next.why.odd", params)
     if isinstance(status.wait, Undecided):
         return [why, Text("next.code-check", {"file": status.wait.file})]
     if repair := _repair(lab, views, status, is_puzzling=is_puzzling):
@@ -92,7 +93,7 @@ def _next_steps(
 
 
 def _repair(
-    lab: "OpenLab", views: Sequence[NodeView], status: Verdict, *, is_puzzling: bool
+    lab: OpenLab, views: Sequence[NodeView], status: Verdict, *, is_puzzling: bool
 ) -> Text | None:
     repair = status.repair
     if repair.heal or (repair.resume and repair.start):

@@ -29,7 +29,6 @@ from labctl.i18n.quoting import lab_option
 from labctl.i18n.text import Text
 from labctl.lab.admin import AdminClient, admin_client
 from labctl.lab.change_detector import ChangeDetector
-from labctl.lab.conclusion import conclude
 from labctl.lab.fault_sync import end_orphaned_fault, reconcile_faults
 from labctl.lab.spent_faults import remove_used_up
 from labctl.lab.status import (
@@ -340,12 +339,6 @@ class OpenLab:
             params = {"failed": failed, "nodes": ",".join(map(str, sids))}
             return Text("repair.start.edited", params)
         return None
-
-    def conclude(self, *details: Text | None) -> None:
-        """Print the quorum status, these details below it, and what to type next."""
-        if not self.console.is_mute:
-            self.name_silent_hosts()  # a host may have fallen silent during the command
-            conclude(self, [detail for detail in details if detail])
 
     def print_alarms(self, lines: Sequence[Text]) -> None:
         """Print lines about lost or differing data; a student's Zab is the suspect."""

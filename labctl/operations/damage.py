@@ -12,6 +12,7 @@ from labctl.faults.outcome import (
 )
 from labctl.faults.waiting import settle
 from labctl.i18n.text import Text
+from labctl.lab.conclusion import conclude
 from labctl.lab.open_lab import OpenLab
 from labctl.operations.kill_start import stop_nodes
 from labctl.runtimes.base import PAUSED, UP
@@ -39,7 +40,7 @@ def wipe(
     node_faults.wipe(lab, sids, kind)
     if warning is not None:
         lab.console.warning(warning)
-    lab.conclude()
+    conclude(lab)
 
 
 def inject(lab: OpenLab, targets: Sequence[str], fault: NodeFault, for_ms: int) -> None:
@@ -64,7 +65,7 @@ def inject(lab: OpenLab, targets: Sequence[str], fault: NodeFault, for_ms: int) 
         outcome = assess_outcome(lab, monitor) if exited_sids else None
     if exited_sids:
         struck = Text("fault.struck", {"fault": fault_id, "nodes": exited_sids})
-        lab.conclude(struck, outcome, fault_end_text(lab, fault_id))
+        conclude(lab, struck, outcome, fault_end_text(lab, fault_id))
     elif isinstance(fault, TornTail):
         nodes = ",".join(map(str, sids))
         conclude_fault(lab, fault_id, Text("next.power-cut", {"nodes": nodes}))

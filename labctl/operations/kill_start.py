@@ -21,6 +21,7 @@ from labctl.faults.signals import end_processes
 from labctl.faults.stepping import is_step_mode
 from labctl.faults.waiting import CLOSE_GRACE_S, settle
 from labctl.i18n.text import Text
+from labctl.lab.conclusion import conclude
 from labctl.lab.monitor import EventMonitor
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.status import NodeView, select_sids
@@ -111,7 +112,7 @@ def start(
         _start_stopped_nodes(lab, monitor, target_sids, together=together)
         lab.unlock()
         details = _details_of_start(lab, monitor)
-    lab.conclude(*details)
+    conclude(lab, *details)
     if stuck:
         raise LabError(stuck.message, stuck.hint, PARTLY)
 
@@ -136,7 +137,7 @@ def restart(lab: OpenLab, targets: Sequence[str], *, rolling: bool = False) -> N
             stop_for_restart(lab, monitor, target_sids)
             _start_stopped_nodes(lab, monitor, target_sids, together=False)
         details = _details_of_start(lab, monitor)
-    lab.conclude(*details)
+    conclude(lab, *details)
 
 
 def _details_of_start(lab: OpenLab, monitor: EventMonitor) -> list[Text | None]:
@@ -263,4 +264,4 @@ def _settle_and_report(
         lab.console.note(remark)
     outcome = assess_outcome(lab, monitor)
     print_sides(lab, monitor.cluster)
-    lab.conclude(outcome, fault_end_text(lab, pause.id) if pause else None)
+    conclude(lab, outcome, fault_end_text(lab, pause.id) if pause else None)

@@ -26,6 +26,7 @@ from labctl.events.settled import Goal
 from labctl.faults.outcome import assess_outcome
 from labctl.faults.waiting import settle
 from labctl.i18n.text import Text
+from labctl.lab.conclusion import conclude
 from labctl.lab.monitor import EventMonitor
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.reported_state import state_from_views
@@ -71,7 +72,7 @@ def add(lab: OpenLab, args: Sequence[str], *, observer: bool) -> None:
         start_nodes(lab, monitor, unstarted_sids, together=False)
         _reconfigure(lab, monitor, target)
         lab.set_topology(target)
-    lab.conclude()
+    conclude(lab)
 
 
 def _configure_new_nodes(lab: OpenLab, target: Topology, sids: Sequence[int]) -> None:
@@ -103,7 +104,7 @@ def remove(lab: OpenLab, targets: Sequence[str]) -> None:
         _reconfigure(lab, monitor, target)
         stop_nodes(lab, monitor, leaving, graceful=True)
         lab.set_topology(target)
-    lab.conclude()
+    conclude(lab)
 
 
 def change(lab: OpenLab, args: Sequence[str]) -> None:
@@ -118,7 +119,7 @@ def change(lab: OpenLab, args: Sequence[str]) -> None:
         _check_quorum(monitor.before)
         _reconfigure(lab, monitor, target)
         lab.set_topology(target)
-    lab.conclude()
+    conclude(lab)
 
 
 def show_members(lab: OpenLab) -> None:

@@ -7,6 +7,7 @@ from labctl.faults.active import faults
 from labctl.faults.outcome import assess_outcome
 from labctl.faults.stepping import is_step_mode
 from labctl.i18n.text import Text
+from labctl.lab.conclusion import conclude
 from labctl.lab.open_lab import OpenLab
 from labctl.operations.edits import review_edits
 from labctl.operations.kill_start import stop_for_restart
@@ -42,4 +43,4 @@ def swap(lab: OpenLab, targets: Sequence[str], impl: str) -> None:
             monitor.note(sid, Text("swap.now", params), Text("swap.now.why"))
             start_nodes(lab, monitor, [sid], together=False)
         outcome = assess_outcome(lab, monitor)
-    lab.conclude(outcome)
+    conclude(lab, outcome)

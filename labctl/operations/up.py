@@ -9,6 +9,7 @@ from labctl.console.console import Console
 from labctl.errors import TIMED_OUT, LabError, NotSettled
 from labctl.faults.stepping import is_step_mode
 from labctl.i18n.text import Text
+from labctl.lab.conclusion import conclude
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.status import NodeView, connect_text, verdict
 from labctl.operations.config_problems import unread_edits
@@ -67,7 +68,7 @@ def start_missing(lab: OpenLab, *, together: bool) -> list[NodeView]:
             remark.show(console)
         if together:
             console.warning(Text("up.already.together", {"lab": lab.suffix}))
-        lab.conclude()
+        conclude(lab)
         return lab.look()
     lab.update_student_code()  # first, so that a refused file changes nothing
     console.heading(Text("up.missing", {"lab": topology.lab, "nodes": tuple(missing)}))
@@ -125,4 +126,4 @@ def start_servers(
 
 def report_ready(lab: OpenLab) -> None:
     """Print the verdict, how to connect, and what to try next."""
-    lab.conclude(connect_text(lab.topology))
+    conclude(lab, connect_text(lab.topology))

@@ -16,7 +16,6 @@ from labctl.execution.context import Caller
 from labctl.execution.execute import run_command_line
 from labctl.execution.sandbox import Sandbox
 from labctl.lab import runs
-from labctl.lab.open_lab import OpenLab
 from labctl.runtimes.sim_script import SCRIPT_FILE, read_script
 from labctl.simlab.simulation import Simulation
 from tools.harness.forked import ROOT
@@ -185,7 +184,7 @@ def test_interrupted_command_is_not_recorded(folder: Path, monkeypatch) -> None:
 
     run_commands(UP_COMMAND)
     before = recording(folder)
-    monkeypatch.setattr(OpenLab, "conclude", interrupt)
+    monkeypatch.setattr("labctl.operations.kill_start.conclude", interrupt)
     run_commands("kill leader", code=INTERRUPTED)
     assert recording(folder) == before
 

@@ -29,12 +29,11 @@ _COMPARED_FIELDS = {
     "SteppingChanged": ("on",),
 }
 _LAB_FIELDS = ("verb", "fault", "sid", "how", "why", "op", "path", "value")
-# The ports and files that `up` lists differ by runtime; see test_generated_files.py.
-_LAYOUT_PATTERN = re.compile(
-    r"^ node +myid .*\n(?:.*\n)*? files .*\n(?:  .*\n)?", re.MULTILINE
-)
+# The ports that `up` lists differ by runtime; see test_generated_files.py.
+_LAYOUT_PATTERN = re.compile(r"^  node +myid .*\n(?:.+\n)+", re.MULTILINE)
 _PLACEHOLDER_BY_PATTERN = {
     r"^t\+\S+": "t+",
+    r"^(Clients connect to|A simulated lab opens no ports).*": "CONNECT",
     r"\b\d+(\.\d+)? (m?s)\b": r"# \2",
     r"0x[0-9a-f]{12,}": "SESSION",
     r":\d{4,5}\b": ":PORT",

@@ -25,9 +25,9 @@ from tools.harness.labs import Cli, without_wait_notices
 
 SCENES = scenes()
 BUILD_OUTPUT_PATTERN = re.compile(
-    r"^ image +building.*? is ready\n", re.DOTALL | re.MULTILINE
+    r"^  Building the image.*? is ready.\n", re.DOTALL | re.MULTILINE
 )
-PLACEMENT_PATTERN = re.compile(r"^ (cluster|hosts) .*\n", re.MULTILINE)
+PLACEMENT_PATTERN = re.compile(r"^  (Using the cluster|hosts) .*\n", re.MULTILINE)
 # The other scenes ask nothing more of a runtime. Kubernetes has no `--dynamic`.
 CLUSTER_SCENES = {
     "swarm": ["life", "pauses", "disks", "members"],
