@@ -96,7 +96,7 @@ def test_prediction_is_not_taken_for_a_claim_that_a_level_is_impossible(box):
     ok(box, "ex", "predict", puzzle.impossible)
     assert box.run("ex check").code == 1
     ok(box, "ex", "claim", puzzle.reasons.index(puzzle.impossible) + 1)
-    assert mark_of(ok(box, "ex", "check"), "At par") == "✓ 1/1"
+    assert mark_of(ok(box, "ex", "check"), "In at most") == "✓ 1/1"
 
 
 def test_question_of_a_level_cannot_take_the_id_of_its_own_marks(box):
