@@ -33,7 +33,8 @@ from labctl.i18n.markup import COMMAND, STRONG, Piece
 from labctl.i18n.text import CHINESE, ENGLISH, Text, TextFilter, text, text_or_literal
 
 INDENT = 2
-_LABEL_CELLS = 9
+_LABEL_CELLS = {ENGLISH: 9, CHINESE: 10}
+_CODE_CELLS_MIN = 9
 _ASIDE_END = 76  # the column at which an item's points end
 _GLYPHS = "●▲◇✕❚→"
 _HAN = "中"  # any Chinese character
@@ -107,7 +108,8 @@ class Printer(TextFilter):
         """Print content after the text `label.LABEL`, which is not repeated at once."""
         if self._shows(content):
             self.flush_rows()
-            head = pad(self._row(Styled(Text(f"label.{label}"), NOTE)), _LABEL_CELLS)
+            name = self._row(Styled(Text(f"label.{label}"), NOTE))
+            head = pad(name, _LABEL_CELLS[self.lang])
             if label == self._last_label and not self._owes_gap:
                 head = spaces(cells(head))
             self._write(hang(self._margin + head, self._row(content), self._width))
@@ -198,7 +200,7 @@ class Printer(TextFilter):
             ]
             head, code = self._margin + self._row(parts), self._row(source)
             if cells(head + code) > self._width:
-                room = max(int(self._width) - cells(head), _LABEL_CELLS)
+                room = max(int(self._width) - cells(head), _CODE_CELLS_MIN)
                 code = layout.shorten(code, room, self.fit("…"))
             self._write([head + with_role(code, STRONG if is_marked else "")])
 
