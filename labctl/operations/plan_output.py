@@ -61,14 +61,12 @@ def _print_heading(topology: Topology, console: Console, *, together: bool) -> N
         "need": Quorum(topology.voters).need,
         "nodes": topology.observers,
     }
-    heading: list[Content] = [
-        Text("plan.together" if together else "plan.start", params)
-    ]
+    heading = Text("plan.together" if together else "plan.start", params)
     # A user's own files may define groups, for which a majority is not the rule.
     has_groups = any(key.startswith("group.") for key in topology.settings)
     if not (topology.files or has_groups):
         key = "plan.observers" if topology.observers else "plan.quorum"
-        heading += [" ", Text(key, params)]
+        heading = Text(key, {**params, "start": heading})
     console.heading(heading)
 
 

@@ -119,7 +119,7 @@ class ConfigPage:
             path, myid = files.myid
             message = "config.myid" if myid else "config.myid.missing"
             params = {"sid": sid, "path": path, "id": myid.strip()}
-            yield self.lab.console.text(Text(message, params))
+            yield from self._explain(Text(message, params), "myid")
 
     def _ports(self, servers: Mapping[int, ServerFiles]) -> Iterator[Content]:
         """Say why the ports differ between the files, or how they are published."""

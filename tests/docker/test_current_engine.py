@@ -126,8 +126,8 @@ def test_offline_steps_never_ask_a_registry_or_a_package_index(tmp_path):
         compose_up,
         ".venv/bin/labctl wait quorum",
     )
-    before_edit, _, after_edit = output.partition("rebuilding")
-    assert "3 servers (docker)" in before_edit
-    assert "building" not in before_edit
-    assert "new leader: n2" in before_edit
+    before_edit, _, after_edit = output.partition("Rebuilding")
+    assert "3 servers in Docker" in before_edit
+    assert "Building" not in before_edit
+    assert "leader n3 · epoch 2" in before_edit
     assert "(3/3 voters)" in after_edit

@@ -121,7 +121,7 @@ def test_slow_download_starts_processes_and_is_not_repeated(cli, registry, tmp_p
     assert f"Downloading the image {image}" in first
     assert "--runtime process" in first
     assert "would take minutes" in first
-    assert f"after docker pull {image}" in first
+    assert f"After docker pull {image}" in first
     assert cli.status()["runtime"] == "process"
 
     cli.ok("down", "--yes")

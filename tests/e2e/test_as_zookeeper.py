@@ -16,7 +16,7 @@ def log_lines_below(narration: str, sentence: str) -> list[str]:
     """Return the log lines under the first narration line that contains the text."""
     lines = narration.splitlines()
     index = next(n for n, line in enumerate(lines) if sentence in line) + 1
-    end = next(n for n in range(index, len(lines)) if lines[n].startswith(" t+"))
+    end = next(n for n in range(index, len(lines)) if lines[n].startswith("  t+"))
     return [line.partition(" - ")[2] for line in lines[index:end] if "┊" in line]
 
 

@@ -59,7 +59,7 @@ def test_status_does_not_blame_the_ports_of_a_container_that_waits_its_turn(
 
     with locked(folder, "up"):
         status = cli.ok("status")
-    assert status.startswith(" starting: labctl up is running")
+    assert status.startswith("! Starting: labctl up is running")
     assert "? STARTING" in status
     assert "(docker)" in status
 

@@ -61,7 +61,7 @@ def test_quick_start_output_matches_the_docs_in_a_real_terminal(
             printed = output_of(command, lines_of(window, cli.home))
             assert matches(command.shown, printed), window
             for line in terminal.cut():
-                assert not line.startswith(" t+"), f"broken off by the edge: {line}"
+                assert not line.startswith("  t+"), f"broken off by the edge: {line}"
     assert "<svg" in (tmp_path / "run.html").read_text(encoding="utf-8")
     assert not list(cli.home.glob("labs/*/lab.json")), "a page takes its lab down"
 

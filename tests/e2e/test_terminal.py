@@ -32,10 +32,10 @@ def test_narration_fits_80_columns(cli: Cli, terminal: Terminal) -> None:
     for command in (up_command, "labctl kill 2", "labctl status", "labctl down --yes"):
         code, output = terminal.run(command)
         assert code == 0, output
-        lines = [line for line in output.splitlines() if line.startswith(" t+")]
+        lines = [line for line in output.splitlines() if line.startswith("  t+")]
         assert all(len(line) <= COLUMNS for line in lines)
         for line in terminal.cut():
-            assert not line.startswith(" t+"), f"broken off by the edge: {line}"
+            assert not line.startswith("  t+"), f"broken off by the edge: {line}"
 
 
 @pytest.mark.slow

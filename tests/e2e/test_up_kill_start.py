@@ -379,7 +379,7 @@ def test_second_up_finishes_starting_a_lab_after_the_first_was_killed(cli: Cli) 
     up_process.kill()
     up_process.communicate()
     narration = cli.ok("up")
-    assert "starting the nodes that are down" in narration
+    assert "which already exists" in narration
     # n2 leads, or n3 if it came before that was decided.
     assert "quorum: yes (3/3 voters) · leader n" in narration
 

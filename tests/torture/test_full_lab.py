@@ -33,7 +33,7 @@ def cli(tmp_path: Path) -> Iterator[Cli]:
 
 def test_lab_on_a_full_disk_reports_it_and_recovers(cli: Cli) -> None:
     cli.up()
-    assert "disk  " not in cli.ok("status")
+    assert "cannot write" not in cli.ok("status")
     filler_path = cli.home.parent / "fill"
     fill_result = subprocess.run(
         ["dd", "if=/dev/zero", f"of={filler_path}", "bs=64k"],
