@@ -13,7 +13,7 @@ from itertools import pairwise
 
 GAP_MARKER = "…"
 _SIMILARITY_MIN = 0.5  # below this, two lines are not versions of each other
-_CONTINUATION_INDENT = " " * 9  # the indent of a line that continues the one above it
+_CONTINUATION_INDENT = " " * 11  # the text of a field goes on under its own start
 _NUMBER_PATTERN = re.compile(r"0x[0-9a-f]+|\d+")
 _TIME_PATTERN = r"t\+\d+\.\d\d"
 # All that may differ between two runs of a transcript on real servers.
@@ -95,11 +95,18 @@ def updated_excerpt(shown: list[str], printed: list[str]) -> list[str]:
         keep.add(new)
         if GAP_MARKER not in shown[old + 1 : next_old_index]:
             keep.update(range(new, next_new_index))
+    for index, line in enumerate(printed):
+        if index and line.startswith(_CONTINUATION_INDENT) and index - 1 in keep:
+            keep.add(index)
+    return _excerpt(printed, keep)
+
+
+def _excerpt(printed: list[str], keep: set[int]) -> list[str]:
+    """Return the kept lines; a blank line is shown only between two of them."""
     lines: list[str] = []
     for index, line in enumerate(printed):
-        if line.startswith(_CONTINUATION_INDENT) and lines and lines[-1] != GAP_MARKER:
-            keep.add(index)
-        if index in keep:
+        needed = {index} if line else {index - 1, index + 1}
+        if needed <= keep:
             lines.append(line)
         elif lines[-1:] != [GAP_MARKER]:
             lines.append(GAP_MARKER)
@@ -115,7 +122,7 @@ def _align_lines(shown: list[str], printed: list[str]) -> tuple[tuple[int, int],
             return 0, ()
         options = [best_alignment(old, new + 1), best_alignment(old + 1, new)]
         similarity = _similarity(shown[old], printed[new])
-        if shown[old] != GAP_MARKER and similarity > _SIMILARITY_MIN:
+        if shown[old] not in (GAP_MARKER, "") and similarity > _SIMILARITY_MIN:
             score, pairs = best_alignment(old + 1, new + 1)
             options.insert(0, (score + similarity**4, ((old, new), *pairs)))
         return max(options, key=lambda option: option[0])

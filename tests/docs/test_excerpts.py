@@ -69,6 +69,20 @@ def test_regenerated_excerpt_keeps_its_omission_markers(shown, expected) -> None
     assert updated_excerpt(shown, PRINTED_LINES) == expected
 
 
+@pytest.mark.parametrize(
+    ("shown", "expected"),
+    [
+        (["n1 starts", "…", "epoch 7", "…"], ["n1 starts", "", "epoch 1", "…"]),
+        (["…", "", "epoch 7", "", "…"], ["…", "epoch 1", "…"]),
+    ],
+)
+def test_regenerated_excerpt_has_blank_lines_only_between_its_lines(
+    shown, expected
+) -> None:
+    printed = ["n1 starts", "", "epoch 1", "", "Next  labctl why"]
+    assert updated_excerpt(shown, printed) == expected
+
+
 def test_source_line_of_an_event_is_masked_but_not_that_of_a_breakpoint(tmp_path):
     output = "e7  n2  SIGKILL  [node/server.py:276]\nBreakpoint 2 at node/server.py:276"
     assert lines_of(output, tmp_path) == [
