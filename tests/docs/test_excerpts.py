@@ -72,14 +72,17 @@ def test_regenerated_excerpt_keeps_its_omission_markers(shown, expected) -> None
 @pytest.mark.parametrize(
     ("shown", "expected"),
     [
-        (["n1 starts", "…", "epoch 7", "…"], ["n1 starts", "", "epoch 1", "…"]),
-        (["…", "", "epoch 7", "", "…"], ["…", "epoch 1", "…"]),
+        (
+            ["n1 starts", "…", "n2 leads epoch 7", "…"],
+            ["n1 starts", "", "n2 leads epoch 1", "…"],
+        ),
+        (["…", "", "n2 leads epoch 7", "", "…"], ["…", "n2 leads epoch 1", "…"]),
     ],
 )
 def test_regenerated_excerpt_has_blank_lines_only_between_its_lines(
     shown, expected
 ) -> None:
-    printed = ["n1 starts", "", "epoch 1", "", "Next  labctl why"]
+    printed = ["n1 starts", "", "n2 leads epoch 1", "", "Next  labctl why"]
     assert updated_excerpt(shown, printed) == expected
 
 
