@@ -58,8 +58,9 @@ def select_nodes(lab: OpenLab, target: str | None) -> tuple[int, ...]:
         now = headline(verdict(views, lab.changed_rule()))
         if refusal := servers.refusal(lab.runtime, "start", lab.nodes(DOWN)):
             raise LabError(Text("data.nobody", {"now": now}), refusal.hint, NO_MATCH)
-        hint = "data.nobody.hint" if lab.nodes(DOWN) else "data.nobody.why"
-        raise LabError.of("data.nobody", NO_MATCH, hint, now=now, lab=lab.suffix)
+        ids = ",".join(map(str, lab.nodes(DOWN)))
+        hint = "data.nobody.hint" if ids else "data.nobody.why"
+        raise LabError.of("data.nobody", NO_MATCH, hint, now=now, ids=ids)
     return serving
 
 

@@ -99,7 +99,7 @@ def test_chosen_image_must_be_one_of_our_server(cli):
 @pytest.mark.full
 def test_saved_image_is_used_without_a_build(cli, copy, tmp_path):
     _, labctl = copy
-    assert "building" in labctl(*up_options(cli))
+    assert "Building" in labctl(*up_options(cli))
     cli.ok("down", "--yes")
     lines = "\n".join(documented_lines("image_offline"))
     lines = lines.replace(IMAGE, copy_tag(cli)).replace(
@@ -107,7 +107,7 @@ def test_saved_image_is_used_without_a_build(cli, copy, tmp_path):
     )
     load, save = sorted(lines.splitlines())
     run(["sh", "-ec", f"{save}\ndocker rmi {copy_tag(cli)}\n{load}"], tmp_path)
-    assert "building" not in labctl(*up_options(cli))
+    assert "building" not in labctl(*up_options(cli)).lower()
 
 
 def test_fixture_works_in_a_container_with_the_engines_socket(cli):

@@ -210,7 +210,7 @@ def test_lab_runs_on_podman(cli, tmp_path):
     if "cannot change the limits" in output:  # Podman 4.3
         assert "No fault is active" in output.partition("cannot change the limits")[2]
     assert "leader n3 · epoch" in output
-    assert output.count("With 1 of 3 voters up, nobody can lead") == 2
+    assert output.count("With 1 of 3 voters up, none can serve") == 2
     assert "still running: app\nthe network is gone\nNothing is left over" in output
 
 

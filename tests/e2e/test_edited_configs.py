@@ -179,7 +179,7 @@ def test_edit_inside_a_container_is_believed_and_then_saved(cli, containers):
     container().restart()
     wait_for(lambda: cli.status()["nodes"][0]["state"] == "STANDALONE", "n1 is alone")
     status = cli.ok("status")
-    assert "n1's zoo.cfg, as read at its last start, disagrees with n2's" in status
+    assert "n1's zoo.cfg, as it last read it, disagrees with n2's" in status
     assert f"n1 is not running with what {folder / 'n1/zoo.cfg'} says" in status
 
     run_inside(container, "echo 3 > /data/myid")

@@ -254,7 +254,7 @@ def test_no_acknowledged_write_is_lost_when_all_nodes_are_killed(cli: Cli) -> No
     assert_in_order(
         cli.ok("kill", "all"),
         "quorum: no (0/3",
-        "nobody can lead",
+        "none can serve",
         "labctl start all",
     )
     assert_in_order(

@@ -99,7 +99,10 @@ def test_older_vote_is_a_mistake_only_since_its_revision():
     with limited_to(3):
         failure = lesson(source, scenario, RUNS.play(source, scenario))
     assert "n1 decided for n2, whose history is older" in text(failure.summary, "en")
-    assert "Zab prevented the harm: n1 served no client" in text(failure.note, "en")
+    assert (
+        "Zab, ZooKeeper's replication protocol, prevented the harm: n1 served no client"
+        in text(failure.note, "en")
+    )
 
 
 @pytest.mark.full

@@ -129,12 +129,12 @@ def test_every_option_is_explained_in_chinese(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("words", "code", "line"),
     [
-        (("status",), 4, "there is no lab default"),
-        (("--lab", "mine", "status"), 4, "there is no lab mine"),
-        (("status", "--lab", "mine"), 4, "there is no lab mine"),
-        (("--lab", "a", "status", "--lab", "mine"), 4, "there is no lab mine"),
+        (("status",), 4, "there is no lab named default"),
+        (("--lab", "mine", "status"), 4, "there is no lab named mine"),
+        (("status", "--lab", "mine"), 4, "there is no lab named mine"),
+        (("--lab", "a", "status", "--lab", "mine"), 4, "there is no lab named mine"),
         (("kill",), 2, "specify which nodes"),
-        (("kill", "1"), 4, "there is no lab default"),
+        (("kill", "1"), 4, "there is no lab named default"),
         (("status", "--lab", "No Such"), 2, "is not a valid lab name"),
         (("status", "-o", "yaml"), 2, "there is no output format 'yaml'"),
         (("status", "--lang", "fr"), 2, "there is no language 'fr'"),
@@ -143,13 +143,13 @@ def test_every_option_is_explained_in_chinese(tmp_path: Path) -> None:
         (("up", "--nodes", "0"), 2, "a number from 1 to 100, not 0"),
         (("logs", "-n", "-4"), 2, "--lines takes a number of at least 0, not -4"),
         (("up", "--runtime", "vm"), 2, "process, sim, swarm, not vm"),
-        (("up", "--nodes", "1"), 2, "a single voter needs no election"),
+        (("up", "--nodes", "1"), 2, "needs at least two voters"),
         (("watch", "--port", "9000", "--read-only"), 2, "--port, --read-only: only"),
         (("watch", "--web", "--columns"), 2, "--columns: not with --web"),
         (("sim", "--gallery", "x", "--seed", "3"), 2, "--seed: not with --gallery"),
         (("sim", "--bugs", "-o", "json"), 2, "--output: not with --bugs"),
         (("sim", "--bugs", "--no-drills", "--gallery", "x"), 2, "--no-drills, --gal"),
-        (("status", "--lang", "zh"), 4, "没有实验环境 default"),
+        (("status", "--lang", "zh"), 4, "没有名为 default 的实验环境"),
     ],
 )
 def test_error_prints_a_message_and_a_hint_and_sets_the_exit_code(
@@ -183,9 +183,9 @@ def test_unknown_command_or_flag_is_a_usage_error(tmp_path: Path) -> None:
 
 def test_environment_variables_select_the_lab_and_language(tmp_path: Path) -> None:
     process = labctl(tmp_path, "status", LABCTL_LAB="mine", LABCTL_LANG="zh")
-    assert "没有实验环境 mine" in process.stderr
+    assert "没有名为 mine 的实验环境" in process.stderr
     process = labctl(tmp_path, "status", "--lab", "other", LABCTL_LAB="mine")
-    assert "there is no lab other" in process.stderr
+    assert "there is no lab named other" in process.stderr
 
 
 def test_down_succeeds_when_the_lab_does_not_exist(tmp_path: Path) -> None:

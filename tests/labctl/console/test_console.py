@@ -85,7 +85,7 @@ def test_an_error_is_one_line_and_one_hint(capsys: pytest.CaptureFixture[str]) -
     params = {"lab": "x"}
     Console("en").fail(LabError(Text("lab.none", params), Text("lab.none.hint"), 4))
     assert capsys.readouterr().err == (
-        "✗ there is no lab x\n  → labctl up creates one; labctl ls lists them\n"
+        "✗ there is no lab named x\n  → labctl up creates one; labctl ls lists them\n"
     )
 
 

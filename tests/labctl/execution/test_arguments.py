@@ -7,7 +7,7 @@ import pytest
 from labctl.execution.declaration import all_commands
 from tools.harness.forked import labctl
 
-NO_LAB_MESSAGE = "there is no lab default"
+NO_LAB_MESSAGE = "there is no lab named default"
 
 
 @pytest.mark.parametrize(
@@ -28,7 +28,7 @@ NO_LAB_MESSAGE = "there is no lab default"
         ("cut 1-2 --count 3", 2, "--count sets how many messages --lose drops"),
         ("cut 1-2 --lose PING --real --out-of-model", 2, "leave out --real"),
         ("start 1 --no-together", 4, NO_LAB_MESSAGE),
-        ("up --no-together --nodes 1", 2, "a single voter needs no election"),
+        ("up --no-together --nodes 1", 2, "needs at least two voters"),
         ("wait sent", 4, NO_LAB_MESSAGE),
     ],
 )

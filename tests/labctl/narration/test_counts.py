@@ -44,7 +44,7 @@ def test_weights_are_not_put_as_a_number_of_voters():
             edits.append(lab.folder, sid, "group.1=1:2:3", "weight.1=3")
         lab.run("restart all")
         output = lab.run("kill 1")[1] + lab.describe()
-        assert "2 of 3 voters live, need a majority by groups and weights" in output
+        assert "2 of 3 voters up, need a majority by groups and weights" in output
         assert "need 1" not in output
         assert "needs 1" not in output
         assert "labctl start 1 " in lab.run("kill 2")[1]

@@ -45,9 +45,7 @@ def test_why_without_quorum_suggests_starting_a_node() -> None:
     ]
     records = history.recording.records[: history.end] + tuple(exit_records)
     reason = explain_lab(Timeline(history.recording._replace(records=records)))
-    assert "1 of 3 voters live, need 2: no leader, no service" in in_english(
-        reason.state
-    )
+    assert "1 of 3 voters up, need 2: no leader, no service" in in_english(reason.state)
     assert "labctl start 1: a quorum needs 1 more" in in_english(reason.repair)
 
 

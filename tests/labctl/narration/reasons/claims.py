@@ -698,14 +698,14 @@ def no_quorum(c):
     return all(_serving_count(c, sid) < need for sid in c.facts.leaders())
 
 
-@claim("<#> of <#> voters live, need <#>")
+@claim("<#> of <#> voters up, need <#>")
 def running_voters_match(c, available, voters, need):
     facts = c.facts
     expected = (len(facts.running() & facts.voters), len(facts.voters), facts.need)
     return (available, voters, need) == expected
 
 
-@claim("<#> of <#> voters live")
+@claim("<#> of <#> voters up")
 def living_count_matches(c, available, voters):
     return running_voters_match(c, available, voters, c.facts.need)
 

@@ -103,7 +103,7 @@ def are_left_out(c, sids):
     return sids == c.facts.running() - _serving_under(c, leader)
 
 
-@claim("^No leader: ", "nobody can lead")
+@claim("^No leader: ", "none can serve")
 def has_no_leader(c):
     return no_quorum(c)
 

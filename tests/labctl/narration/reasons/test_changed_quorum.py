@@ -60,7 +60,7 @@ def test_repair_advice_uses_the_changed_quorum_size():
         assert "labctl start 1,2 a quorum needs 2 more voters" in shown
     assert "broken earlier, 30 s after the lab opened: a majority (n1, n2)" in status
     assert f"No leader: 2 of 3 voters up; {rule}" in started
-    assert f"2 of 3 voters live; {rule}" in why_output
+    assert f"2 of 3 voters up; {rule}" in why_output
     assert "labctl start 2 a quorum needs 1 more voter" in why_output
 
 

@@ -38,7 +38,7 @@ _PLACEHOLDER_BY_PATTERN = {
     r"0x[0-9a-f]{12,}": "SESSION",
     r":\d{4,5}\b": ":PORT",
     r" --lab [\w-]+": "",
-    r"\blab (default|t\d+-\w+)": "lab NAME",
+    r"\blab (named )?(default|t\d+-\w+)": r"lab \1NAME",
 }
 
 
