@@ -4,15 +4,17 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Iterator
 
 from labctl.execution.declaration import TOPICS, Command, all_commands, subcommands
-from labctl.execution.help import param_rows
+from labctl.execution.help import help_key, param_rows
 from labctl.execution.shared_options import SHARED_PARAMS
-from labctl.i18n.text import Text, text
+from labctl.i18n.markup import COMMAND
+from labctl.i18n.text import Text, pieces, text
 from tools.references.markdown import table
 
 # Nearly every command has these options, so the page's introduction describes them.
 _FORMAT_OPTIONS = {"--json", "--format text|json", "-o, --format, --output text|json"}
 _COMMON_MIN = 3  # a row that this many commands have is explained only once
 _COMMON_TITLE = {"en": "options for several commands", "zh": "多个命令共有的选项"}
+_EXAMPLE = {"en": "example", "zh": "示例"}
 _TAKES = {"en": "takes", "zh": "接受"}
 
 Row = tuple[str, str]  # an option's syntax and meaning
@@ -46,8 +48,20 @@ def _commands(topic: str) -> Iterator[Command]:
 
 
 def _rows(command: Command, lang: str) -> list[Row]:
-    rows = param_rows(command.params, command.name, lang)
+    rows = []
+    for param in command.params:
+        for syntax, meaning in param_rows([param], command.name, lang):
+            marked = _with_code_spans(meaning, help_key(param, command.name), lang)
+            rows.append((syntax, marked))
     return [row for row in rows if row[0] not in _FORMAT_OPTIONS]
+
+
+def _with_code_spans(words: str, key: str, lang: str) -> str:
+    """Put the commands that a message marks back into backticks."""
+    for piece in pieces(Text(key), lang):
+        if piece.role == COMMAND:
+            words = words.replace(piece.text, f"`{piece.text}`")
+    return words
 
 
 def _command_section(
@@ -58,9 +72,7 @@ def _command_section(
     rows = _rows(command, lang)
     usage = []
     if command.example != f"labctl {command.name}":
-        usage.append(
-            text(Text("help.example", {"words": f"`{command.example}`"}), lang)
-        )
+        usage.append(f"{_EXAMPLE[lang]} `{command.example}`")
     if names := [f"`{row[0]}`" for row in rows if row in common]:
         usage.append(f"{_TAKES[lang]} {' '.join(names)}")
     yield " · ".join(usage)
