@@ -25,13 +25,13 @@ REQUIRED_LINES = {
     ],
     "docs/guides/faults.md": [
         "noticed by nobody",
-        "new leader: n2 → n3",
+        "leader n3 · epoch 2",
         "1 txn (61 bytes) written but not yet synced: gone",
         "syncs n1 by DIFF, sends 3 txns",
         "last record was half written",
     ],
     "docs/start/quick-start.md": [
-        "new leader: n2 → n3, epoch 1 → 2",
+        "leader n3 · epoch 2",
         "/a = 1",
         "syncs n2 by DIFF",
         "n3: 1 of 3 voters",
