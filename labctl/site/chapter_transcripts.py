@@ -8,7 +8,8 @@ from labctl.console.printer import INDENT
 from labctl.site.chapter_blocks import Command
 
 _NOT_SHOWN = re.compile(r"…|\(exit \d+\)|")
-_TABLE_ROW = re.compile(r"  (?!t\+)\S+  ")  # narration keeps its columns
+# Narration keeps its columns. In the table of votes, a round follows the time.
+_TABLE_ROW = re.compile(r"  (?!t\+\S+ +[^\d ])\S+  ")
 _COLUMN_GAP = 2
 
 

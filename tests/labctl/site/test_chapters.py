@@ -285,3 +285,9 @@ def test_table_loses_the_padding_of_its_omitted_rows():
         "$ labctl log\n  路径        n1\n…\n  /x          -\n\n  t+0.01     n1"
     )
     assert log.shown == ["  路径  n1", "  /x    -", "  t+0.01     n1"]
+
+
+def test_table_of_votes_stays_under_its_headings():
+    table = ["  time    round  n1", "  t+0.00  2      n1*"]
+    (votes,) = commands_in("\n".join(["$ labctl votes", *table]))
+    assert votes.shown == table
