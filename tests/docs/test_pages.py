@@ -43,6 +43,7 @@ REQUIRED_LINES = {
         "NO_NODE: there is no /ghost",
         "n2 LEADING 0x200000000 /ghost = 1",
         "n2 ▲ still claims to lead",
+        "Acknowledged writes are lost",
         "NO_NODE: there is no /acked",
     ],
     "docs/guides/inspecting.md": [
@@ -82,7 +83,9 @@ REQUIRED_LINES = {
     ],
     "docs/course/03-election.md": [
         "(zxid) is 0x100000002",
-        "new leader: n2 → n3, epoch 1 → 2",
+        "leader n2 · epoch 1",
+        "quorum: yes (2/3 voters) · leader n3 · epoch 2",
+        "n3* n3 n1 heard n3",
         "n3 has the higher id",
         "n3 stays leader",
         "n1 ▲ LEADING",
@@ -100,6 +103,7 @@ REQUIRED_LINES = {
     ],
     "docs/course/05-recovery.md": [
         "by DIFF, sends 1 txn",
+        "leader n3 · epoch 2",
         "by TRUNC",
         "/x = 0",
         "n3 proposes epoch 2",
@@ -121,9 +125,8 @@ REQUIRED_LINES = {
     "docs/course/why-correct.md": [
         "created /plan",
         "NO_NODE: there is no /plan",
-        "n1 answered",
-        "(zxid) is 0x200000002",
-        "n4 answered",
+        "n1 answered in 7 ms.\nThe write's serial number (zxid) is 0x200000002",
+        "n4 answered in 7 ms.\nThe write's serial number (zxid) is 0x200000002",
         "n3 accepted 2 after 3",
         "n4 FOLLOWING 0x200000003 /: a c zookeeper",
         "n5 LEADING 0x200000003 /: a b c zookeeper",
@@ -148,7 +151,6 @@ REQUIRED_LINES = {
     "docs/course/09-guarantees.md": [
         "/x = old",
         "the client has seen newer data",
-        "n2 answered",
         "/x = new",
         "/x = mine",
     ],
@@ -165,13 +167,14 @@ REQUIRED_LINES = {
         ":observer",
     ],
     "docs/course/12-membership.md": [
-        "no leader: 2 of 4",
+        "With 2 of 4 voters up",
         "server.4 is missing",
         "2 of the old n1, n2, n3, and 3 of the new",
         "/master = A",
         "leadership goes to",
     ],
     "docs/course/13-simulation.md": [
+        "✓ no promise was broken\nschedules: 1 · deaths:",
         "check epoch 1 was established by n2, n4",
         "seed 6: a write to /k4 was saved and is now gone",
         "PrimaryIntegrity: n3 leads",
@@ -251,7 +254,7 @@ def test_english_and_chinese_java_pages_show_the_same_numbers() -> None:
 @pytest.mark.parametrize("page", pages.PAGES)
 def test_narration_in_the_docs_appears_only_in_tested_code_blocks(page: str) -> None:
     prose = re.sub(r"(?ms)^```console\n.*?^```$", "", pages.read(page))
-    assert re.findall(r"(?m)^ (?:t\+\d|quorum:).*", prose) == []
+    assert re.findall(r"(?m)^(?: +t\+\d|[✓✗!] quorum:).*", prose) == []
 
 
 def test_linked_files_exist() -> None:

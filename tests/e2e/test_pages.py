@@ -31,11 +31,24 @@ CHAPTERS = [page for page in PAGES_WITH_LABS if re.match(r"docs/course/\d", page
 PROCESS_PAGES = sorted(
     set(PAGES_WITH_LABS) - {*CHAPTERS, SCENARIOS_PAGE, "docs/guides/simulation.md"}
 )
-_VERDICT_PATTERN = re.compile(r" (quorum:|new leader:|no election:|no leader:|points) ")
+_VERDICT_PATTERN = re.compile(
+    r"[✓✗!] quorum: |  (New leader:|No election:|With \d+ of \d+ voters up)"
+    r"|.*\d+ of \d+ points \("
+)
 _ANSWER_PATTERN = re.compile(
-    r" (/\w+ = |/\w+: (?!czxid)|◇ watch|synced|NODE_EXISTS|SESSION_EXPIRED)"
+    r"✗? (/\w+ = |/\w+: (?!czxid)|◇ watch|synced|NODE_EXISTS|SESSION_EXPIRED)"
 )
 _DATA_LOST_TEXT = "written but not yet synced"
+
+
+@pytest.mark.parametrize("page", PROCESS_PAGES + CHAPTERS)
+def test_patterns_select_the_verdicts_and_answers_that_a_page_shows(page: str) -> None:
+    """Otherwise a change of layout would leave the tests below nothing to compare."""
+    for line in (line for command in commands(page) for line in command.shown):
+        if re.match(r"(?i)\W*(quorum:|new leader:|no election:|with \d+ of)", line):
+            assert _VERDICT_PATTERN.match(line), line
+        if page in CHAPTERS and re.match(r"\W*(/\w+ = |NODE_EXISTS|synced)", line):
+            assert _ANSWER_PATTERN.match(line), line
 
 
 @pytest.mark.full(in_system=["*/03-election.md"])
