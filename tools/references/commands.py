@@ -13,7 +13,7 @@ from tools.references.markdown import table
 # Nearly every command has these options, so the page's introduction describes them.
 _FORMAT_OPTIONS = {"--json", "--format text|json", "-o, --format, --output text|json"}
 _COMMON_MIN = 3  # a row that this many commands have is explained only once
-_COMMON_TITLE = {"en": "options for several commands", "zh": "多个命令共有的选项"}
+_COMMON_TITLE = {"en": "Options for several commands", "zh": "多个命令共有的选项"}
 _EXAMPLE = {"en": "example", "zh": "示例"}
 _TAKES = {"en": "takes", "zh": "接受"}
 
