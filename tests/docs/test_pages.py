@@ -190,6 +190,7 @@ TRANSCRIPT_PAGES = [
     if pages.commands(page) or pages.commands(pages.chinese_page_of(page))
 ]
 _NUMBER_PATTERN = re.compile(r"0x[0-9a-f]+|\d+")
+_NARRATION_PATTERN = re.compile(r"(?m)^(?: +t\+\d|[✓✗!] quorum:).*")
 _LAB_OUTPUT_PATTERN = re.compile(r"t\+\d|\b0x[0-9a-f]|\be\d+\b")
 
 
@@ -255,6 +256,12 @@ def test_english_and_chinese_java_pages_show_the_same_numbers() -> None:
 def test_narration_in_the_docs_appears_only_in_tested_code_blocks(page: str) -> None:
     prose = re.sub(r"(?ms)^```console\n.*?^```$", "", pages.read(page))
     assert re.findall(r"(?m)^(?: +t\+\d|[✓✗!] quorum:).*", prose) == []
+
+
+def test_narration_pattern_finds_rows_and_verdicts() -> None:
+    found = _NARRATION_PATTERN.findall(pages.read("docs/start/quick-start.md"))
+    assert any("LEADING" in line for line in found)
+    assert any("quorum: yes" in line for line in found)
 
 
 def test_linked_files_exist() -> None:
