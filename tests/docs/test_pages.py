@@ -234,11 +234,10 @@ def test_english_and_chinese_pages_run_the_same_commands(page: str) -> None:
 @pytest.mark.parametrize("page", sorted(set(TRANSCRIPT_PAGES) - set(TERMINAL_PAGES)))
 def test_english_and_chinese_pages_show_the_same_output_lines(page: str) -> None:
     """The Chinese excerpts must include the same lines as the English ones."""
+    # Each README shows a real run of its own, so only their rows must correspond.
+    time = r"t\+" if page in pages.READMES else r"t\+[\d.]+"
     english, chinese = (
-        [
-            line if line == GAP_MARKER else re.findall(r"t\+[\d.]+", line)
-            for line in shown(name)
-        ]
+        [line if line == GAP_MARKER else re.findall(time, line) for line in shown(name)]
         for name in (page, pages.chinese_page_of(page))
     )
     assert english == chinese
@@ -255,7 +254,7 @@ def test_english_and_chinese_java_pages_show_the_same_numbers() -> None:
 @pytest.mark.parametrize("page", pages.PAGES)
 def test_narration_in_the_docs_appears_only_in_tested_code_blocks(page: str) -> None:
     prose = re.sub(r"(?ms)^```console\n.*?^```$", "", pages.read(page))
-    assert re.findall(r"(?m)^(?: +t\+\d|[✓✗!] quorum:).*", prose) == []
+    assert _NARRATION_PATTERN.findall(prose) == []
 
 
 def test_narration_pattern_finds_rows_and_verdicts() -> None:
