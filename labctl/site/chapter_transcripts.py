@@ -11,12 +11,14 @@ _NOT_SHOWN = re.compile(r"…|\(exit \d+\)|")
 # Narration keeps its columns. In the table of votes, a round follows the time.
 _TABLE_ROW = re.compile(r"  (?!t\+\S+ +[^\d ])\S+  ")
 _COLUMN_GAP = 2
+# A step has no room for the states beside a verdict, and its picture shows them.
+_STATES = re.compile(r" {4}\S n\d+(  \S n\d+)+$", re.MULTILINE)
 
 
 def commands_in(transcript: str) -> list[Command]:
     """Return a transcript's commands."""
     commands = []
-    for part in re.split(r"(?m)^\$ labctl ", transcript)[1:]:
+    for part in re.split(r"(?m)^\$ labctl ", _STATES.sub("", transcript))[1:]:
         line, *output = part.splitlines()
         shown = [printed for printed in output if not _NOT_SHOWN.fullmatch(printed)]
         commands.append(Command(line, _narrow_table(shown)))

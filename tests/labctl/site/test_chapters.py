@@ -162,9 +162,18 @@ def unwrapped(text):
     return re.sub(r"[\s#]", "", text)
 
 
+def rejoined_log(output):
+    """Return the rows of `log`, whose last columns continue in a second table."""
+    rows = {}
+    for zxid, cells in re.findall(r"(?m)^  (zxid|0x\w+)(  .*)", output):
+        rows[zxid] = rows.get(zxid, zxid) + cells
+    return "\n".join(rows.values())
+
+
 def check_output(step, spans):
     """Assert that the output has the book's lines, wherever it wraps them."""
-    printed = unwrapped("".join(text for text, _ in spans))
+    output = "".join(text for text, _ in spans)
+    printed = unwrapped(output + rejoined_log(output))
     for command in step.setup + step.commands:
         for line in command.shown:
             assert unwrapped(line) in printed, command.line
@@ -285,6 +294,11 @@ def test_table_loses_the_padding_of_its_omitted_rows():
         "$ labctl log\n  路径        n1\n…\n  /x          -\n\n  t+0.01     n1"
     )
     assert log.shown == ["  路径  n1", "  /x    -", "  t+0.01     n1"]
+
+
+def test_verdict_loses_the_states_beside_it():
+    (kill,) = commands_in("$ labctl kill 2\n✓ quorum: yes    ● n1  ✕ n2  ▲ n3\n…")
+    assert kill.shown == ["✓ quorum: yes"]
 
 
 def test_table_of_votes_stays_under_its_headings():
