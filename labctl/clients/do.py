@@ -358,8 +358,9 @@ class NodeReplies(Result):
             console.result(Mark.BAD, Text("data.call.nobody"))
             console.suggest(Text("next.why"))
         elif self.all_agree:
-            mark = Mark.GOOD if all(replies.values()) else Mark.WARNING
-            console.result(mark, Text("data.call.same"))
+            console.result(Mark.GOOD, Text("data.call.same"))
+            if silent := tuple(sid for sid, reply in replies.items() if not reply):
+                console.warning(Text("data.call.silent", {"nodes": silent}))
             if lagging and counter_of(newest) == 0:
                 console.note(Text("data.call.new-epoch", {"zxid": show(newest)}))
         else:

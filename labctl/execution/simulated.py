@@ -154,7 +154,7 @@ def _report_violations(ctx: Context) -> Iterator[None]:
     finally:
         if not ctx.has_lab:
             for verdict in old_verdicts:
-                ctx.console.warning(verdict_line(verdict), Mark.BAD)
+                ctx.console.result(Mark.BAD, verdict_line(verdict))
         elif new := recorded_verdicts(ctx.folder)[len(old_verdicts) :]:
             ctx.open_lab().print_alarms([verdict_line(verdict) for verdict in new])
 

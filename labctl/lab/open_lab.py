@@ -343,7 +343,7 @@ class OpenLab:
     def print_alarms(self, lines: Sequence[Text]) -> None:
         """Print lines about lost or differing data; a student's Zab is the suspect."""
         for line in lines:
-            self.console.warning(line, Mark.BAD)
+            self.console.result(Mark.BAD, line)
         if lines and (file := self.topology.replication_file):
             self.console.print(Text("replication.check", {"file": file}))
 

@@ -70,9 +70,9 @@ def add(lab: OpenLab, args: Sequence[str], *, observer: bool) -> None:
         for sid in new_sids:
             monitor.note(sid, Text("NodeAdded"), Text("NodeAdded.why"), Action.ADD)
         start_nodes(lab, monitor, unstarted_sids, together=False)
-        _reconfigure(lab, monitor, target)
+        outcome = _reconfigure(lab, monitor, target)
         lab.set_topology(target)
-    conclude(lab)
+    conclude(lab, outcome)
 
 
 def _configure_new_nodes(lab: OpenLab, target: Topology, sids: Sequence[int]) -> None:
@@ -101,10 +101,10 @@ def remove(lab: OpenLab, targets: Sequence[str]) -> None:
         lab.record_command("remove", targets, leaving)
         _check_quorum(monitor.before)
         target = with_roles(lab.topology, remaining, lab.folder)
-        _reconfigure(lab, monitor, target)
+        outcome = _reconfigure(lab, monitor, target)
         stop_nodes(lab, monitor, leaving, graceful=True)
         lab.set_topology(target)
-    conclude(lab)
+    conclude(lab, outcome)
 
 
 def change(lab: OpenLab, args: Sequence[str]) -> None:
@@ -117,9 +117,9 @@ def change(lab: OpenLab, args: Sequence[str]) -> None:
     target = with_roles(lab.topology, {**roles, **changes}, lab.folder)
     with lab.monitor() as monitor:
         _check_quorum(monitor.before)
-        _reconfigure(lab, monitor, target)
+        outcome = _reconfigure(lab, monitor, target)
         lab.set_topology(target)
-    conclude(lab)
+    conclude(lab, outcome)
 
 
 def show_members(lab: OpenLab) -> None:
@@ -139,13 +139,12 @@ def show_members(lab: OpenLab) -> None:
     lab.console.print(Text(key, params))
 
 
-def _reconfigure(lab: OpenLab, monitor: EventMonitor, target: Topology) -> None:
-    """Request the new membership, and narrate until the ensemble has settled."""
+def _reconfigure(lab: OpenLab, monitor: EventMonitor, target: Topology) -> Text | None:
+    """Request the new membership, narrate until it settles, and return the outcome."""
     staying_sids = [sid for sid in nodes_to_try(lab, None) if sid in target.sids]
     config = reconfig.reconfigure(lab, staying_sids, target)
     if config is None:
-        lab.console.print(Text("members.already"))
-        return
+        return Text("members.already")
     if {*staying_sids} <= {*lab.topology.java}:  # their logs do not say who votes now
         views = lab.look()
         state = state_from_views(target, views)
@@ -156,9 +155,7 @@ def _reconfigure(lab: OpenLab, monitor: EventMonitor, target: Topology) -> None:
         what=Text("long-wait.config"),
     )
     settle(lab, monitor, Goal(stable_s=0.3))
-    if outcome := assess_outcome(lab, monitor):
-        lab.console.gap()
-        lab.console.print(outcome)
+    return assess_outcome(lab, monitor)
 
 
 def _check_reconfig_enabled(lab: OpenLab) -> None:
