@@ -24,6 +24,7 @@ simulated:
       server_election.py: tests/data/elections/right/eager.txt
       server_replication.py: tests/data/replication/right/zab.txt
   labctl up*: {after: []}
+  labctl code: {after: [], exit: 2}  # it lists its subcommands
   # The transcripts of chapter 13 run these schedules with their faults.
   labctl sim: {after: [], add: [--faults, none]}
   labctl sim --nodes 5 --seed 7: {after: [], add: [--faults, none]}
