@@ -17,7 +17,7 @@ from labctl.events.lab_events import ClientDid
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.status import candidates, verdict
-from labctl.narration.verdict import headline
+from labctl.narration.verdict import headline, repair_commands
 from labctl.runtimes import servers
 from labctl.runtimes.base import DOWN
 from labctl.runtimes.exits import exception_hint
@@ -55,12 +55,14 @@ def select_nodes(lab: OpenLab, target: str | None) -> tuple[int, ...]:
         return select([target], candidates(views))
     serving = tuple(view.node.sid for view in views if view.serving)
     if not serving:
-        now = headline(verdict(views, lab.changed_rule()))
+        status = verdict(views, lab.changed_rule())
+        hint = Text("data.nobody.why")
         if refusal := servers.refusal(lab.runtime, "start", lab.nodes(DOWN)):
-            raise LabError(Text("data.nobody", {"now": now}), refusal.hint, NO_MATCH)
-        ids = ",".join(map(str, lab.nodes(DOWN)))
-        hint = "data.nobody.hint" if ids else "data.nobody.why"
-        raise LabError.of("data.nobody", NO_MATCH, hint, now=now, ids=ids)
+            hint = refusal.hint or hint
+        elif any(status.repair):
+            commands = repair_commands(status, lab.start_remedy(status))
+            hint = Text("data.nobody.hint", {"commands": commands})
+        raise LabError(Text("data.nobody", {"now": headline(status)}), hint, NO_MATCH)
     return serving
 
 

@@ -88,10 +88,24 @@ def reasons(timeline: Timeline, targets: Sequence[str], event: int) -> list[Reas
             *exceptions,
             *answer.failures,
             *failed_joins,
+            *_full_disks(cluster, answer.sid),
             *_unknown_cause(answer.chain),
         )
         explained.append(answer._replace(failures=failures, repair=repair))
     return explained
+
+
+def _full_disks(cluster: ClusterState, only_sid: int | None) -> list[Text]:
+    """Name the faults that would end a server again if it were started."""
+    return [
+        Text(
+            "why.disk-still-full", {"fault": name, "what": str(fault.what), "sid": sid}
+        )
+        for name, fault in cluster.faults.items()
+        for sid in fault.nodes
+        if fault.what.effect.fails_writes and only_sid in (None, sid)
+        if sid in cluster.peers and not cluster.peers[sid].up
+    ]
 
 
 def _code_repair(cluster: ClusterState) -> Text | None:
@@ -241,6 +255,8 @@ class WhyReport(Result):
 
 def _remedies(cluster: ClusterState, only_sid: int | None) -> Iterator[Text]:
     """Yield steps that end a pause or a fault; or that start the server asked about."""
+    for full_disk in _full_disks(cluster, only_sid):
+        yield Text("next.heal", full_disk.params)
     for sid, peer in sorted(cluster.peers.items()):
         params = {"ids": sid, "nodes": (sid,)}
         if peer.status == "PAUSED" and only_sid in (None, sid):
@@ -279,8 +295,6 @@ def _show_summary(reason: Reason, timeline: Timeline, console: Console) -> None:
         )
     if not reason.chain:
         return
-    console.gap()
-    console.note(Text("short.why.chain"))
     console.origin_ms = reason.chain[0].record.at_ms
     rows: list[Row] = []
     summary = Summary(rows.append)
@@ -290,6 +304,9 @@ def _show_summary(reason: Reason, timeline: Timeline, console: Console) -> None:
         number = step.number - 1 if is_signal else step.number
         summary.add(step.line, timeline.at(number))
     summary.flush()
+    if rows:
+        console.gap()
+        console.note(Text("short.why.chain"))
     size = 1 + max((len(row.nodes) for row in rows), default=0)  # no wider than needed
     for row in rows:
         console.narrate_row(row.line, row.nodes, size)

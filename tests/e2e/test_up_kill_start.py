@@ -227,7 +227,9 @@ def test_commands_during_a_partition_report_the_outcome_and_a_hint(
     output = lab_cli.ok("partition", "1")
     assert "labctl heal f1" in output
     killed = lab_cli.ok("kill", "leader")
-    assert "2 of 3 voters up, need 2, but none has established itself" in killed
+    assert (
+        "2 of 3 voters up, need 2, but no majority of them has settled on one" in killed
+    )
     assert "a quorum needs" not in killed
     assert "but no majority serves under a leader" in lab_cli.ok("why")
     assert_in_order(

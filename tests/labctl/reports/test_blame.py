@@ -9,6 +9,7 @@ from labctl.execution.sandbox import Sandbox
 from tests.labctl.faults.test_repairs import run, status
 from tests.labctl.forecasts.repairs import set_line
 from tests.support import config_edits as edits
+from tests.support.suggested_commands import suggested_commands
 
 
 @pytest.fixture
@@ -155,3 +156,21 @@ def test_plain_heal_heals_one_fault_but_asks_about_two(box):
     run(box, "clock 2 +1s")
     assert box.run("heal").code == USAGE
     assert len(status(box)["faults"]) == 2
+
+
+@pytest.mark.parametrize("line", ["why", "why 2"])
+def test_server_that_a_full_disk_stopped_is_healed_before_it_is_started(box, line):
+    run(box, "up;disk 2 --full;do 'create /a 1'")
+    output = run(box, line)
+    assert "f1 (disk full) is still active" in output
+    assert "Next labctl heal f1" in output
+    run(box, "heal f1")
+    assert "Next labctl start 2" in run(box, "why 2")
+
+
+def test_request_without_a_quorum_suggests_a_repair_that_works(box):
+    run(box, "up --nodes 5;kill 1;partition 2,3 / 1,4,5;pause 4")
+    hint = box.run("do 'get /'").err.partition("→")[2]
+    for command in suggested_commands(hint):
+        run(box, command.removeprefix("labctl "))
+    assert box.run("do 'get /'").code == 0
