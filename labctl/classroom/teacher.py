@@ -313,10 +313,7 @@ def _print_class(graded: Sequence[Graded], console: Console) -> None:
     elif len(accepted) < len(graded):
         console.result(Mark.BAD, Text("grade.sum.refused", counts))
     else:
-        average = round(sum(result.percent for result in graded) / len(graded), 1)
-        console.result(
-            Mark.GOOD, Text("grade.sum", {**counts, "percent": f"{average:g}"})
-        )
+        console.result(Mark.GOOD, Text("grade.sum", counts))
 
 
 def _row_of(result: Graded, console: Console) -> dict[str, Content]:

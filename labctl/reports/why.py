@@ -242,7 +242,7 @@ class WhyReport(Result):
                 s for reason in self.reasons for s in _remedies(cluster, reason.sid)
             ]
         if not steps and console.summarizes:
-            steps = [Text("next.why.more", {"args": ("why", *self.args, "-v")})]
+            steps = [Text("next.why.more", {"args": (*self.args, "-v")})]
         return steps[:1]
 
     def document(self, console: Console) -> Json:

@@ -45,8 +45,8 @@ def hand_in(sandbox: Sandbox, name: str, variant: str = "") -> Path:
                 sandbox,
                 ["ex", "predict", answers.correct_answer(question, correct_answers)],
             )
-        printed = run_ok(sandbox, "ex solve").splitlines()[: len(step.solution)]
-        for index, line in enumerate(printed):
+        _heading, *printed = run_ok(sandbox, "ex solve").splitlines()
+        for index, line in enumerate(printed[: len(step.solution)]):
             words = shlex.split(re.findall(r"(?:labctl|sed) .*", line)[0])
             if words[0] == "sed":
                 subprocess.run(words, check=True)
