@@ -119,7 +119,7 @@ class StatusReport(Result):
         name = Text("status.lab", {"name": topology.lab, "runtime": runtime})
         console.field("lab", name)
         if isinstance(self.lab.runtime, Adopted):
-            console.field("services", self.lab.runtime.names_note())
+            console.field("servers", self.lab.runtime.names_note())
         if hosts := _hosts(self.views):
             console.field("hosts", hosts)
         is_real = not has(topology.runtime, VirtualTime)

@@ -90,7 +90,7 @@ def test_a_failover_and_a_compose_stop_are_narrated(form, project, cli, image):
         [*NAMES],
         [],
     )
-    assert "services n4 alpha, n7 beta, n20 gamma " in cli.ok("status")
+    assert "servers  n4 alpha, n7 beta, n20 gamma " in cli.ok("status")
     config = cli.ok("config", "7")
     container, _, path = config.splitlines()[0].removeprefix("# ").partition(":")
     assert "beta" in container

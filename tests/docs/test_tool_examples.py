@@ -247,7 +247,7 @@ def test_compose_project_is_a_lab_on_podman(cli, tmp_path):
     script = _START_PODMAN.format(service=service)
     script += _COMPOSE_ON_PODMAN_SCRIPT.format(compose=compose)
     output = run([*_UNSHARE, "bash", "-ec", script], tmp_path, cli.environment)
-    assert "services n4 alpha, n7 beta, n20 gamma" in output
+    assert "servers  n4 alpha, n7 beta, n20 gamma" in output
     assert "leads epoch" in output
     assert "belong to the compose project p" in output
 

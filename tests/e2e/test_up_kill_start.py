@@ -410,7 +410,7 @@ def test_invalid_node_config_is_reported_and_no_lab_remains(
     )
     process = cli.run("up", "--config", files)
     assert process.returncode == 2
-    assert "zoo_sample2.cfg:1  tickTime" in process.stdout
+    assert "zoo_sample2.cfg:1: tickTime" in process.stdout
     assert "nothing was started" in process.stderr
     assert cli.run("status").returncode == 4
 

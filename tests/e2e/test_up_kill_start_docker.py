@@ -87,7 +87,7 @@ def test_docker_lab_lifecycle_leaves_no_resources(cli: Cli) -> None:
         client.close()
 
     assert "New election" in cli.ok("logs", "1", "--lines", "100")
-    narration = cli.ok("down", "--yes")
+    narration = cli.ok("down", "--yes", "-v")
     assert f"network quorumlab-{lab}" in narration
     assert lab_resources(cli) == {
         "containers": set(),

@@ -43,7 +43,7 @@ def test_running_lab_of_a_release_can_be_managed_by_current_labctl(
         assert len(client.get_children("/kept")) == 102
     for node in "123":
         assert "between" in cli.ok("do", "--node", node, "ls /kept")
-    assert "removed" in cli.ok("down", "--yes")
+    assert "Removed lab" in cli.ok("down", "--yes")
     (run,) = cli.home.glob("runs/*")
     assert "▲ leads epoch 2" in cli.ok("replay", run.name[:20], "--speed", "0")
 
@@ -57,4 +57,4 @@ def test_lab_stored_by_a_release_can_be_restarted(entry: str, cli: Cli) -> None:
     cli.ok("heal", "--all")
     for node in "1234":
         assert "/plain = 3" in cli.ok("do", "--node", node, "get /plain")
-    assert "removed" in cli.ok("down", "--yes")
+    assert "Removed lab" in cli.ok("down", "--yes")
