@@ -146,7 +146,7 @@ def click(reader: Reader, selector: str, index: int = 0) -> None:
     """Click, and fail on a script error, which the page prints in its terminal."""
     reader.click(selector, index)
     messages = reader.texts("#screen pre:not([data-code])")
-    assert [message for message in messages if message.startswith("✕")] == []
+    assert [message for message in messages if message.startswith("✗")] == []
 
 
 def run_unrelated_lab(reader: Reader) -> None:

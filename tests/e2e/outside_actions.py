@@ -12,7 +12,7 @@ import socket
 import subprocess
 import sys
 from contextlib import ExitStack, closing, suppress
-from itertools import takewhile
+from itertools import islice, takewhile
 from random import Random
 from threading import Thread
 
@@ -224,14 +224,14 @@ class Game:
         headline = "quorum: yes" if can_commit else "quorum: stalled"
         answer = self._why()
         status = self.cli.ok("status")
-        assert status.strip().startswith(headline), status
+        assert status.startswith(("✓ " if can_commit else "✗ ") + headline), status
         assert answer["state"].startswith(headline), answer
         assert (answer["waiting"] or "") in " ".join(status.split()), (answer, status)
         assert not re.search("pause-n|unplug|no answer", status), "it is said twice"
         with self.cli.popen("watch") as watch:
             try:
-                watch.stdout.readline()
-                assert watch.stdout.readline().strip() == status.splitlines()[0].strip()
+                _heading, _gap, verdict = islice(watch.stdout, 3)
+                assert verdict.strip() == status.splitlines()[0]
             finally:
                 watch.kill()
         path = self.cli.home.parent / "run.jsonl"

@@ -75,7 +75,7 @@ def test_cluster_errors_are_one_line_and_rolled_back(
     def refused(code: int, text: str, *words: str, **kwargs: str) -> None:
         options = ("--runtime", "kubernetes", "--base-port", str(cli.base_port))
         process = cli.run("up", *options, *words, **kwargs)
-        assert (process.returncode, process.stderr.count("✕")) == (code, 1), (
+        assert (process.returncode, process.stderr.count("✗")) == (code, 1), (
             process.stderr
         )
         assert text in process.stderr

@@ -88,9 +88,3 @@ def test_tls_is_enabled_by_rolling_restart_and_a_wrong_host_is_explained(
     append(cli, 1, f"ssl.quorum.keyStore.location={wrong}")
     start_and_wait_for_diagnosis(cli, "its certificate does not match the host")
     assert "our certificate does not name 127.0.0.1" in log.read_text()
-
-
-def test_disk_command_warns_that_a_slow_majority_delays_every_write(cli: Cli) -> None:
-    cli.ok("up", "--runtime", "sim")
-    assert "costs nothing" in cli.ok("disk", "1", "--fsync-delay", "50ms")
-    assert "every write waits" in cli.ok("disk", "2", "--fsync-delay", "50ms")

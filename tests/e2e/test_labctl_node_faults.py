@@ -79,7 +79,7 @@ def test_power_cut_loses_only_unacknowledged_writes(
     try:
         client.create("/first")
         slow_disk_output = lab_cli.ok("disk", "follower:1", "--fsync-delay", "800ms")
-        assert re.search(r"fault f\d+ is active", slow_disk_output)
+        assert re.search(r"labctl heal f\d+", slow_disk_output)
         acknowledged: set[str] = set()
         stop_event = threading.Event()
 

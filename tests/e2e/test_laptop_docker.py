@@ -64,7 +64,7 @@ def without_redials(output):
     for refusal in [line for line in lines if ":2888 refused the connection" in line]:
         node = refusal.split()[0]
         before = lines[: lines.index(refusal)]
-        following = f" {node}  ? → ● FOLLOWING"
+        following = f"  {node}  ? → ● FOLLOWING"
         lines.remove(refusal)
         lines.remove(next(line for line in before[::-1] if line.startswith(following)))
     return lines
@@ -75,7 +75,7 @@ def test_narration_is_unaffected_by_docker_engine_clock_skew(cli):
     cli.up()  # builds the image, which is narrated only once
     cli.ok("down", "--yes")
     expected, _ = narration(cli, 0)
-    assert "leader n3 · epoch 2" in expected[1]
+    assert "  New leader: n2 → n3, epoch 1 → 2." in expected[1]
     for shift_s in (300, -300):
         lines, times = narration(cli, shift_s)
         assert lines == expected
@@ -155,7 +155,9 @@ def test_up_uses_processes_when_containers_do_not_start(cli):
     port = ("--base-port", str(cli.base_port))
     assert run_patched(cli, broken, "up", "--runtime", "docker", *port).returncode
     output = output_of(cli, broken, "up", *port)
-    (reason,) = [line for line in output.splitlines() if "this machine:" in line]
+    (reason,) = [
+        line for line in output.splitlines() if "instead of containers:" in line
+    ]
     assert "No module named" in reason
     assert (cli.status()["runtime"], cli.status()["leader"]) == ("process", 2)
     assert lab_resources(cli) == NO_RESOURCES

@@ -1,5 +1,6 @@
 """The lab tells what happened to its servers, whoever did it."""
 
+import re
 import subprocess
 from contextlib import ExitStack
 from itertools import takewhile
@@ -68,7 +69,8 @@ def test_watch_reports_each_verdict_and_a_stop_once(cli, cleanup):
     def lines_until(words):
         return list(takewhile(lambda line: words not in line, watch.stdout))
 
-    assert len(lines_until("quorum: yes (3/3 voters)")) == 1
+    heading, gap = lines_until("quorum: yes (3/3 voters)")
+    assert (heading.split()[0], gap) == ("Watching", "\n")
     cli.ok("stop", "1")
     lines = lines_until("quorum: yes (2/3 voters)")
     assert sum("✕" in line for line in lines) == 1, lines
@@ -121,7 +123,7 @@ def test_views_agree_on_disconnected_servers_that_do_not_run(cli, docker):
     docker("stop", 2)
     for view in ("status", "why"):
         output = cli.ok(view)
-        assert "labctl heal --all, then labctl start 1\n" in output
+        assert re.search(r"labctl heal --all, then labctl start 1(:|$)", output)
         assert "n1 was disconnected" in output
         assert "n3 was disconnected" in output
         assert "unplug" not in output

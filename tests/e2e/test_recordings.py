@@ -161,6 +161,6 @@ def test_run_is_recorded_explained_replayed_and_diffed(cli: Cli) -> None:
 
 
 def _down_and_get_run_id(cli: Cli) -> str:
-    output = cli.ok("down", "--yes")
+    output = cli.ok("down", "--yes", "-v")
     line = next(line for line in output.splitlines() if "labctl replay" in line)
     return line.partition("labctl replay ")[2].split()[0]

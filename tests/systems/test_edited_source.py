@@ -89,7 +89,7 @@ def test_lab_survives_quitting_at_a_breakpoint_in_the_source(checkout):
     assert "(Pdb) 42" in output
     assert checkout.lab_state() == before
     code, output = checkout.run("kill 2 --break new_epoch", "c\n" * 20)
-    assert (code, output.count("n3 in new_epoch")) == (0, 1)
+    assert (code, output.count("n3 stopped in new_epoch")) == (0, 1)
 
 
 @pytest.mark.full(in_system=["syntax", "replay"])
