@@ -255,7 +255,7 @@ def test_submission_cannot_make_the_grader_run_a_file():
     [
         ("--observers 1", "--replication needs plain voters"),
         ("--dynamic", "--replication needs plain voters"),
-        ("--nodes 1", "a single voter"),
+        ("--nodes 1", "at least two voters"),
         ("--bug half-is-enough", "--replication cannot be combined"),
         ("--replication absent.py", "labctl code new server-replication"),
         ("--replication typo.py", "Leader needs the method on_ack(self, sid, zxid)"),
