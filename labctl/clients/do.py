@@ -197,10 +197,21 @@ async def _run_commands(
         result = await run_and_record(lab, client, command, "do")
         is_first_write = _is_write(result) and not any(map(_is_write, results))
         print_reply(lab, result, _leader_of(result, views) if is_first_write else None)
+        if is_first_write:
+            _warn_of_new_leader(lab, result, views)
         results.append(result)
         if result.is_expired:
             break
     return SessionReplies(results, notices)
+
+
+def _warn_of_new_leader(
+    lab: OpenLab, write: CommandResult, views: Sequence[NodeView]
+) -> None:
+    """Say if a write was ordered in a later epoch than any server had before it."""
+    epochs = [view.answer.epoch for view in views if view.answer and view.serving]
+    if epochs and (epoch := epoch_of(write.call.zxid)) > max(epochs):
+        lab.console.warning(Text("data.new-epoch", {"epoch": epoch}))
 
 
 def _is_write(result: CommandResult) -> bool:

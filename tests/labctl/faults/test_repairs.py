@@ -60,8 +60,8 @@ def test_no_write_commits_with_full_disks_or_lost_messages(box, faults, sentence
     [
         ("disk followers --fsync-delay 1500ms", "n2 commits takes at least 1.5 s"),
         ("delay 1-2,2-3 600ms", "n2 commits takes at least 1.2 s"),
-        ("disk 1 --full", "Serving, but not counted: n1. With f1 (disk full)"),
-        ("disk 1 --fsync-delay 60s", "Serving, but not counted: n1."),
+        ("disk 1 --full", "The count of voters leaves out n1: with f1 (disk full)"),
+        ("disk 1 --fsync-delay 60s", "The count of voters leaves out n1:"),
         ("delay clients 50ms", "The servers can commit, but f1 (delay-requests"),
     ],
 )

@@ -174,3 +174,9 @@ def test_request_without_a_quorum_suggests_a_repair_that_works(box):
     for command in suggested_commands(hint):
         run(box, command.removeprefix("labctl "))
     assert box.run("do 'get /'").code == 0
+
+
+@pytest.mark.parametrize(("sid", "has_election"), [(1, False), (2, True)])
+def test_write_that_ends_the_leader_says_so(box, sid, has_election):
+    run(box, f"up;disk {sid} --full")
+    assert ("an election (epoch 2)" in run(box, "do 'create /a 1'")) == has_election
