@@ -50,7 +50,7 @@ def assert_commands_go_on(cli: Cli) -> None:
     answer = cli.ok("why")
     assert "n3 leads because" in answer
     assert "n2's host host2 fell silent" in answer
-    assert "not running" not in answer
+    assert "not running" not in answer.lower()
     result = cli.run("start", "down", "--yes")
     assert (result.returncode, "n2 cannot move" in result.stderr) == (5, True), result
 
@@ -91,8 +91,8 @@ def test_lab_survives_losing_the_host_of_its_leader(
 
 def assert_volume_is_left_on_a_silent_worker(cli: Cli, hosts: TwoHosts) -> None:
     up_and_cut(cli, hosts)  # `down` begins before the swarm has noticed
-    output = cli.ok("down", "--yes")
-    assert "stopped n1, n3;" in output
+    output = cli.ok("down", "--yes", "-v")
+    assert "stopped  n1, n3\n" in output
     (command,) = re.findall(
         r"left on host host2: the data of n2.*: docker (.*)", output
     )

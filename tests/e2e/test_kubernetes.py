@@ -55,7 +55,7 @@ def test_lab_and_rendered_manifests_run_on_real_kubernetes(
     assert_pod_log_is_read(cli, cluster)
     cli.ok("wipe", "2", "--yes")
     rmtree(cli.home / "labs" / cli.environment["LABCTL_LAB"])
-    assert "starting the nodes that are down: n2" in cli.up()
+    assert "Starting n2 in lab" in cli.up()
     assert "No election" in cli.ok("pause", "1")
     cli.ok("resume", "1")
     cli.ok("restart", "all", "--rolling")

@@ -36,7 +36,7 @@ def test_kubernetes_lab_supports_faults_and_leaves_no_resources(
     variable, image = export_args[0].split("=")
     cli.environment[variable] = image
     story = " ".join(cli.ok(*up_args, "--base-port", str(cli.base_port)).split())
-    assert "school · namespace class" in story
+    assert "school, namespace class" in story
     assert "n2 leads epoch 1" in story
     peer = "server.2=quorumlab-default-2.quorumlab-default-peers:2888:3888"
     assert peer in cli.ok("config", "1")
@@ -48,7 +48,7 @@ def test_kubernetes_lab_supports_faults_and_leaves_no_resources(
     assert "n3 leads because" in cli.ok("why", "leader")
     assert "n2" in cli.ok("wipe", "2", "--yes")
     rmtree(cli.home / "labs" / "default")  # what the cluster knows suffices
-    assert "starting the nodes that are down: n2" in cli.up()
+    assert "Starting n2 in lab" in cli.up()
     assert "3: 1 of 3 voters" in cli.ok("partition", "3 / rest")
     assert cli.status()["leader"] == 2
     cli.ok("heal", "--all")

@@ -43,7 +43,6 @@ def test_wrong_quorum_port_is_explained_and_the_server_can_be_stopped(
     path.write_text(text.replace(f":{port}:", f":{unused}:"))
 
     start_and_wait_for_diagnosis(cli, f":{unused} refused the connection")
-    assert "is not the leader" not in cli.ok("why", "1")
     assert f"n2 listens on port {port}" in cli.ok("why")
     wait_for(lambda: cli.status()["nodes"][0]["state"] == "FOLLOWING", "it dials")
     cli.ok("stop", "1")

@@ -95,7 +95,7 @@ def test_unfinished_exercise_can_be_finished(box, entry):
     ok(box, "ex", "next")
     ok(box, "ex", "predict", "2")
     for line in ok(box, "ex", "show").splitlines():
-        command = line.removeprefix(" then").strip()
+        command = line.strip()
         if command.startswith("labctl ") and not command.startswith("labctl ex"):
             assert box.run(command).code == 0
     most = released_marks(entry)["kill-leader"][0][KEPT_FIELDS.index("max_score")]

@@ -62,7 +62,7 @@ def submission(folder: Path, student: str, *options: str, leader: int = 2) -> by
         ok(box, "ex", "hint")
         ok(box, "ex", "predict", leader)
         for line in ok(box, "ex", "predict", "kept").splitlines():
-            command = line.removeprefix(" then").strip()
+            command = line.strip()
             if command.startswith("labctl "):
                 assert box.run(command, mute=True).code == 0
         ok(box, "ex", "submit", "-o", folder / "work.sub.gz", *options)

@@ -31,4 +31,4 @@ def test_check_explains_how_the_student_deviated_from_the_steps(commands, cause)
         result = sandbox.run("ex check")
     assert result.code == ASKED_FALSE
     assert cause in result.out
-    assert "it was" not in result.out
+    assert "it was" not in result.out.lower()

@@ -48,7 +48,7 @@ def test_prediction_is_not_scored_before_the_step_is_done(prediction, final_resu
         start_exercise_and_run(sandbox, "v2", f"ex predict {prediction}", "up")
         console = sandbox.run("ex check").out
         assert "in the end (not reached yet)" in console
-        assert "it was" not in console
+        assert "it was" not in console.lower()
         assert score(sandbox) == 0
         sandbox.run("kill 2")
         sandbox.run("start 2")

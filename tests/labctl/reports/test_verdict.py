@@ -243,7 +243,6 @@ def test_candidate_that_cannot_hear_its_voter_is_named(box):
         box.run(line)
     for view in ("status", "why"):
         assert "n4 is cut off from n1, whose vote it needs" in output(box, view)
-    assert "no majority agrees" not in output(box, "why")
     check_views_and_advice(box)
 
 

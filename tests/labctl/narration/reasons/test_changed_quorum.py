@@ -34,7 +34,7 @@ def test_split_brain_is_attributed_to_the_changed_quorum_rule():
     assert "Not yet at zxid" not in call_output
     assert f"still led by n2, n4 after 50 s; {rule}" in heal_output
     assert "heal --all" not in heal_output
-    assert "nobody may serve" not in why_output
+    assert "no majority serves under a leader" not in why_output
     assert "ask again" not in why_output
 
 
