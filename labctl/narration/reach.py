@@ -2,6 +2,7 @@
 
 from labctl.events.cluster_state import ClusterState
 from labctl.events.ensemble import Link, links_of
+from labctl.events.lab_events import is_outside
 from labctl.events.verdict import Verdict
 from labctl.i18n.text import Text
 from labctl.narration.counting import count_text
@@ -50,6 +51,8 @@ def lab_obstacles(cluster: ClusterState, verdict: Verdict) -> list[Text]:
     """Name the faults, the paused voters and, without a quorum, the stopped ones."""
     caveats = (caveat._asdict().get("faults", ()) for caveat in verdict.caveats)
     told = {*verdict.blamed, *(fault.fault for faults in caveats for fault in faults)}
+    # An action outside labctl has a sentence of its own.
+    told |= {name for name, fault in cluster.faults.items() if is_outside(fault)}
     texts = []
     for name, fault in cluster.faults.items():
         if name in {*verdict.faults, *verdict.repair.heal} - told:
