@@ -10,7 +10,7 @@ test: LANES = logical --maxprocesses 4
 PYTEST = $(BIN)/python -m tests.support.in_memory \
   $(BIN)/python -m pytest -n $(LANES) --dist worksteal
 PATH_HINT = command -v labctl >/dev/null || \
-  echo " first    source .venv/bin/activate puts labctl on the PATH"
+  echo "      To put labctl on the PATH, first run: source .venv/bin/activate"
 # The tests start thousands of processes, which are slow without cached bytecode.
 unexport PYTHONDONTWRITEBYTECODE
 

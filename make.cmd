@@ -50,7 +50,7 @@ if not "%errorlevel%"=="0" exit /b %errorlevel%
 
 rem cmd keeps this PATH; PowerShell has to be told.
 for %%f in (labctl.exe) do if not "%%~$PATH:f"=="" exit /b 0
-echo  first    in PowerShell, $env:Path += ";$PWD\.venv\Scripts" puts labctl on the PATH
+echo       To put labctl on the PATH in PowerShell, first run: $env:Path += ";$PWD\.venv\Scripts"
 endlocal
 set "PATH=%PATH%;%~dp0.venv\Scripts"
 exit /b 0

@@ -98,7 +98,8 @@ def show_commands(
     print_commands(
         console, "ex.do" if unanswered(attempt, step) else "ex.do.now", lines
     )
-    console.print(_hint_offer("ex.finish.hint", attempt, step) or Text("ex.finish"))
+    offer = _hint_offer("ex.finish.hint", "ex.finish.hint.free", attempt, step)
+    console.print(offer or Text("ex.finish"))
 
 
 def _show_goal(
@@ -175,17 +176,17 @@ def repair_commands(attempt: Attempt, obstacle: Obstacle) -> list[str]:
 
 def offer_hint(attempt: Attempt, step: Step, console: Console) -> None:
     """Offer `ex hint` with its cost, if a hint remains."""
-    if offer := _hint_offer("ex.offer", attempt, step):
+    if offer := _hint_offer("ex.offer", "ex.offer.free", attempt, step):
         console.suggest(offer, label="hint")
 
 
-def _hint_offer(key: str, attempt: Attempt, step: Step) -> Text | None:
-    """Return the text `key` with the next hint's cost; None if no hint remains."""
+def _hint_offer(key: str, free_key: str, attempt: Attempt, step: Step) -> Text | None:
+    """Return a text with the next hint's cost, if any; None if no hint remains."""
     hint_count = hints_taken(attempt)
     if hint_count >= len(step.hints) or is_finished(attempt.journal):
         return None
     cost = step.hints[hint_count].cost
-    return Text(key, {"cost": f"{cost:g}"}) if cost else Text(f"{key}.free")
+    return Text(key, {"cost": f"{cost:g}"}) if cost else Text(free_key)
 
 
 def show_title(exercise: Exercise, console: Console, step: Step | None = None) -> None:

@@ -193,10 +193,13 @@ def test_every_catalog_text_is_used() -> None:
     options = set(parse_catalog((root / "i18n/options.txt").read_text("utf-8"), ""))
     bug_keys = {f"bug.{name}" for name in BUGS}
     literals = set(code.split('"'))
+    unused = []
     for key in set(CATALOG) - options - bug_keys - narrated_keys():
         names = {key, key.removesuffix(".hint")}  # f"{key}.hint"
         names |= {name.replace("docker-run.", "compose.") for name in names}  # key_for
-        assert names & literals or key.startswith(key_prefixes), key
+        if not (names & literals or key.startswith(key_prefixes)):
+            unused.append(key)
+    assert unused == []
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)

@@ -172,7 +172,10 @@ def test_edited_files_are_blamed_even_if_they_are_the_majority(box):
     for sid in (1, 3):
         edits.add_members(box.folder, sid, count=1)
     box.run("restart 1,3")
-    assert re.findall(r"(n\d)'s zoo.cfg, as read", said(box, "status")) == ["n1", "n3"]
+    assert re.findall(r"(n\d)'s zoo.cfg, as it last read", said(box, "status")) == [
+        "n1",
+        "n3",
+    ]
 
 
 def test_servers_that_swap_their_ids_are_followed_by_their_nodes(box):
