@@ -64,6 +64,6 @@ class Mark(Enum):
         self.text_role = text_role
 
     @classmethod
-    def of(cls, is_good: bool) -> "Mark":  # noqa: FBT001
+    def of(cls, is_good: bool) -> "Mark":  # noqa: FBT001  (the value, not a mode)
         """Return the tick or the cross."""
         return cls.GOOD if is_good else cls.BAD
