@@ -183,7 +183,7 @@ steps:
 
         ZooKeeper would start these, and on one machine they would even work. On three
         machines the others could not reach one of them: if it were elected, nobody could
-        follow it. Find the line and predict; labctl doctor explains it and labctl up
+        follow it. Find the line and predict; `labctl doctor` explains it and `labctl up`
         warns of it. Write 127.0.0.1 there, in all three files, and test it: kill the
         leader, so that another server has to take over.
       zh: |
@@ -191,7 +191,7 @@ steps:
 
         ZooKeeper 会启动这三台，在一台机器上它们甚至能工作。但分别部署到三台机器后，
         有一台是其他服务器连不上的：即使它当选，也没有谁能跟随。找到那一行，先预测；
-        labctl doctor 会解释，labctl up 会警告。在三个文件里都把它改成 127.0.0.1，
+        `labctl doctor` 会解释，`labctl up` 会警告。在三个文件里都把它改成 127.0.0.1，
         然后验证：杀掉 leader，让另一台接任。
     predict:
       - id: line
@@ -268,13 +268,13 @@ steps:
         {files}/ensemble4
 
         The last three share something that cannot be shared. Read the files and
-        predict. Then start them, and read what labctl up does about it. Test as before:
+        predict. Then start them, and read what `labctl up` does about it. Test as before:
         all three serve, and a new leader is elected when you kill the old one.
       zh: |
         {files}/ensemble4
 
         最后三台共用了一样不能共用的东西。读文件，先预测，再启动，
-        看看 labctl up 如何处理。然后像刚才那样验证：三台都能服务，
+        看看 `labctl up` 如何处理。然后像刚才那样验证：三台都能服务，
         杀掉 leader 后能选出新的 leader。
     predict:
       - id: shared

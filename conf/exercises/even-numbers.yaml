@@ -16,8 +16,8 @@ cases:
 steps:
   - id: four
     say:
-      en: "You have {odd} servers. To be safer, you run {size}. Then half of them crash, n1 first, then n2 and so on. Look at the quorum after each command."
-      zh: "你原有 {odd} 台服务器。为了更保险，你用了 {size} 台。随后从 n1 开始，按编号依次宕掉一半。每条命令之后，看看集群是否还能服务。"
+      en: "You had {odd} servers, and added one to be safer. Now half of the {size} crash, beginning with n1. After each command, look whether there is still a quorum."
+      zh: "你原有 {odd} 台服务器，为了更保险又加了一台。现在这 {size} 台从 n1 起依次宕掉一半。每条命令之后，看看集群是否还能服务。"
     predict:
       - id: failures
         type: number
@@ -44,7 +44,7 @@ steps:
       zh: "多加一台，多数派就变成了 {majority} 台。{size} 台和 {odd} 台一样，只能容忍 {failures} 台故障。"
   - id: halves
     say:
-      en: "All {size} run again: servers {left} in one room, {right} in another. Then the cable between the rooms is cut. The servers take about ten seconds to notice."
+      en: "All {size} servers run again. Servers {left} are in one room, and {right} in another. Then the cable between the rooms is cut. The servers take about ten seconds to notice."
       zh: "{size} 台都恢复运行：{left} 号在一个机房，{right} 号在另一个。随后机房之间的网线断了。服务器大约十秒后才会察觉。"
     predict:
       - id: side
@@ -74,8 +74,8 @@ steps:
       zh: "每一半只有 {half} 票，却需要 {majority} 票。服务器都在运行，但谁也不能服务。如果是奇数台分成两组，总有一组是多数派。"
   - id: observer
     say:
-      en: "Now a new lab with four servers, of which n4 is an observer: it keeps a copy of the data and has no vote. n2 leads. Two servers crash, n{voter} and n4. Then a client tries to create a znode."
-      zh: "现在新建一个四台的实验环境，其中 n4 是 observer：它保存数据副本，却没有投票权。n2 是 leader。随后两台宕机：n{voter} 和 n4。接着客户端尝试创建一个 znode。"
+      en: "Now start a new lab with four servers. n4 is an observer: it keeps a copy of the data and has no vote. n2 leads. Then n{voter} and n4 crash, and a client tries to write."
+      zh: "现在新建一个四台的实验环境，其中 n4 是 observer：它保存数据副本，却没有投票权。n2 是 leader。随后 n{voter} 和 n4 宕机，客户端尝试写入。"
     predict:
       - id: writes
         type: choice

@@ -17,12 +17,12 @@ steps:
   - id: in-order
     say:
       en: |
-        {size} servers start one after another, without any data. Each votes for itself
-        first, and changes its vote when it hears of a better one. As long as their data
-        is the same, the vote for the higher id is better. A majority is more than half.
+        {size} empty servers start one after another. Each votes for itself, and switches
+        when it hears of a better candidate. With equal data, the higher id is better.
+        To lead, a server needs a majority: more than half of the votes.
       zh: |
-        {size} 台服务器依次启动，都还没有数据。每台先投自己，收到更好的选票就改投。
-        数据相同时，编号大的优先。超过一半就是多数派。
+        {size} 台没有数据的服务器依次启动。每台先投给自己，得知有更好的候选者就改投。
+        数据相同时，编号大的优先。得票过半（即多数派）才能当选 leader。
     predict:
       - id: leader
         type: node
@@ -60,17 +60,17 @@ steps:
         zh: "刚好能凑成多数派时，有几台服务器在运行？"
     explain:
       en: |
-        When n{majority} arrived, {majority} of {size} were running: a majority. They agreed on the
-        highest of their ids. Any server that came later found a leader.
+        Once n{majority} had started, {majority} of the {size} servers were running, which is a majority.
+        They elected the one with the highest id. Any later server found a leader and followed it.
       zh: |
-        n{majority} 启动后，{size} 台中已有 {majority} 台在运行，构成了多数派。它们选了其中编号最大的。
-        来得晚的服务器发现已有 leader。
+        n{majority} 启动后，{size} 台中已有 {majority} 台在运行，已经过半，于是选出了其中编号最大的一台。
+        之后启动的服务器发现已有 leader，就直接跟随它。
   - id: together
     say:
       en: |
-        Now {again} servers, all at once: end the lab, then start a new one with --together.
+        Now remove the lab, and start {again} new servers at the same moment, with `--together`.
       zh: |
-        现在让 {again} 台同时启动：结束实验环境，再用 --together 重新开始。
+        现在删除实验环境，再用 `--together` 让 {again} 台新服务器同时启动。
     predict:
       - id: leader
         type: node
@@ -96,8 +96,8 @@ steps:
         points: 2
         say: {en: "A majority chose a leader, and n{again} voted in time", zh: "多数派选出了一个 leader，n{again} 也及时投了票"}
         rule:
-          en: "Among those who vote in time, the highest id wins if their data is the same. If n{again} came too late on your machine, start once more: labctl down, labctl up --together."
-          zh: "数据相同时，赶上投票的服务器中编号最大的获胜。如果在你的机器上 n{again} 来晚了，请再启动一次：labctl down，labctl up --together。"
+          en: "Among those who vote in time, the highest id wins if their data is the same. If n{again} came too late on your machine, run this step's commands again."
+          zh: "数据相同时，赶上投票的服务器中编号最大的获胜。如果在你的机器上 n{again} 来晚了，请把这一步的命令再执行一遍。"
         sequence:
           - {event: LabOpened}
           - {event: ElectionDecided, state: LEADING, votes: ["{again}"], voters: "{again}", peer_epoch: 0}
@@ -109,7 +109,7 @@ steps:
     explain:
       en: |
         A majority waits 200 ms for a better vote, and this time n{again}'s arrived in time.
-        With equal data, the highest id wins among those who are there to vote.
+        With equal data, the highest id wins among the servers that vote in time.
       zh: |
         多数派形成后会再等 200 毫秒，这次 n{again} 的选票赶上了。
         数据相同时，赶上投票的服务器中编号最大的当选。
@@ -117,7 +117,7 @@ misconceptions:
   - step: in-order
     question: leader
     answer: "{size}"
-    en: "The highest id does not always win: it must be there when a majority forms."
+    en: "The highest id does not always win: that server must be running when a majority forms."
     zh: "编号最大者并不总是获胜：多数派形成时它必须在场。"
   - step: in-order
     question: leader

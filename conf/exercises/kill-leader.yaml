@@ -20,11 +20,10 @@ steps:
   - id: equal
     say:
       en: |
-        Bring {size} servers up and write the value 1 under the name {path}. All of them
-        have the same data then. Kill the leader, and those that are left must choose.
+        Start {size} servers and write {path}, so that all have the same data. Then kill
+        the leader.
       zh: |
-        启动 {size} 台服务器，以 {path} 为名写入值 1。此时它们的数据相同。
-        杀掉 leader，剩下的服务器必须选出新的。
+        启动 {size} 台服务器并写入 {path}，让它们的数据相同。然后杀掉 leader。
     predict:
       - id: next
         type: node
@@ -69,12 +68,12 @@ steps:
   - id: newer
     say:
       en: |
-        Now let their data differ. Start n{first} again. Then kill {behind}, so that
-        the next write, of {path}-2, reaches only servers {ahead}. Kill those too.
+        Now let their data differ. Start n{first} again. Then run `kill {behind}`, so that
+        the next write, {path}-2, reaches only servers {ahead}. Kill those servers too.
         Finally, start servers {fresh},{behind} at the same time.
       zh: |
-        现在让数据不同。重新启动 n{first}，杀掉 {behind} 号：
-        下一次写入（{path}-2）只到达 {ahead} 号。把它们也杀掉，最后同时启动 {fresh},{behind} 号。
+        现在让它们的数据不一样。先重新启动 n{first}，再杀掉 {behind} 号，
+        这样下一次写入（{path}-2）就只会到达 {ahead} 号。接着把这几台也杀掉，最后同时启动 {fresh},{behind} 号。
     predict:
       - id: next
         type: node
@@ -120,9 +119,9 @@ steps:
         zh: "第二次写入时 n{size} 已经宕机了。启动的服务器中哪一台持有这次写入？"
     explain:
       en: |
-        n{size} switched its vote to n{fresh}. The write it missed was made under a later leader,
-        so the epoch alone settled it. If ids were compared first, an acknowledged write
-        would be lost.
+        n{size} switched its vote to n{fresh}. The write that n{size} missed was made in a later
+        epoch, so comparing the epochs was enough. If ids were compared first, an
+        acknowledged write would be lost.
       zh: |
         n{size} 改投了 n{fresh}。
         它错过的写入发生在更晚的任期，所以比较 epoch 就分出了胜负。

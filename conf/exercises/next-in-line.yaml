@@ -19,10 +19,10 @@ steps:
   - id: equal
     say:
       en: |
-        {size} servers start, and n{first} leads. All have the same data. First "kill {gone}"
-        leaves the leader with fewer followers. Then the leader is killed too.
+        {size} servers start, and n{first} leads. All have the same data. First you run
+        `kill {gone}`, which leaves the leader with fewer followers. Then you kill the leader too.
       zh: |
-        {size} 台服务器启动，n{first} 是 leader，大家的数据相同。先用“kill {gone}”杀掉部分 follower，
+        {size} 台服务器启动，n{first} 是 leader，各台的数据相同。先用 `kill {gone}` 杀掉部分 follower，
         再杀掉 leader。
     predict:
       - id: next
@@ -54,8 +54,8 @@ steps:
         zh: "还剩哪几台？它们的 epoch 和 zxid 都相同。"
     explain:
       en: |
-        {majority} of {size} were left, just a majority. They had the same data, so the highest
-        of their ids decided: n{heir}.
+        {majority} of the {size} servers were left, which is just a majority. They had the same
+        data, so they elected the one with the highest id: n{heir}.
       zh: |
         {size} 台中还剩 {majority} 台，刚好过半。它们的数据相同，所以编号最大的 n{heir} 当选。
   - id: newer
@@ -63,10 +63,10 @@ steps:
       en: |
         The servers that you killed stay down while a client writes the value 1 to
         {path}. Then all the others crash as well. Only servers {back} are started
-        again. Read {path}.
+        again. Finally, the client reads {path}.
       zh: |
         被杀掉的服务器保持宕机，客户端向 {path} 写入值 1。随后其余服务器也全部宕机。
-        只重新启动 {back} 号，再读取 {path}。
+        接着只重新启动 {back} 号，最后读取 {path}。
     predict:
       - id: next
         type: node
@@ -105,7 +105,7 @@ steps:
         zh: "写入时，{back} 号中的哪一台在运行？"
     explain:
       en: |
-        Of those that came back, only n{fresh} had taken part in epoch 2, so its vote beat
+        Of the servers that came back, only n{fresh} had taken part in epoch 2, so its vote beat
         every higher id. If ids were compared first, {path} would have been lost.
       zh: |
         重新启动的服务器中，只有 n{fresh} 经历过 epoch 2，所以编号更大的都改投了它。

@@ -20,11 +20,11 @@ steps:
   - id: two-dead
     say:
       en: |
-        Start {size} servers and write the value 1 to {path}. Then kill the follower n1, and
-        then every other follower. The one that is left has all the data on its disk.
+        Start {size} servers and write the value 1 to {path}. Kill the follower n1 first, and
+        then all the other followers. The server that is left has all the data on its disk.
       zh: |
         启动 {size} 台服务器，向 {path} 写入值 1。先杀掉 follower n1，再杀掉其余的 follower。
-        剩下一台服务器，磁盘上有全部数据。
+        最后只剩一台服务器，它的磁盘上有全部数据。
     predict:
       - id: after-one
         type: choice
@@ -78,7 +78,7 @@ steps:
     explain:
       en: |
         With one follower gone, a majority was still running. With the others gone as well, n{survivor}
-        had one vote of {size}: it stepped down and is looking for a leader. The data is safe
+        had only one of the {size} votes, so it stepped down and is looking for a leader. The data is safe
         on its disk, but nobody may read it.
       zh: |
         一个 follower 宕机后，多数派仍在运行。其余的 follower 也宕机后，
@@ -87,7 +87,7 @@ steps:
   - id: back
     say:
       en: |
-        n{survivor} is still running. Start {back} again, and try to read {path}.
+        n{survivor} is still running. Run `start {back}`, and then try to read {path}.
       zh: |
         n{survivor} 仍在运行。重新启动 {back} 号，再尝试读取 {path}。
     predict:
@@ -131,7 +131,7 @@ steps:
         zh: "`labctl status` 会显示有几台在服务。"
     explain:
       en: |
-        Among those with the newest log, the highest id leads the new epoch. The
+        Of the servers with the newest log, the one with the highest id leads the new epoch. The
         acknowledged write is still there.
       zh: |
         日志最新的服务器中，编号最大的当选，开启新的 epoch。已确认的写入还在。
@@ -139,7 +139,7 @@ misconceptions:
   - step: back
     question: leader
     answer: "{down}"
-    en: "n{down} is still down. The leader is one of those that vote."
+    en: "n{down} is still down. Only a running server can be elected."
     zh: "n{down} 仍处于宕机状态。leader 只能从参与投票的服务器中产生。"
   - step: two-dead
     question: after-one

@@ -15,12 +15,12 @@ steps:
   - id: in-order
     say:
       en: |
-        {size} servers start one after another, n1 first, without any data. Each votes
-        for the highest id that it has heard from. A leader needs the votes of more than
-        half of all {size}.
+        {size} empty servers start one after another, n1 first. Each votes for the
+        highest id that it knows of. To lead, a server needs more than half of the
+        {size} votes.
       zh: |
-        {size} 台服务器从 n1 开始依次启动，都还没有数据。每台都投给自己所知编号最大的那台。
-        要当选 leader，得票必须超过全部 {size} 台的一半。
+        {size} 台没有数据的服务器从 n1 起依次启动。每台都把票投给自己已知的、编号最大的服务器。
+        在 {size} 票中得票过半，才能当选 leader。
     predict:
       - id: leader
         type: node
@@ -65,16 +65,16 @@ steps:
         zh: "刚好能凑成多数派时，有几台服务器在运行？"
     explain:
       en: |
-        When n{majority} arrived, {majority} of {size} were running: a majority. They agreed on the
-        highest of their ids. Every server that came later found a leader.
+        Once n{majority} had started, {majority} of the {size} servers were running, which is a majority.
+        They elected the one with the highest id. The later servers found a leader and followed it.
       zh: |
-        n{majority} 启动后，{size} 台中已有 {majority} 台在运行，构成了多数派。它们选了其中编号最大的。
-        之后启动的服务器都发现已有 leader。
+        n{majority} 启动后，{size} 台中已有 {majority} 台在运行，正好过半，于是选出了其中编号最大的一台。
+        之后启动的服务器发现已有 leader，就直接跟随它。
 misconceptions:
   - step: in-order
     question: leader
     answer: "{size}"
-    en: "The highest id does not always win: it must be there when a majority forms."
+    en: "The highest id does not always win: that server must be running when a majority forms."
     zh: "编号最大的不一定当选：多数派形成时它必须在场。"
   - step: in-order
     question: leader

@@ -20,12 +20,12 @@ steps:
     say:
       en: |
         Start {size} servers with `--patient`, and create /base. A client of the leader, n{first}, prepares to
-        create {ghost} with the value 1 (`--async --later --session-timeout 40s --hold 60m`). It opens its
+        create {ghost} with the value 1 (`--async --later`). It opens its
         session now, since that is a write too. Hold the leader's messages from PROPOSAL on, and run `labctl send`.
         The leader logs a write that nobody else hears of. Then it dies.
       zh: |
         用 `--patient` 启动 {size} 台服务器，创建 /base。leader n{first} 的客户端准备创建 {ghost}，值为 1
-        （`--async --later --session-timeout 40s --hold 60m`）。它要先打开会话，因为打开会话也是写入。
+        （`--async --later`）。它要先打开会话，因为打开会话也是写入。
         从 PROPOSAL 起扣住 leader 发出的消息，再运行 `labctl send`。
         于是 leader 记下了一次其他服务器都没收到的写入。然后 leader 宕机。
     limit:

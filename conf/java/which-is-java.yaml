@@ -30,10 +30,10 @@ steps:
   - id: tell
     say:
       en: |
-        Look around with labctl status, labctl why and labctl logs. Name the Java
+        Look around with `labctl status`, `labctl why` and `labctl logs`. Name the Java
         server, then replace it with one of ours.
       zh: |
-        用 labctl status、labctl why 和 labctl logs 观察一下。指出哪一台是 Java 服务器，
+        用 `labctl status`、`labctl why` 和 `labctl logs` 观察一下。指出哪一台是 Java 服务器，
         然后把它换成本项目的服务器。
     predict:
       - id: which

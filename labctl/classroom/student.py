@@ -1,27 +1,36 @@
 """The student's commands: start, predict, check, hint, next, submit."""
 
 import difflib
-from collections.abc import Callable, Container, Mapping, Sequence
+from collections.abc import Sequence
 from contextlib import suppress
 from pathlib import Path
 
-from labctl.classroom.attempts import attempt, earlier_work, partners, submission
+from labctl.classroom import listing
+from labctl.classroom.attempts import (
+    attempt,
+    earlier_work,
+    guidance,
+    ownership,
+    partners,
+    prompts,
+    submission,
+)
 from labctl.classroom.attempts.attempt import Attempt, StartOptions
 from labctl.classroom.attempts.checklist import (
     answer_text,
     evidence_of,
     show_marks,
     show_total,
-    shows_evidence,
     total_of,
 )
 from labctl.classroom.attempts.earned import reporting_loss, settled_marks
 from labctl.classroom.attempts.feedback import (
+    CHECK_COMMAND,
     answer_command,
-    duration_of,
     for_lab,
     offer_hint,
     print_commands,
+    print_question,
     print_text,
     repair_commands,
     show_cause,
@@ -29,18 +38,18 @@ from labctl.classroom.attempts.feedback import (
     show_obstacle,
     show_question,
     show_repair,
-    show_step,
+    show_situation,
     show_task,
     show_title,
+    suggest_onward,
 )
 from labctl.classroom.attempts.obstacles import Obstacle, find_obstacle
+from labctl.classroom.attempts.ownership import Perform
 from labctl.classroom.attempts.pending import as_pending, without_early_verdicts
 from labctl.classroom.attempts.student_name import remember_name
 from labctl.classroom.exercises import library
-from labctl.classroom.exercises.course import CHAPTER_OF, next_exercise
 from labctl.classroom.exercises.exercise import (
     DEFAULT_STUDENT,
-    Exercise,
     Question,
     Step,
     seed_of,
@@ -63,7 +72,6 @@ from labctl.classroom.scoring.moments import numbers
 from labctl.classroom.scoring.verdicts import is_action
 from labctl.console import theme
 from labctl.console.console import Console
-from labctl.console.content import Content, Styled
 from labctl.errors import ASKED_FALSE, CONFLICT, DONE, NO_MATCH, USAGE, LabError
 from labctl.events.lab_events import LabOpened
 from labctl.i18n.quoting import lab_option
@@ -74,124 +82,6 @@ from labctl.system.outputs import refuse_overwriting_input
 from node.events import Record
 
 
-def ls(console: Console) -> None:
-    """List the exercises, easiest first, with the student's progress."""
-    attempts = attempt.stored_attempts()
-    finished = _finished_ids(attempts, console)
-    exercises = _all_exercises()
-    counts = {
-        "finished": sum(x.id in finished for x in exercises),
-        "all": len(exercises),
-    }
-    console.heading(Text("ex.ls.head", counts))
-    rows = [
-        _row_of(exercise, attempts.get(exercise.id), finished, console)
-        for exercise in exercises
-    ]
-    console.table(rows, shortened="title", headings=False)
-    for exercise in exercises:
-        for variant in exercise.variants:
-            params = {"name": exercise.public_name, "id": variant.id}
-            params["title"] = variant.title.render(console.lang, {})
-            console.note(Text("ex.ls.variant", params))
-    levels.show_map(finished, console)
-    recommended = _recommendation(exercises, attempts, finished)
-    console.suggest(recommended, *levels.recommendations(finished))
-
-
-def _all_exercises() -> list[Exercise]:
-    paths = [*library.files(), *library.code_files()]
-    return [library.find(str(path)) for path in paths]
-
-
-def _row_of(
-    exercise: Exercise, active: Attempt | None, finished: set[str], console: Console
-) -> dict[str, Content]:
-    """Return an exercise's row, which ends in its points, or else its duration."""
-    mark = theme.Mark.NONE
-    progress: Content = Styled(duration_of(exercise), theme.NOTE)
-    if active and exercise.id in finished:
-        marks = _final_marks(active, console)
-        points = {"score": f"{marks.score:g}", "most": f"{marks.max_score:g}"}
-        mark, progress = theme.Mark.GOOD, Text("ex.points", points)
-    elif active:
-        mark, progress = theme.Mark.PENDING, Text("ex.ls.begun")
-    return {
-        "name": [Styled(mark.glyph, mark.role), " ", exercise.public_name],
-        "title": exercise.title.render(console.lang, {}),
-        "progress": progress,
-    }
-
-
-def _final_marks(active: Attempt, console: Console) -> Marks:
-    """Return a solved exercise's marks, and finish its last step if that is open."""
-    if attempt.is_complete(active):
-        marks, _ = attempt.marks(active, console)
-        return marks
-    with attempt.locked("ex ls"):
-        marks, _ = settled_marks(attempt.reread(active), console)
-    return marks
-
-
-def _finished_ids(attempts: Mapping[str, Attempt], console: Console) -> set[str]:
-    """Return the exercises whose last step is done, even if `ex check` was not run."""
-    finished = set()
-    for name, active in attempts.items():
-        last = active.exercise.steps[-1]
-        with suppress(LabError):  # an unreadable lab must not hide the other exercises
-            if attempt.is_complete(active) or (
-                attempt.step_of(active) is last
-                and attempt.marks(active, console)[0].is_done(last)
-            ):
-                finished.add(name)
-    return finished
-
-
-def _recommendation(
-    exercises: Sequence[Exercise],
-    stored: Container[str],
-    finished: set[str],
-    after: str = "",
-) -> Text:
-    """Offer the next exercise, and name the chapter that prepares for it."""
-    exercise = next_exercise(exercises, stored, finished, after)
-    if exercise is None:
-        return Text("ex.ls.all-finished")
-    if exercise.id in stored:
-        return Text("ex.ls.next.unfinished", {"id": exercise.public_name})
-    if chapter := CHAPTER_OF.get(exercise.id):
-        is_same = chapter == CHAPTER_OF.get(after)
-        key = "ex.ls.next.same-chapter" if is_same else "ex.ls.next.chapter"
-        return Text(key, {"id": exercise.public_name, "chapter": chapter})
-    return Text("ex.ls.next", {"id": exercise.public_name})
-
-
-def _show_ending(active: Attempt, marks: Marks, console: Console) -> None:
-    """Print the points after the last step, and offer the next exercise."""
-    exercise = active.exercise
-    params = {"id": exercise.public_name, "total": total_of(marks)}
-    is_complete = attempt.is_complete(active)
-    if is_complete:
-        console.result(
-            _mark_of(marks.score, marks.max_score), Text("ex.after.last", params)
-        )
-    else:
-        console.result(theme.Mark.NONE, Text("ex.after.skipped", params))
-    if active.lab_is_up and not exercise.tracks:
-        console.note(Text("ex.after.down", {"lab": lab_option(active.lab)}))
-    steps = [Text("ex.after.code" if exercise.tracks else "ex.after.submit")]
-    if is_complete or exercise.tracks:
-        attempts = attempt.stored_attempts()
-        finished = _finished_ids(attempts, console) | {exercise.id}
-        if exercise.puzzle:
-            steps += levels.recommendations(finished)
-        else:
-            steps.append(
-                _recommendation(_all_exercises(), attempts, finished, exercise.id)
-            )
-    console.suggest(*steps)
-
-
 def _mark_of(score: float, max_score: float) -> theme.Mark:
     """Return a tick for full points; fewer are no failure, so they get no cross."""
     return theme.Mark.GOOD if score == max_score else theme.Mark.NONE
@@ -200,8 +90,7 @@ def _mark_of(score: float, max_score: float) -> theme.Mark:
 def show(name: str, variant: str, console: Console) -> None:
     """Describe an exercise; without a name, show the current step."""
     if not name:
-        active, step, marks, _ = attempt.current_state(console)
-        show_step(active, step, marks.variables, console)
+        show_current_step(console)
         return
     exercise = library.find(name, variant)
     show_title(exercise, console)
@@ -220,10 +109,14 @@ def show(name: str, variant: str, console: Console) -> None:
     console.suggest(Text("ex.ls.next", {"id": exercise.public_name}))
 
 
-def start(
-    options: StartOptions, console: Console, perform: Callable[[Sequence[str]], None]
-) -> None:
-    """Start an exercise, or resume it at its current step."""
+def begin(
+    options: StartOptions, console: Console, perform: Perform, *, sure: bool
+) -> tuple[Attempt, bool]:
+    """Start or resume an exercise; return True if the attempt is new.
+
+    A level gets its lab at once. Other exercises get theirs back only if `sure`, or
+    else with the next command that acts on the lab.
+    """
     options = options._replace(name=attempt.exercise_name(options.name))
     if options.again:
         earlier_work.keep_attempt(library.find(options.name).id, console)
@@ -231,63 +124,91 @@ def start(
     _note_if_outdated(active, console)
     if options.student and active.student != DEFAULT_STUDENT:
         remember_name(attempt.classroom(), active.student)
+    if sure or active.exercise.puzzle:
+        ownership.restore(active, perform, console)
     if active.exercise.puzzle:
         with reporting_loss(active, console):
             levels.set_up(active, perform, console)
         if active.exercise.puzzle.was_solution_seen:
             console.warning(Text("level.solution-seen"))
-    elif attempt.is_complete(active) and not active.exercise.tracks:
+    return active, is_new
+
+
+def start(
+    options: StartOptions, console: Console, perform: Perform, *, sure: bool
+) -> None:
+    """Start or resume an exercise, and show its current step."""
+    active, is_new = begin(options, console, perform, sure=sure)
+    if attempt.is_complete(active) and not active.exercise.tracks:
         _print_already_finished(active, options.name, console)
         return
     if not is_new:
         console.note(Text("ex.resumed", {"student": active.student}))
     elif not options.student and active.student != DEFAULT_STUDENT:
         console.note(Text("ex.same-name", {"student": active.student}))
-    marks, records = attempt.marks(active, console)
-    if attempt.can_reseed(active) and library.has_cases(options.name):
+    if attempt.can_reseed(active) and library.has_cases(active.name):
         console.note(Text("ex.common"))
-    if is_new and active.lab_is_up and active.exercise.steps[0].starts_lab:
-        console.warning(Text("ex.lab-is-up", {"name": active.lab}))
-    _show_progress(active, marks, records, console)
+    if not is_new:
+        settled_marks(active, console)
+    show_current_step(console)
 
 
 def _note_if_outdated(active: Attempt, console: Console) -> None:
     if active.is_outdated:
-        name = active.path or active.exercise.public_name
-        console.warning(Text("ex.outdated", {"id": name}))
+        console.warning(Text("ex.outdated", {"id": active.name}))
 
 
-def _show_progress(
+def show_current_step(console: Console) -> None:
+    """Print the current step with what is left to do in it."""
+    active, step, marks, records = attempt.current_state(console)
+    is_open = guidance.is_untouched(active, records)
+    show_situation(active, step, marks.variables, console)
+    if marks.is_done(step) and not is_open:
+        console.result(theme.Mark.GOOD, Text("ex.step-done"))
+        suggest_onward("labctl ex next", "next", console)
+        return
+    if step.is_exhibit:
+        console.print(Text("ex.look.first"))
+    if (questions := attempt.unanswered(active, step)) and (is_open or step.is_goal):
+        show_question(step, questions[0], marks.variables, console)
+    if active.lab_is_up and ownership.awaits_restore(active, console):
+        console.gap()
+        console.warning(Text("ex.restore.later", {"name": active.lab}))
+    show_remaining(active, marks, records, console)
+
+
+def show_remaining(
     active: Attempt, marks: Marks, records: Sequence[Record], console: Console
 ) -> None:
-    """Print the current step with what is left to do in it."""
+    """Print the step's goal, or those of its commands that are still to run."""
     step = attempt.step_of(active)
     window = split(active.exercise, records)[step.id]
-    seeks_goal = step.is_goal and not marks.is_done(step)
-    has_acted = any(map(is_action, window.records))
-    if step.puzzle or step.track or seeks_goal or not has_acted:
-        show_step(active, step, marks.variables, console)
-        return
-    show_title(active.exercise, console, step)
-    print_text(console, step.say, marks.variables)
-    if marks.is_done(step):
-        attempt.finish(active, step, records)
-        console.result(theme.Mark.GOOD, Text("ex.step-done"))
-        console.suggest(Text("ex.after.next"))
-        return
-    has_lab = attempt.has_lab(active, console)
-    blocker = find_obstacle(step, window, marks, has_lab=has_lab)
-    if blocker.is_on_track:
-        show_commands(active, step, repair_commands(active, blocker), console)
+    is_begun = step.track or any(map(is_action, window.records))
+    obstacle = obstacle_of(active, marks, records, console) if is_begun else None
+    if obstacle is None or step.is_goal:
+        show_task(active, step, marks, console)
+    elif obstacle.is_only_incomplete or step.track:
+        show_commands(active, marks, repair_commands(active, obstacle), console)
     else:
-        show_obstacle(active, blocker, console)
+        show_obstacle(active, obstacle, console)
+
+
+def obstacle_of(
+    active: Attempt, marks: Marks, records: Sequence[Record], console: Console
+) -> Obstacle | None:
+    """Return why the step is not done; None if it is, or if it is a playable level."""
+    step = attempt.step_of(active)
+    window = split(active.exercise, records)[step.id]
+    if marks.is_done(step) or (step.puzzle and not window.was_upgraded(step)):
+        return None
+    return find_obstacle(step, window, marks, has_lab=attempt.has_lab(active, console))
 
 
 def _print_already_finished(active: Attempt, name: str, console: Console) -> None:
     console.result(
         theme.Mark.GOOD, Text("ex.finished", {"id": active.exercise.public_name})
     )
-    if not active.origin.personal and library.has_cases(name):
+    if not active.origin.personal and library.has_cases(active.name):
         student = "NAME" if active.student == DEFAULT_STUDENT else active.student
         again = Text("ex.finished.common", {"id": name, "student": student})
     else:
@@ -296,11 +217,33 @@ def _print_already_finished(active: Attempt, name: str, console: Console) -> Non
 
 
 def predict(entry: str, name: str, console: Console) -> int:
+    """Record a prediction, which a person is asked for, and show what follows it."""
+    active, step, marks, records = attempt.current_state(console)
+    question = _select_question(active, step, name)
+    is_open = question in attempt.unanswered(active, step)
+    if not entry and is_open and console.is_interactive:
+        print_question(step, question, marks.variables, console)
+        filled = question.filled(marks.variables)
+        entry = prompts.ask_answer(filled, server_ids(step, records), console)
+    code = lock_in(entry, question.id, console)
+    if not is_open:
+        return code
+    console.note(question.ask.render(console.lang, marks.variables))
+    active = attempt.reread(active)
+    if questions := attempt.unanswered(active, step):
+        show_question(step, questions[0], marks.variables, console)
+    elif step.is_goal or not _has_acted(active, records):
+        show_task(active, step, marks, console)
+    else:
+        suggest_onward(CHECK_COMMAND, "check", console)
+    return code
+
+
+def lock_in(entry: str, name: str, console: Console) -> int:
     """Record a prediction; it scores only if the step has had no action yet."""
     active, step, marks, records = attempt.current_state(console)
     question = _select_question(active, step, name)
-    prompt = question.ask.render(console.lang, marks.variables)
-    params: dict[str, object] = {"ask": prompt}
+    params: dict[str, object] = {}
     for prediction in events_of(PredictionLocked, attempt.journal_of_step(active)):
         if prediction.question == question.id:
             params["said"] = answer_text(
@@ -308,11 +251,12 @@ def predict(entry: str, name: str, console: Console) -> int:
             )
             console.result(theme.Mark.WARNING, Text("ex.locked.already", params))
             return DONE if prediction.answer == entry.strip() else ASKED_FALSE
-    sids = step.started_sids or _server_ids(records)
+    sids = server_ids(step, records)
     try:
         answer = answers.normalize(question.filled(marks.variables), entry, sids)
     except answers.InvalidAnswer as error:
         show_question(step, question, marks.variables, console)
+        params["ask"] = question.ask.render(console.lang, marks.variables)
         params |= {"said": str(error), "form": answer_command(step, question)}
         params["nodes"] = sids
         nodes = sids and question.kind in ("node", "nodes")
@@ -320,60 +264,60 @@ def predict(entry: str, name: str, console: Console) -> int:
         key = "ex.no-answer" if entry else "ex.nothing-said"
         raise LabError(Text(key, params), hint, USAGE) from None
     attempt.note(active, PredictionLocked(step.id, question.id, answer, ""))
-    tries = split(active.exercise, records)[step.id].tries
-    is_late = any(is_action(record) for record in tries)
     params["said"] = answer_text(question, answer, console.lang, marks.variables)
-    if is_late:
+    if _has_acted(active, records):
         console.result(theme.Mark.WARNING, Text("ex.locked.late", params))
     else:
-        console.result(theme.Mark.NONE, Text("ex.locked", params))
-    console.note(prompt)
-    open_questions = attempt.unanswered(active, step)
-    if open_questions:
-        show_question(step, open_questions[0], marks.variables, console)
-    elif step.is_goal or not is_late:
-        show_task(active, step, marks.variables, console)
-    else:
-        console.suggest(Text("ex.offer.check"))
+        console.print(Text("ex.locked", params))
     return DONE
+
+
+def _has_acted(active: Attempt, records: Sequence[Record]) -> bool:
+    """Return whether the student has acted in any try of the current step."""
+    window = split(active.exercise, records)[attempt.step_of(active).id]
+    return any(map(is_action, window.tries))
 
 
 def check(console: Console) -> int:
     """Report the step's progress from the recording; exit 1 if it is not done."""
     active, step, marks, records = attempt.current_state(console)
-    window = split(active.exercise, records)[step.id]
-    blocker = None
-    is_playable_level = step.puzzle and not window.was_upgraded(step)
-    if not is_playable_level and not marks.is_done(step):
-        has_lab = attempt.has_lab(active, console)
-        blocker = find_obstacle(step, window, marks, has_lab=has_lab)
+    blocker = obstacle_of(active, marks, records, console)
     if console.prints_json:
         _print_document(active, marks, blocker, console)
-    is_done = marks.is_done(step)
-    marks = without_early_verdicts(marks, step)
-    step_marks = as_pending(step, marks.of(step.id), blocker)
-    open_questions = []
-    if not any(map(is_action, window.tries)):
-        open_questions = attempt.unanswered(active, step)
-    if open_questions:  # the checks' labels and the replies would give answers away
-        step_marks = []
-    _note_if_outdated(active, console)
-    show_title(active.exercise, console, step)
-    _show_checklist(active, step_marks, marks, records, console)
-    if is_done:
-        attempt.finish(active, step, records)
-        attempt.set_reviewed(active)
-        _show_explanation(step, marks, console)
-        _show_step_result(active, step, marks, console)
+    review(active, marks, records, console)
+    if marks.is_done(step):
+        _suggest_after_step(active, console)
         return DONE
-    if open_questions:
-        show_question(step, open_questions[0], marks.variables, console)
-    if open_questions and (blocker is None or blocker.is_on_track):
+    marks = without_early_verdicts(marks, step)
+    questions = [] if _has_acted(active, records) else attempt.unanswered(active, step)
+    if questions:
+        show_question(step, questions[0], marks.variables, console)
+    if questions and (blocker is None or blocker.is_on_track):
         # Offered as a repair, the commands would be run before the prediction.
-        show_task(active, step, marks.variables, console)
+        show_task(active, step, marks, console)
     else:
         _show_what_is_left(active, marks, blocker, console)
     return ASKED_FALSE
+
+
+def review(
+    active: Attempt, marks: Marks, records: Sequence[Record], console: Console
+) -> None:
+    """Print the step's marks; if it is done, finish it, and explain its outcome."""
+    step = attempt.step_of(active)
+    blocker = obstacle_of(active, marks, records, console)
+    shown = without_early_verdicts(marks, step)
+    lines = as_pending(step, shown.of(step.id), blocker)
+    if attempt.unanswered(active, step) and not _has_acted(active, records):
+        lines = []  # the checks' labels and the replies would give answers away
+    _note_if_outdated(active, console)
+    show_title(active.exercise, console, step)
+    _show_checklist(active, lines, shown, records, console)
+    if marks.is_done(step):
+        attempt.finish(active, step, records)
+        attempt.set_reviewed(active, marks)
+        _show_explanation(step, shown, console)
+        _show_step_result(active, step, shown, console)
 
 
 def _show_what_is_left(
@@ -389,7 +333,7 @@ def _show_what_is_left(
         show_total(marks, console)
         console.note(Text("level.how"))
         console.suggest(Text("ex.offer.show"))
-    offer_hint(active, attempt.step_of(active), console)
+    offer_hint(active, marks, console)
 
 
 def _show_checklist(
@@ -403,7 +347,7 @@ def _show_checklist(
     show_marks(lines, marks, evidence, console)
     if not evidence or all(mark.passed is None for mark in lines):
         return
-    if not shows_evidence(console):
+    if not console.is_verbose:
         console.note(Text("ex.evidence.more"))
     elif any(item.name for item in evidence.values()):
         console.note(Text("ex.evidence.how", {"lab": lab_option(active.lab)}))
@@ -417,7 +361,7 @@ def _show_explanation(step: Step, marks: Marks, console: Console) -> None:
 def _show_step_result(
     active: Attempt, step: Step, marks: Marks, console: Console
 ) -> None:
-    """Print the points of a finished step, and what follows it."""
+    """Print the points of a finished step."""
     steps = active.exercise.steps
     if step is steps[-1]:
         _show_ending(active, marks, console)
@@ -431,7 +375,35 @@ def _show_step_result(
     }
     console.result(_mark_of(score, most), Text("ex.sum.step", params))
     show_total(marks, console)
-    console.suggest(Text("ex.after.next"))
+
+
+def _show_ending(active: Attempt, marks: Marks, console: Console) -> None:
+    """Print the points after the last step."""
+    params = {"id": active.exercise.public_name, "total": total_of(marks)}
+    if attempt.is_complete(active):
+        mark = _mark_of(marks.score, marks.max_score)
+        console.result(mark, Text("ex.after.last", params))
+    else:
+        console.result(theme.Mark.NONE, Text("ex.after.skipped", params))
+
+
+def _suggest_after_step(active: Attempt, console: Console) -> None:
+    """Suggest the next step, or after the last one, the submission and more work."""
+    exercise = active.exercise
+    if attempt.step_of(active) is not exercise.steps[-1]:
+        suggest_onward("labctl ex next", "next", console)
+        return
+    if active.lab_is_up and not exercise.tracks:
+        console.note(Text("ex.after.down", {"lab": lab_option(active.lab)}))
+    steps = [Text("ex.after.code" if exercise.tracks else "ex.after.submit")]
+    if attempt.is_complete(active) or exercise.tracks:
+        progress = listing.read_progress(console)
+        progress.finished.add(exercise.id)
+        if exercise.puzzle:
+            steps += listing.level_offers(progress)
+        else:
+            steps.append(listing.recommendation(progress, console, exercise.id))
+    console.suggest(*steps)
 
 
 def _print_document(
@@ -460,15 +432,21 @@ def advance(console: Console, *, skip: bool) -> int:
         _show_verdicts(step, without_early_verdicts(marks, step), console)
     if marks.is_done(step):
         attempt.finish(active, step, records)
-        attempt.set_reviewed(active)
-    next_index = active.exercise.steps.index(step) + 1
-    if next_index == len(active.exercise.steps):
+        attempt.set_reviewed(active, marks)
+    if step is active.exercise.steps[-1]:
         _show_ending(active, marks, console)
-        return DONE
-    next_step = active.exercise.steps[next_index]
-    attempt.note(active, StepBegan(active.exercise.id, next_step.id, ""))
-    show_step(active, next_step, marks.variables, console)
+        _suggest_after_step(active, console)
+    else:
+        begin_next_step(active)
+        show_current_step(console)
     return DONE
+
+
+def begin_next_step(active: Attempt) -> None:
+    """Make the step after the current one the current one."""
+    steps = active.exercise.steps
+    following = steps[steps.index(attempt.step_of(active)) + 1]
+    attempt.note(active, StepBegan(active.exercise.id, following.id, ""))
 
 
 def _show_verdicts(step: Step, marks: Marks, console: Console) -> None:
@@ -483,22 +461,27 @@ def _show_verdicts(step: Step, marks: Marks, console: Console) -> None:
 
 
 def hint(console: Console) -> None:
-    """Show the step's next hint; it costs points until the step is solved."""
+    """Show the step's next hint, and how to get back to the step."""
+    if take_hint(console):
+        suggest_onward("labctl ex show", "show", console)
+
+
+def take_hint(console: Console) -> bool:
+    """Print the next hint, if any; it costs points until the step is solved."""
     active, step, marks, records = attempt.current_state(console)
-    count = attempt.hints_taken(active)
-    if count == len(step.hints):
+    number, new_hint = attempt.next_hint(active, marks) or (0, None)
+    if new_hint is None:
         console.result(theme.Mark.NONE, Text("ex.hint.none"))
-        return
-    new_hint = step.hints[count]
+        return False
     if attempt.is_solved(active, marks):  # the points were earned without the hint
         attempt.finish(active, step, records)
     free = attempt.is_finished(active.journal)
-    attempt.note(active, HintTaken(step.id, count + 1, ""))
-    params = {"number": count + 1, "all": len(step.hints), "cost": f"{new_hint.cost:g}"}
+    attempt.note(active, HintTaken(step.id, number, ""))
+    params = {"number": number, "all": len(step.hints), "cost": f"{new_hint.cost:g}"}
     key = "ex.hint" if new_hint.cost else "ex.hint.no-cost"
     console.heading(Text("ex.hint.free" if free else key, params))
     print_text(console, new_hint.text, marks.variables)
-    console.suggest(Text("ex.offer.show"))
+    return True
 
 
 def solve(console: Console, *, sure: bool) -> None:
@@ -545,6 +528,8 @@ def submit(
     content, marks = _verified_submission(active, records, console.page_lang)
     earlier_work.keep_submission(path, active, marks, console)
     submission.save(path, content)
+    with suppress(OSError):  # at worst, the guide writes the file once more
+        attempt.set_submitted(active)
     console.result(theme.Mark.GOOD, Text("ex.submitted", {"path": path}))
     show_total(marks, console)
     if names := partners.partners_of(active):
@@ -575,7 +560,7 @@ def _verified_submission(
             CONFLICT,
             why=refused.why,
             folder=active.folder,
-            id=active.path or exercise.public_name,
+            id=active.name,
         ) from None
 
 
@@ -595,9 +580,12 @@ def _select_question(active: Attempt, step: Step, name: str) -> Question:
     raise LabError.of("ex.no-question", NO_MATCH, hint, name=name, known=tuple(similar))
 
 
-def _server_ids(records: list[Record]) -> tuple[int, ...]:
-    open_events = events_of(LabOpened, records)
-    return open_events[-1].voters + open_events[-1].observers if open_events else ()
+def server_ids(step: Step, records: Sequence[Record]) -> tuple[int, ...]:
+    """Return the servers that an answer may name; none if they are not known yet."""
+    labs = events_of(LabOpened, records)
+    if step.starts_lab or not labs:
+        return step.started_sids
+    return labs[-1].voters + labs[-1].observers
 
 
 def _event_numbers(active: Attempt, console: Console) -> dict[str, int]:

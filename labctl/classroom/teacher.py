@@ -8,7 +8,7 @@ from contextlib import contextmanager, redirect_stdout
 from pathlib import Path
 from typing import NamedTuple
 
-from labctl.classroom.attempts.checklist import show_marks, shows_evidence
+from labctl.classroom.attempts.checklist import show_marks
 from labctl.classroom.exercises import library
 from labctl.classroom.grader import unknown_copies
 from labctl.classroom.grader.grading import Graded, flag_duplicates, grade
@@ -345,7 +345,7 @@ def print_result(result: Graded, path: Path, console: Console) -> None:
     for remark in result.remarks():
         console.field("remarks", remark)
     show_marks(result.lines, result.marks, result.evidence, console, result.moments)
-    if shows_evidence(console) and any(x.name for x in result.evidence.values()):
+    if console.is_verbose and any(x.name for x in result.evidence.values()):
         console.note(Text("grade.why", {"file": path}))
     sign = Mark.GOOD if result.score == result.max_score else Mark.NONE
     console.result(Mark.BAD if result.why else sign, Text("ex.sum", _points_of(result)))

@@ -21,10 +21,13 @@ def run_for_attempt(ctx: Context, run: Callable[[], int]) -> int:
     owner = ownership.owner_of(ctx.lab)
     if owner and ctx.command.creates_lab and is_abandoned(owner):
         console.remark(attempt.leave())
-    elif owner:
-        _confirm(ctx, owner)  # unlocked: the student may go and predict first
+        owner = None
     with ExitStack() as stack:
-        if owner:
+        if owner:  # unlocked: the student may go and predict first
+            require_move(owner, ctx.invocation.rewrite_args(without=["lab"]), console)
+            if _is_spoiler(ctx, owner):
+                sure = ctx.options.yes
+                stack.enter_context(guidance.forfeiting(owner, console, sure=sure))
             stack.enter_context(earned.reporting_loss(owner, console))
         try:
             with attempt.locked(ctx.command.name):
@@ -45,16 +48,11 @@ def run_for_attempt(ctx: Context, run: Callable[[], int]) -> int:
     return code
 
 
-def _confirm(ctx: Context, owner: Attempt) -> None:
-    """Refuse a move that a level forbids, and ask before a prediction is forfeited."""
-    command = ctx.command
-    console = ctx.console
-    require_move(owner, ctx.invocation.rewrite_args(without=["lab"]), console)
-    is_spoiler = command.reveals_outcome and not attempt.step_of(owner).is_exhibit
-    if is_spoiler and (
-        command.creates_lab or attempt.has_lab(owner, console) or ctx.has_lab
-    ):
-        guidance.confirm_forfeit(owner, console, sure=ctx.options.yes)
+def _is_spoiler(ctx: Context, owner: Attempt) -> bool:
+    """Return whether a prediction after this command comes too late."""
+    if not ctx.command.reveals_outcome or attempt.step_of(owner).is_exhibit:
+        return False
+    return ctx.command.creates_lab or ctx.has_lab or attempt.has_lab(owner, ctx.console)
 
 
 def _record(ctx: Context) -> Attempt | None:
@@ -69,8 +67,8 @@ def _record(ctx: Context) -> Attempt | None:
     if owner is None:
         return None
     attempt.allow_for_clock_change(owner)
-    restore = partial(run_silently, ctx, restoring=True)
-    ownership.resume_attempt(owner, command, restore, console, sure=ctx.options.yes)
+    perform = partial(run_silently, ctx)
+    ownership.resume_attempt(owner, command, perform, console, sure=ctx.options.yes)
     args = ctx.invocation.rewrite_args(without=("lab", "lang"))
     if command.access is not Access.REWIND:
         ownership.record_command(owner, args)

@@ -55,17 +55,27 @@ def play(
     play(answer, base_port, ctx.console)
 
 
+def ex_guide(ctx: Context) -> int:
+    """Do whatever comes next in the exercises."""
+    from labctl.classroom.guide import Guide
+    from labctl.commands.attempts import run_silently
+    from labctl.execution.simulated import try_upgrade_lab
+
+    try_upgrade_lab(ctx)
+    return Guide(ctx.lab, ctx.console, partial(run_silently, ctx)).run()
+
+
 EX_GROUP = Command(
-    name="ex", example="labctl ex start start-order", topic="learn", learning=2
+    name="ex", example="labctl ex", topic="learn", learning=2, guide=ex_guide
 )
 
 
 @command("labctl ex ls", name="ex ls")
 def ex_ls(ctx: Context) -> None:
     """List the exercises."""
-    from labctl.classroom import student
+    from labctl.classroom import listing
 
-    student.ls(ctx.console)
+    listing.ls(ctx.console)
 
 
 @command("labctl ex show", name="ex show", page_args=())
@@ -102,9 +112,10 @@ def ex_start(
     from labctl.classroom.levels.terminal import confirm_lab_replacement
     from labctl.commands.attempts import run_silently
 
-    confirm_lab_replacement(name, ctx.lab, ctx.console, sure=ctx.options.yes)
+    sure = ctx.options.yes
+    confirm_lab_replacement(name, ctx.lab, ctx.console, sure=sure)
     options = StartOptions(name, variant, student_name, ctx.lab, again, seed)
-    student.start(options, ctx.console, partial(run_silently, ctx))
+    student.start(options, ctx.console, partial(run_silently, ctx), sure=sure)
 
 
 @command("labctl ex look", name="ex look")
@@ -164,10 +175,12 @@ def ex_hint(ctx: Context) -> None:
 @command("labctl ex retry", name="ex retry", locks_attempt=True)
 def ex_retry(ctx: Context) -> None:
     """Restart the step in a rebuilt lab, keeping the recorded predictions."""
-    from labctl.classroom.attempts.retry import retry
+    from labctl.classroom import student
+    from labctl.classroom.attempts.retry import rebuild_step
     from labctl.commands.attempts import run_silently
 
-    retry(partial(run_silently, ctx), ctx.console, sure=ctx.options.yes)
+    rebuild_step(partial(run_silently, ctx), ctx.console, sure=ctx.options.yes)
+    student.show_current_step(ctx.console)
 
 
 @command("labctl ex next", name="ex next", page_args=(), locks_attempt=True)

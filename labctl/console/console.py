@@ -12,7 +12,7 @@ from rich.console import Console as RichConsole
 from labctl.console.content import Content, Row, Styled, plain, resolve, with_role
 from labctl.console.glyphs import ascii_only
 from labctl.console.layout import beside, cells, hang, pad, spaces
-from labctl.console.line import STORY, Line
+from labctl.console.line import BRIEF, STORY, Line
 from labctl.console.printer import INDENT, Printer
 from labctl.console.screen import Screen
 from labctl.console.spans import SpanStream
@@ -30,6 +30,7 @@ _ROW_EVENT_CELLS = 16  # the same in the summary
 _ROW_SERVERS_MAX = 4  # the summary's column of names has room for so many
 _DETAIL_INDENT = 16
 _PROGRESS_CELLS = 44
+_ENTRY_CELLS = 6  # left for the answer on a prompt's line
 
 
 class _Result(Protocol):
@@ -85,6 +86,11 @@ class Console(Printer):
         """Whether to show the summary; JSON, `--plain` and `--as` need every event."""
         needs_events = self.prints_json or self.plain or self.release is not None
         return self.prefers_summary and self.level == STORY and not needs_events
+
+    @property
+    def is_verbose(self) -> bool:
+        """Whether `-v` or `--detail` asks for more than the usual screen."""
+        return self.level not in (BRIEF, STORY)
 
     @property
     def shows_progress(self) -> bool:
@@ -279,6 +285,17 @@ class Console(Printer):
         *rows, last = wrap(self._row(Styled(question, STRONG)), self._width - 1)
         self._write(rows)
         self._write([last + spaces(1)], end="")
+
+    def read_entry(self, how: Content = "") -> str:
+        """Return a typed line, after saying `how` to answer; Ctrl-D is like Ctrl-C."""
+        if how:
+            body = self._row([Styled(how, NOTE), " ›"])
+            *rows, last = hang(self._margin, body, self._width - _ENTRY_CELLS)
+            self._write(rows)
+            self._write([last + spaces(1)], end="")
+        if not (line := sys.stdin.readline()):
+            raise KeyboardInterrupt
+        return line.strip()
 
 
 class MuteConsole(Console):

@@ -71,6 +71,7 @@ class Command:
     rerun: Literal["given", "events", "never"] = "given"
     name: str = ""
     handler: Handler | None = None  # a group of subcommands has none
+    guide: Handler | None = None  # of a group that a person types alone at a terminal
 
     @cached_property
     def params(self) -> list[Param]:

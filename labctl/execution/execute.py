@@ -105,12 +105,13 @@ def _run_on_runtime(ctx: Context) -> int:
 
 
 def _call_handler(ctx: Context) -> int:
-    assert ctx.command.handler is not None
+    handler = ctx.command.handler or ctx.command.guide
+    assert handler is not None
     values = dict(ctx.invocation.values)
     for name in ("format", "json"):  # the console takes care of these
         values.pop(name, None)
     try:
-        return ctx.render(ctx.command.handler(ctx, **values))
+        return ctx.render(handler(ctx, **values))
     except LabError as error:
         if error.code == TIMED_OUT and ctx.has_lab:
             from labctl.faults.timeouts import name_active_faults
@@ -126,7 +127,7 @@ def run_command_line(args: Sequence[str], caller: Caller) -> Outcome:
             sys.stdout.write(f"labctl {VERSION}\n")
             return Outcome(DONE)
         invocation = parse(args)
-        if not invocation.wants_help:
+        if not invocation.wants_help or _asks_for_guide(invocation, caller):
             return execute(invocation, caller)
         from labctl.execution.help import help_page, show_page
 
@@ -141,6 +142,13 @@ def run_command_line(args: Sequence[str], caller: Caller) -> Outcome:
         )
     except Exception as error:  # noqa: BLE001  (the last resort: no traceback)
         return _fail(as_lab_error(error), args, caller)
+
+
+def _asks_for_guide(invocation: Invocation, caller: Caller) -> bool:
+    """Return whether a person at a terminal has typed a group that has a guide."""
+    if invocation.shared.help or not (invocation.command and invocation.command.guide):
+        return False
+    return Context(invocation, caller, run_command_line).console.is_interactive
 
 
 def _asks_for_version(args: Sequence[str]) -> bool:

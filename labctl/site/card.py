@@ -60,8 +60,7 @@ def card(lang: str, sids: tuple[int, ...], shown: Sequence[Record]) -> Json | No
     params = marks.variables
     locked = events_of(PredictionLocked, attempt.journal_of_step(active))
     predictions = {event.question: event.answer for event in locked}
-    hint_count = attempt.hints_taken(active)
-    costs = [0 if is_solved else hint.cost for hint in step.hints[hint_count:]]
+    _, hint = attempt.next_hint(active, marks) or (0, None)
     positions = numbers(shown)
     explanation = step.explanation(params).render(lang, params)
     return {
@@ -79,8 +78,8 @@ def card(lang: str, sids: tuple[int, ...], shown: Sequence[Record]) -> Json | No
         "commands": commands(exercise, step, params, active.lab),
         "goal": _goal(active, step, params, lang),
         "files": _editable_files(active.files),
-        "hints": [hint.text.render(lang, params) for hint in step.hints[:hint_count]],
-        "cost": costs[0] if costs else None,
+        "hints": [x.text.render(lang, params) for x in attempt.hints_taken(active)],
+        "cost": hint and (0 if is_solved else hint.cost),
         "marks": [
             _mark_to_json(mark, params, lang, positions)
             for mark in marks.of(step.id)

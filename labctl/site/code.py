@@ -149,7 +149,7 @@ def _current_step() -> Json:
     """Return the current exercise step with its scores."""
     active, step, marks, _ = attempt.current_state(Console(ENGLISH))
     steps = active.exercise.steps
-    hint_count = attempt.hints_taken(active)
+    _, hint = attempt.next_hint(active, marks) or (0, None)
     return {
         "track": step.track,
         "step": steps.index(step) + 1,
@@ -161,8 +161,8 @@ def _current_step() -> Json:
             (bool(mark.passed), _render_each_language(mark.title), mark.max_score)
             for mark in marks.of(step.id)
         ],
-        "hints": [_render_each_language(hint.text) for hint in step.hints[:hint_count]],
-        "cost": step.hints[hint_count].cost if hint_count < len(step.hints) else None,
+        "hints": [_render_each_language(x.text) for x in attempt.hints_taken(active)],
+        "cost": hint and hint.cost,
         "explanation": _render_each_language(step.explain),
     }
 

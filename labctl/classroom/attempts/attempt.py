@@ -26,6 +26,7 @@ from labctl.classroom.exercises.exercise import (
     CURRENT_COMPARISON,
     DEFAULT_STUDENT,
     Exercise,
+    Hint,
     Question,
     Step,
     fill,
@@ -33,7 +34,12 @@ from labctl.classroom.exercises.exercise import (
 from labctl.classroom.exercises.folders import is_file_name, is_finder_file
 from labctl.classroom.exercises.origin import Origin, origin_from
 from labctl.classroom.exercises.scale import scale_of_new_attempt
-from labctl.classroom.exercises.versions import Begun, from_copy, matching_version
+from labctl.classroom.exercises.versions import (
+    Begun,
+    from_copy,
+    matching_version,
+    unchanged_version,
+)
 from labctl.classroom.journal import (
     AttemptPaused,
     AttemptResumed,
@@ -120,6 +126,13 @@ class Attempt(NamedTuple):
     release: str = ""  # nor the release of labctl that began them
     is_outdated: bool = False  # no file matches the copy any more
     unreviewed_step: str = ""  # it is finished, but its verdicts have not been shown
+    final_points: Sequence[float] = ()  # earned and possible, once they were shown
+    was_submitted: bool = False  # a file was written after the last step
+
+    @property
+    def name(self) -> str:
+        """What `ex start` takes to resume the attempt."""
+        return self.path or self.exercise.public_name
 
     @property
     def student(self) -> str:
@@ -313,7 +326,7 @@ def _conflict_error(attempt: Attempt) -> LabError:
         CONFLICT,
         name=name,
         student=attempt.student,
-        id=attempt.path or exercise.public_name,
+        id=attempt.name,
     )
 
 
@@ -340,6 +353,16 @@ def current() -> Attempt:
         raise LabError.of("ex.no-attempt", NO_MATCH) from None
 
 
+def current_if_any() -> Attempt | None:
+    """Return the current attempt; None if there is none, but not if it is damaged."""
+    try:
+        return current()
+    except LabError as error:
+        if error.code != NO_MATCH:
+            raise
+        return None
+
+
 def leave() -> Text:
     """Make no attempt the current one, and return the message that says so.
 
@@ -347,8 +370,7 @@ def leave() -> Text:
     """
     active = current()
     _set_current("")
-    name = active.exercise.public_name
-    return Text("ex.left", {"name": name, "id": active.path or name})
+    return Text("ex.left", {"name": active.exercise.public_name, "id": active.name})
 
 
 def _set_current(name: str) -> None:
@@ -393,7 +415,7 @@ def _read(folder: Path) -> Attempt:
         seed = origin.seed_for(header["student"], header["exercise"])
         name = header["path"] or header["exercise"]
         begun = Begun(name, header["variant"], origin, seed, header.get("copy", ""))
-        exercise = matching_version(begun)
+        exercise = unchanged_version(begun) or matching_version(begun)
         return Attempt(
             exercise or from_copy(begun, library.path_of(name)),
             header["student"],
@@ -407,6 +429,8 @@ def _read(folder: Path) -> Attempt:
             header.get("release", ""),
             is_outdated=exercise is None,
             unreviewed_step=header.get("unreviewed_step", ""),
+            final_points=header.get("final_points", ()),
+            was_submitted=header.get("was_submitted", False),
         )
     except (ValueError, LookupError, TypeError):
         raise _damaged_error(folder) from None
@@ -492,9 +516,22 @@ def journal_of_step(attempt: Attempt) -> list[Record]:
     return step_records
 
 
-def hints_taken(attempt: Attempt) -> int:
-    """Return how many hints of this step were given."""
-    return len(events_of(HintTaken, journal_of_step(attempt)))
+def hints_taken(attempt: Attempt) -> list[Hint]:
+    """Return the hints of this step that were given."""
+    taken = {event.number for event in events_of(HintTaken, journal_of_step(attempt))}
+    hints = enumerate(step_of(attempt).hints, start=1)
+    return [hint for number, hint in hints if number in taken]
+
+
+def next_hint(attempt: Attempt, marks: Marks) -> tuple[int, Hint] | None:
+    """Return the next hint with its number, but none for a stage that is passed."""
+    step = step_of(attempt)
+    taken = {event.number for event in events_of(HintTaken, journal_of_step(attempt))}
+    if step.has_stage_hints and not marks.is_done(step):
+        stages = [mark for mark in marks.of(step.id) if not mark.question]
+        taken |= {number for number, mark in enumerate(stages, start=1) if mark.passed}
+    hints = enumerate(step.hints, start=1)
+    return next((entry for entry in hints if entry[0] not in taken), None)
 
 
 def unanswered(attempt: Attempt, step: Step) -> list[Question]:
@@ -593,9 +630,16 @@ def finish(attempt: Attempt, step: Step, recording: Sequence[Record]) -> None:
         note(attempt, StepDone(step.id, ""))
 
 
-def set_reviewed(attempt: Attempt) -> None:
+def set_reviewed(attempt: Attempt, marks: Marks) -> None:
     """Record that the student has been shown the finished step's verdicts."""
-    _update_header(attempt, unreviewed_step="")
+    points = (marks.score, marks.max_score) if is_complete(attempt) else ()
+    _update_header(attempt, unreviewed_step="", final_points=points)
+
+
+def set_submitted(attempt: Attempt) -> None:
+    """Record that a complete attempt has been written to a file."""
+    if is_complete(attempt):
+        _update_header(attempt, was_submitted=True)
 
 
 def keep(attempt: Attempt, recording: Sequence[Record]) -> None:

@@ -15,7 +15,6 @@ from labctl.classroom.scoring.moments import Moment
 from labctl.console import theme
 from labctl.console.console import Console
 from labctl.console.content import Styled
-from labctl.console.line import BRIEF, STORY
 from labctl.events.cluster_state import ClusterState
 from labctl.i18n.markup import COMMAND
 from labctl.i18n.text import CATALOG, Text, text_or_literal
@@ -33,11 +32,6 @@ class Evidence(NamedTuple):
 
     name: str
     words: str
-
-
-def shows_evidence(console: Console) -> bool:
-    """Return whether `-v` asks for events, and for the reasons of passed marks."""
-    return console.level not in (BRIEF, STORY)
 
 
 def show_marks(
@@ -59,7 +53,7 @@ def show_marks(
         else:
             console.item(theme.Mark.of(mark.passed), title, points_of(mark))
         has_all_points = mark.passed and mark.score == mark.max_score
-        if shows_evidence(console) or not has_all_points:
+        if console.is_verbose or not has_all_points:
             with console.indented():
                 _show_reasons(mark, marks.variables, evidence, console)
                 if moments and mark.id in moments:
@@ -78,7 +72,7 @@ def _show_reasons(
         print_text(console, mark.reply, variables)
     if mark.rerun:
         console.print(rerun_comparison(mark))
-    is_verbose = shows_evidence(console)
+    is_verbose = console.is_verbose
     if is_verbose or not mark.question:  # else the answer says what happened
         for name, words in described(mark.evidence[:_EVIDENCE_SHOWN_MAX], evidence):
             number = Styled(f"{name} " if name and is_verbose else "", theme.NOTE)
@@ -88,7 +82,7 @@ def _show_reasons(
 
 
 def _show_moment(moment: Moment, console: Console) -> None:
-    if moment.no_match and shows_evidence(console):
+    if moment.no_match and console.is_verbose:
         console.print(Text("moment.never", {"event": moment.name}))
     console.field("picture", Styled(moment.command, COMMAND))
 

@@ -12,7 +12,7 @@ from labctl.classroom.attempts import attempt
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.checklist import show_marks, show_total
 from labctl.classroom.attempts.code_files import CheckedFile, store
-from labctl.classroom.attempts.feedback import CHECK_COMMAND, next_action, show_title
+from labctl.classroom.attempts.feedback import CHECK_COMMAND, show_title, suggest_onward
 from labctl.classroom.exercises.exercise import Step
 from labctl.classroom.journal import CodeChecked
 from labctl.classroom.scoring.marking import Marks
@@ -86,7 +86,7 @@ def record_and_show(console: Console, source: Source, report: Report) -> None:
         console.note(Text("ex.code.earlier"))
     show_total(marks, console)
     if is_done:
-        console.suggest(next_action(CHECK_COMMAND, "check"))
+        suggest_onward(CHECK_COMMAND, "check", console)
 
 
 def _has_regressed_stage(step: Step, marks: Marks, report: Report) -> bool:

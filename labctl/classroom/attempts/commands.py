@@ -1,6 +1,7 @@
 """The commands that an attempt has recorded, and what each of them did to the lab."""
 
 from collections.abc import Sequence
+from itertools import pairwise
 from typing import NamedTuple
 
 from labctl.classroom.journal import (
@@ -107,7 +108,9 @@ def commands_of_last_lab(records: Sequence[Record]) -> list[RecordedCommand] | N
         event = record.event
         if command := commands.get(record.id):
             if starts := [r for r in command.effects if isinstance(r.event, LabOpened)]:
-                words = (*command.words, "--runtime", starts[0].event.runtime)
+                option = ("--runtime", starts[0].event.runtime)
+                is_given = option in pairwise(command.words)
+                words = command.words if is_given else (*command.words, *option)
                 script = [command._replace(words=words)]
             elif script and (command.effects or command.name == "wait"):
                 script.append(command)

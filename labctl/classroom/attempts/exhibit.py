@@ -12,8 +12,14 @@ from typing import Any, NamedTuple
 
 from labctl.classroom.attempts import attempt
 from labctl.classroom.attempts.attempt import Attempt
-from labctl.classroom.attempts.feedback import answer_command, next_action
-from labctl.classroom.attempts.guidance import confirm_forfeit
+from labctl.classroom.attempts.feedback import (
+    CHECK_COMMAND,
+    answer_command,
+    next_action,
+    onward,
+    suggest_onward,
+)
+from labctl.classroom.attempts.guidance import forfeiting
 from labctl.classroom.attempts.scripted_lab import ScriptedLab
 from labctl.classroom.exercises.exercise import (
     BugRun,
@@ -49,6 +55,18 @@ from simulator.lab import EPOCH_MS
 def show_exhibit(console: Console) -> None:
     """Print the step's raw logs, or its simulated run without the verdict."""
     active, step, variables = _current_exhibit(console)
+    print_exhibit(active, step, variables, console)
+    steps = [
+        next_action(onward(answer_command(step, question), console), "predict")
+        for question in attempt.unanswered(active, step)[:1]
+    ]
+    console.suggest(*steps, next_action("labctl ex reveal", "reveal"))
+
+
+def print_exhibit(
+    active: Attempt, step: Step, variables: Variables, console: Console
+) -> None:
+    """Print the evidence itself."""
     for path in log_files(active.exercise, step, variables):
         console.heading(path.name)
         lines = decode_text(path.read_bytes()).splitlines()
@@ -61,17 +79,19 @@ def show_exhibit(console: Console) -> None:
         _show_parts(parts, console)
         console.gap()
         console.note(Text("ex.look.replay", {"path": path}))
-    steps = [
-        next_action(answer_command(step, question), "predict")
-        for question in attempt.unanswered(active, step)[:1]
-    ]
-    console.suggest(*steps, next_action("labctl ex reveal", "reveal"))
 
 
 def reveal_exhibit(console: Console, *, sure: bool = False) -> None:
+    """Reveal the evidence, unless the student wants to predict first."""
+    active, _, _ = _current_exhibit(console)
+    with forfeiting(active, console, sure=sure):
+        reveal(console)
+    suggest_onward(CHECK_COMMAND, "check", console)
+
+
+def reveal(console: Console) -> None:
     """Explain the step's logs or simulated run, and record that in the journal."""
     active, step, variables = _current_exhibit(console)
-    confirm_forfeit(active, console, sure=sure)
     events = reveal_events(active.exercise, step, variables, active.seed)
     files = log_files(active.exercise, step, variables)
     if files:
@@ -85,7 +105,6 @@ def reveal_exhibit(console: Console, *, sure: bool = False) -> None:
             console.result(
                 Mark.NONE, Text("ex.reveal.broken", {"verdict": event.verdict})
             )
-    console.suggest(Text("ex.offer.check"))
 
 
 def reveal_events(

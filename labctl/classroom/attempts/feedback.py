@@ -1,14 +1,17 @@
 """Prints an exercise for the student: its steps, questions and commands."""
 
 import os
+import re
 from collections.abc import Iterator, Sequence
 
 from labctl.classroom.attempts.attempt import (
     Attempt,
     has_lab,
-    hints_taken,
     is_finished,
     needs_retry_after_upgrade,
+    next_hint,
+    records,
+    step_of,
     unanswered,
 )
 from labctl.classroom.attempts.obstacles import Obstacle
@@ -20,10 +23,14 @@ from labctl.classroom.exercises.exercise import (
     Variables,
     split_command,
 )
+from labctl.classroom.journal import events_of, is_paused
+from labctl.classroom.scoring.marking import Marks, split
 from labctl.classroom.scoring.plan import Command
 from labctl.console import theme
 from labctl.console.console import Console
-from labctl.console.content import Content, Styled
+from labctl.console.content import Content, Styled, state
+from labctl.events.cluster_state import ClusterState
+from labctl.events.lab_events import LabOpened
 from labctl.execution.recorded import shell_invocation
 from labctl.i18n.markup import COMMAND
 from labctl.i18n.quoting import join_command, lab_option
@@ -31,12 +38,16 @@ from labctl.i18n.text import Text
 
 _MINUTES_MAX = 90  # a longer exercise is measured in hours
 CHECK_COMMAND = "labctl ex check"
+GUIDE_COMMAND = "labctl ex"
+_DOWN_COMMAND = "labctl down --yes"
+_QUOTED_COMMAND = re.compile(r"`([^`]+)`")
 
 
 def print_text(console: Console, text: Bilingual, variables: Variables) -> None:
-    """Print a bilingual text of the exercise, line by line."""
+    """Print a text of the exercise; what it puts in backticks is never wrapped."""
     for line in text.render(console.lang, variables).splitlines():
-        console.print(line)
+        parts = enumerate(_QUOTED_COMMAND.split(line))
+        console.print([Styled(part, COMMAND if n % 2 else "") for n, part in parts])
 
 
 def print_commands(console: Console, key: str, lines: Sequence[str]) -> None:
@@ -52,25 +63,29 @@ def next_action(command: str, purpose: str) -> Text:
     return Text("ex.next-action", params)
 
 
-def show_step(
+def onward(command: str, console: Console) -> str:
+    """Return a command, or the guide if a person could leave that command to it."""
+    is_guided = console.is_interactive and command.startswith(f"{GUIDE_COMMAND} ")
+    return GUIDE_COMMAND if is_guided else command
+
+
+def suggest_onward(command: str, purpose: str, console: Console) -> None:
+    """Suggest what comes next in the exercise."""
+    console.suggest(next_action(onward(command, console), purpose))
+
+
+def show_situation(
     attempt: Attempt, step: Step, variables: Variables, console: Console
 ) -> None:
-    """Print a step: what it is about, what to predict, what to type."""
+    """Print a step's title, and what it is about."""
     show_title(attempt.exercise, console, step)
     print_text(console, step.say, variables)
     if step.puzzle and step.puzzle.bug:
         console.print(Styled(f"- {step.puzzle.bug.correct}", theme.GOOD))
         console.print(Styled(f"+ {step.puzzle.bug.planted}", theme.BAD))
-    if step.is_exhibit:
-        console.print(Text("ex.look.first"))
-    if questions := unanswered(attempt, step):  # `ex predict` shows the next one
-        show_question(step, questions[0], variables, console)
-    show_task(attempt, step, variables, console)
 
 
-def show_task(
-    attempt: Attempt, step: Step, variables: Variables, console: Console
-) -> None:
+def show_task(attempt: Attempt, step: Step, marks: Marks, console: Console) -> None:
     """Print the commands that the student should type in this step, or its goal."""
     uses_earlier_lab = step.needs_lab and not (step.starts_lab or step.puzzle)
     if uses_earlier_lab and not (
@@ -81,37 +96,66 @@ def show_task(
     if needs_retry_after_upgrade(attempt, console):
         show_obstacle(attempt, Obstacle(Text("blocked.upgraded")), console)
         return
+    down = _DOWN_COMMAND + lab_option(attempt.lab)
+    lines = commands(attempt.exercise, step, marks.variables, attempt.lab)
+    if is_lab_in_the_way(attempt, step, console):
+        console.gap()
+        console.warning(Text("ex.lab-is-up", {"name": attempt.lab, "command": down}))
+        lines.insert(0, down)
+    elif lines[:1] == [down] and not attempt.lab_is_up:
+        del lines[0]
     if step.is_goal:
-        _show_goal(attempt, step, variables, console)
+        _show_goal(attempt, step, marks, console)
     else:
-        lines = commands(attempt.exercise, step, variables, attempt.lab)
-        show_commands(attempt, step, lines, console)
+        show_commands(attempt, marks, lines, console)
     if step.limit:
-        limit = step.limit.render(console.lang, variables).strip()
+        limit = step.limit.render(console.lang, marks.variables).strip()
         console.warning(Text("ex.limit", {"text": limit}))
 
 
+def is_lab_in_the_way(attempt: Attempt, step: Step, console: Console) -> bool:
+    """Return whether the step needs a new lab, and has no `down` for the old one."""
+    if not (step.starts_lab and attempt.lab_is_up) or step.do[:1] == (_DOWN_COMMAND,):
+        return False
+    window = split(attempt.exercise, records(attempt, console))[step.id]
+    return not events_of(LabOpened, window.records)
+
+
 def show_commands(
-    attempt: Attempt, step: Step, lines: Sequence[str], console: Console
+    attempt: Attempt, marks: Marks, lines: Sequence[str], console: Console
 ) -> None:
     """Print a step's commands, and how to get its marks or a hint."""
-    print_commands(
-        console, "ex.do" if unanswered(attempt, step) else "ex.do.now", lines
-    )
-    offer = _hint_offer("ex.finish.hint", "ex.finish.hint.free", attempt, step)
-    console.print(offer or Text("ex.finish"))
+    step = step_of(attempt)
+    questions = unanswered(attempt, step)
+    key = "ex.do" if questions else "ex.do.now"
+    if not console.is_interactive:
+        print_commands(console, key, lines)
+        console.print(hint_offer("ex.finish.hint", attempt, marks) or Text("ex.finish"))
+        return
+    print_commands(console, key, [*lines, GUIDE_COMMAND])
+    if questions or step.track or step.solve:  # else the hints were for the predictions
+        offer_hint(attempt, marks, console)
 
 
-def _show_goal(
-    attempt: Attempt, step: Step, variables: Variables, console: Console
-) -> None:
+def _show_goal(attempt: Attempt, step: Step, marks: Marks, console: Console) -> None:
     console.gap()
-    for label, content in goal_of(attempt, step, variables, console.lang):
+    if step.puzzle and not is_paused(attempt.journal):
+        (window,) = split(attempt.exercise, records(attempt, console)).values()
+        console.field("now", _states_of(window.cluster))
+    for label, content in goal_of(attempt, step, marks.variables, console.lang):
         console.field(label, content)
     if step.puzzle:
         console.note(Text("level.how"))
-    console.suggest(Text("ex.offer.check.goal"))
-    offer_hint(attempt, step, console)
+    suggest_onward(CHECK_COMMAND, "goal", console)
+    offer_hint(attempt, marks, console)
+
+
+def _states_of(cluster: ClusterState) -> Content:
+    states: list[Content] = []
+    for sid, peer in cluster.peers.items():
+        name = "PAUSED" if peer.paused else peer.state or "LOOKING"
+        states.append([f"n{sid} ", state(name if peer.up else "DOWN"), "   "])
+    return states
 
 
 def goal_of(
@@ -156,7 +200,8 @@ def show_repair(attempt: Attempt, obstacle: Obstacle, console: Console) -> None:
     if obstacle.is_on_track and not obstacle.repair:
         return
     key = "ex.repair" if obstacle.repair else "ex.do.now"
-    print_commands(console, key, repair_commands(attempt, obstacle))
+    guide = [GUIDE_COMMAND] if console.is_interactive else []
+    print_commands(console, key, [*repair_commands(attempt, obstacle), *guide])
     if not (obstacle.is_on_track or attempt.exercise.tracks):
         console.note(Text("ex.or-retry" if obstacle.repair else "ex.retry.means"))
 
@@ -174,19 +219,18 @@ def repair_commands(attempt: Attempt, obstacle: Obstacle) -> list[str]:
     return lines or ["labctl ex retry --yes"]
 
 
-def offer_hint(attempt: Attempt, step: Step, console: Console) -> None:
+def offer_hint(attempt: Attempt, marks: Marks, console: Console) -> None:
     """Offer `ex hint` with its cost, if a hint remains."""
-    if offer := _hint_offer("ex.offer", "ex.offer.free", attempt, step):
+    if offer := hint_offer("ex.offer", attempt, marks):
         console.suggest(offer, label="hint")
 
 
-def _hint_offer(key: str, free_key: str, attempt: Attempt, step: Step) -> Text | None:
-    """Return a text with the next hint's cost, if any; None if no hint remains."""
-    hint_count = hints_taken(attempt)
-    if hint_count >= len(step.hints) or is_finished(attempt.journal):
+def hint_offer(key: str, attempt: Attempt, marks: Marks) -> Text | None:
+    """Return the text `key` or `key.free` for the next hint; None if there is none."""
+    _, hint = next_hint(attempt, marks) or (0, None)
+    if hint is None or is_finished(attempt.journal):
         return None
-    cost = step.hints[hint_count].cost
-    return Text(key, {"cost": f"{cost:g}"}) if cost else Text(free_key)
+    return Text(key, {"cost": f"{hint.cost:g}"}) if hint.cost else Text(f"{key}.free")
 
 
 def show_title(exercise: Exercise, console: Console, step: Step | None = None) -> None:
@@ -213,7 +257,9 @@ def show_question(
     """Print a question, and how to answer it."""
     print_question(step, question, variables, console)
     how = Text("ex.answer", {"example": _placeholder(question)})
-    command = Styled(answer_command(step, question), COMMAND)
+    if console.is_interactive:
+        how = Text("ex.answer.guide")
+    command = Styled(onward(answer_command(step, question), console), COMMAND)
     console.print([command, Styled(["   ", how], theme.NOTE)])
 
 

@@ -1,5 +1,9 @@
 """Guidance around a lab command: a warning before it, the next action after it."""
 
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager, suppress
+from typing import Any
+
 from labctl.classroom.attempts import attempt
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.feedback import (
@@ -8,6 +12,8 @@ from labctl.classroom.attempts.feedback import (
     for_lab,
     mismatch_params,
     next_action,
+    onward,
+    suggest_onward,
 )
 from labctl.classroom.attempts.obstacles import Obstacle, find_obstacle
 from labctl.classroom.exercises.exercise import Step
@@ -21,31 +27,44 @@ from labctl.errors import CONFLICT, LabError
 from labctl.execution.recorded import invocation_of, shell_invocation
 from labctl.i18n.quoting import lab_option
 from labctl.i18n.text import Text
+from node.events import Record
 
 
-def confirm_forfeit(active: Attempt, console: Console, *, sure: bool) -> None:
-    """Confirm an action that forfeits unanswered questions; scripts get a warning."""
+@contextmanager
+def forfeiting(active: Attempt, console: Console, *, sure: bool) -> Iterator[None]:
+    """Ask before an action that would forfeit predictions.
+
+    A script is warned instead, but only afterwards, since the action may be refused.
+    """
+    stake = _stake(active, console)
+    if stake and console.is_interactive and not sure:
+        if not console.confirm(Text("ex.forfeit.sure", stake)):
+            raise LabError.of("ex.forfeit", CONFLICT, **stake)
+        stake = {}
+    try:
+        yield
+    finally:
+        with suppress(LabError, OSError):  # the action's own error says more
+            if stake and not _stake(attempt.reread(active), console):
+                console.remark(Text("ex.forfeit.warning", stake))
+
+
+def _stake(active: Attempt, console: Console) -> dict[str, Any]:
+    """Return the texts' parameters if predictions can still earn points, or else {}."""
     step = attempt.step_of(active)
-    questions = [
-        question for question in attempt.unanswered(active, step) if question.points
-    ]
-    if not questions:
-        return
-    window = split(active.exercise, attempt.records(active, console))[step.id]
-    if not _can_predict(active, window):
-        return
-    params = {
+    questions = [item for item in attempt.unanswered(active, step) if item.points]
+    if not questions or not is_untouched(active, attempt.records(active, console)):
+        return {}
+    return {
         "id": active.exercise.public_name,
         "points": f"{sum(question.points for question in questions):g}",
-        "form": answer_command(step, questions[0]),
+        "form": onward(answer_command(step, questions[0]), console),
     }
-    if sure or not console.is_interactive:
-        console.remark(Text("ex.forfeit.warning", params))
-    elif not console.confirm(Text("ex.forfeit.sure", params)):
-        raise LabError.of("ex.forfeit", CONFLICT, **params)
 
 
-def _can_predict(active: Attempt, window: Window) -> bool:
+def is_untouched(active: Attempt, records: Sequence[Record]) -> bool:
+    """Return whether nothing has been done in the step, so that predictions count."""
+    window = split(active.exercise, records)[attempt.step_of(active).id]
     if window.rebuilding or attempt.is_finished(active.journal):
         return False
     seen = events_of(SolutionShown, window.tries)
@@ -56,51 +75,49 @@ def show_next_action(active: Attempt, console: Console) -> None:
     """Suggest the next command, after a warning if the step has gone wrong."""
     step = attempt.step_of(active)
     if attempt.is_finished(active.journal):
-        console.suggest(next_action("labctl ex next", "next"))
+        suggest_onward("labctl ex next", "next", console)
         return
     marks, records = attempt.marks(active, console)
-    window = split(active.exercise, records)[step.id]
     questions = attempt.unanswered(active, step)
-    if questions and _can_predict(active, window):
-        console.suggest(next_action(answer_command(step, questions[0]), "predict"))
+    if questions and is_untouched(active, records):
+        suggest_onward(answer_command(step, questions[0]), "predict", console)
     elif marks.is_done(step):
-        console.suggest(
-            next_action(CHECK_COMMAND, "reached" if step.puzzle else "check")
-        )
+        suggest_onward(CHECK_COMMAND, "reached" if step.puzzle else "check", console)
     elif step.puzzle:
+        moves = next_action(onward("labctl ex show", console), "moves")
         undo = next_action(f"labctl undo{lab_option(active.lab)}", "undo")
-        console.suggest(next_action("labctl ex show", "moves"), undo)
+        console.suggest(moves, undo)
     else:
+        window = split(active.exercise, records)[step.id]
         has_lab = attempt.has_lab(active, console)
         blocker = find_obstacle(step, window, marks, has_lab=has_lab)
-        action, warning = _way_onward(active, window, blocker, has_lab=has_lab)
+        line, purpose, warning = _way_onward(active, window, blocker, has_lab=has_lab)
         if warning:
             console.warning(warning)
-        console.suggest(action)
+        suggest_onward(line, purpose, console)
 
 
 def _way_onward(
     active: Attempt, window: Window, blocker: Obstacle, *, has_lab: bool
-) -> tuple[Text, Text | None]:
-    """Return what to type in an unfinished step, and a warning if it has gone wrong."""
+) -> tuple[str, str, Text | None]:
+    """Return what to type in an unfinished step, why, and any warning."""
     step = attempt.step_of(active)
-    diagnose = next_action(CHECK_COMMAND, "diagnose")
+    diagnose = CHECK_COMMAND, "diagnose"
     note = Text("ex.note", {"cause": blocker.cause})
     if not has_lab and not (blocker.repair or blocker.is_on_track):
-        return diagnose, Text("ex.leave.offer", {"id": active.exercise.public_name})
+        return *diagnose, Text("ex.leave.offer", {"id": active.exercise.public_name})
     if window.was_upgraded(step):
-        return next_action("labctl ex retry", "retry"), note
+        return "labctl ex retry", "retry", note
     if blocker.left_with:
-        return diagnose, Text("ex.left-scenario.note", mismatch_params(blocker))
+        return *diagnose, Text("ex.left-scenario.note", mismatch_params(blocker))
     if not blocker.is_on_track:
-        return diagnose, note
+        return *diagnose, note
     remaining = blocker.repair
     if remaining and _was_just_run(active, step, remaining[0]):
         remaining = remaining[1:]
     if not remaining:
-        return next_action(CHECK_COMMAND, "check"), None
-    command = for_lab(active.exercise, remaining[0], active.lab)
-    return next_action(command, "command"), None
+        return CHECK_COMMAND, "check", None
+    return for_lab(active.exercise, remaining[0], active.lab), "command", None
 
 
 def _was_just_run(active: Attempt, step: Step, command: Command) -> bool:

@@ -20,7 +20,7 @@ from labctl.i18n.text import Text
 from labctl.runtimes.sim_script import simulated
 from labctl.system.home import lab_folder
 
-Perform = Callable[[Sequence[str], str], None]  # runs a command with this stdin
+Perform = Callable[..., None]  # `run_silently` in commands/attempts.py
 _ARGS_MAX = 200  # longer commands are cut, or the submission would be refused
 _ARG_LENGTH_MAX = 4000
 _COMMAND_LENGTH_MAX = 5000
@@ -41,6 +41,22 @@ def pause_others(lab: str, owner: Attempt | None, console: Console) -> None:
         if owner is None or other.folder != owner.folder:
             with suppress(LabError):
                 attempt.pause(other, console)
+
+
+def awaits_restore(owner: Attempt, console: Console) -> bool:
+    """Return whether other work has replaced a lab that the attempt can rebuild."""
+    if not is_paused(owner.journal) or not attempt.uses_lab(owner, owner.lab):
+        return False
+    return bool(commands_of_last_lab(attempt.records(owner, console)))
+
+
+def restore(owner: Attempt, perform: Perform, console: Console) -> None:
+    """Rebuild the attempt's lab in place of any other, if it awaits that."""
+    if awaits_restore(owner, console):
+        pause_others(owner.lab, owner, console)
+        script = commands_of_last_lab(attempt.records(owner, console))
+        _rebuild(owner, script or [], perform, console)
+        attempt.resume(owner, restored=True)
 
 
 def resume_attempt(
@@ -79,11 +95,11 @@ def _rebuild(
             Text("ex.restore", {"name": owner.lab, "id": owner.exercise.public_name})
         )
     if owner.lab_is_up:
-        perform(("down", "--yes"), "")
+        perform(("down", "--yes"), restoring=True, lab=owner.lab)
     for command in script:
         line = join_command(("labctl", *command.words))
         console.note(Text("ex.retry.runs", {"command": line}))
-        perform(command.confirmed, command.stdin)
+        perform(command.confirmed, command.stdin, restoring=True, lab=owner.lab)
 
 
 def record_command(owner: Attempt, words: Sequence[str], line: str = "") -> None:

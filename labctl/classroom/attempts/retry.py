@@ -1,11 +1,9 @@
 """`ex retry`: reset the lab to the start of the step. Predictions stay locked."""
 
-from collections.abc import Callable
-
 from labctl.classroom.attempts import attempt
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.earned import reporting_loss
-from labctl.classroom.attempts.feedback import show_step
+from labctl.classroom.attempts.ownership import Perform
 from labctl.classroom.exercises.exercise import split_commands
 from labctl.classroom.journal import StepRetried
 from labctl.console.console import Console
@@ -19,15 +17,13 @@ from node.events import NodeStarted, Record
 _DEFAULT_BASE_PORT = 2181  # of a lab without --base-port
 
 
-def retry(perform: Callable[..., None], console: Console, *, sure: bool) -> None:
-    """Remove the lab, repeat the earlier steps in a new one, and show the step."""
+def rebuild_step(perform: Perform, console: Console, *, sure: bool) -> None:
+    """Remove the lab, and repeat the earlier steps in a new one."""
     active, step, marks, records = attempt.current_state(console)
     if attempt.is_finished(active.journal):
-        raise LabError.of(
-            "ex.retry.done", CONFLICT, id=active.path or active.exercise.public_name
-        )
+        raise LabError.of("ex.retry.done", CONFLICT, id=active.name)
     commands = split_commands(active.exercise.setup_commands(step), marks.variables)
-    if commands and "--config" not in commands[0]:
+    if commands and {"--config", "--runtime"}.isdisjoint(commands[0]):
         commands[0] += _runtime_and_port_options(active, records, console)
     if active.lab_is_up and step.needs_lab:
         warning = Text("ex.retry.sure", {"name": active.lab})
@@ -41,7 +37,6 @@ def retry(perform: Callable[..., None], console: Console, *, sure: bool) -> None
             console.note(Text("ex.retry.runs", {"command": join_command(command)}))
             perform(command[1:], lab=active.lab)
         attempt.note(active, StepRetried(step.id, ready=True, seal=""))
-    show_step(active, step, marks.variables, console)
 
 
 def _runtime_and_port_options(

@@ -15,7 +15,13 @@ _CONTENT = r".{0,200}"  # one line, without a line break
 def remember_name(classroom: Path, name: str) -> None:
     """Store the name in the folder of all attempts, unless the file is the user's."""
     if may_replace(classroom / _FILE, _CONTENT):
+        classroom.mkdir(parents=True, exist_ok=True)
         write_atomically(classroom / _FILE, name.encode())
+
+
+def was_name_asked(classroom: Path) -> bool:
+    """Return whether the student has given a name, or has chosen to give none."""
+    return (classroom / _FILE).exists()
 
 
 def remembered_name(classroom: Path) -> str:

@@ -188,6 +188,11 @@ class Step(NamedTuple):
         return next((spec["track"] for spec in specs), "")
 
     @property
+    def has_stage_hints(self) -> bool:
+        """Whether hint N is about check N, as in the tracks that build a server."""
+        return self.track.startswith("server-")
+
+    @property
     def needs_lab(self) -> bool:
         """Whether the step is done on a lab."""
         return not self.is_exhibit and not self.track

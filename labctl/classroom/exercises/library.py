@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from functools import lru_cache
 from pathlib import Path
 
+from labctl.classroom.exercises.course import CHAPTER_OF
 from labctl.classroom.exercises.exercise import FILE_SCALE, Exercise, case_of
 from labctl.classroom.exercises.folders import (
     by_id,
@@ -15,7 +16,7 @@ from labctl.classroom.exercises.folders import (
     version_of,
     versions,
 )
-from labctl.classroom.exercises.load import load
+from labctl.classroom.exercises.load import load, load_summary
 from labctl.classroom.exercises.names import id_of, public_name
 from labctl.classroom.exercises.origin import Origin
 from labctl.classroom.exercises.scale import on_current_scale
@@ -34,6 +35,14 @@ def files() -> list[Path]:
 def code_files() -> list[Path]:
     """Return the bundled coding exercises, the `rules` assignment first."""
     return sorted(SHIPPED.glob("conf/exercises/code/*.yaml"), reverse=True)
+
+
+def summaries() -> list[Exercise]:
+    """Return the exercises without their steps: the course's, then the user's own."""
+    paths = {path.stem: path for path in code_files()} | by_id()
+    course = [load_summary(paths.pop(name)) for name in CHAPTER_OF if name in paths]
+    others = map(load_summary, paths.values())
+    return [*course, *sorted(others, key=lambda other: (other.level, other.id))]
 
 
 def find(name: str, variant: str = "", *, personal: bool = False) -> Exercise:

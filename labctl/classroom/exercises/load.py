@@ -1,6 +1,8 @@
 """Builds an exercise from its file."""
 
 from collections.abc import Mapping
+from contextlib import suppress
+from functools import lru_cache
 from pathlib import Path
 from typing import Any
 
@@ -18,9 +20,10 @@ from labctl.classroom.exercises.exercise import (
     Question,
     Step,
     Variant,
+    case_of,
     fill,
 )
-from labctl.classroom.exercises.folders import version_of
+from labctl.classroom.exercises.folders import is_bundled, version_of
 from labctl.classroom.exercises.strict import strict_step
 from labctl.classroom.exercises.validation import (
     ExerciseFile,
@@ -30,6 +33,7 @@ from labctl.classroom.exercises.validation import (
 )
 from labctl.errors import NO_MATCH, LabError
 from labctl.i18n.text import Text
+from labctl.system.yaml_lines import YamlError, read
 
 
 def load(
@@ -43,7 +47,37 @@ def load(
     file = ExerciseFile(path, text)
     if file.errors:
         raise file.errors[0]
-    data = file.data
+    return _build(file.data, file.text, path, variant, case)
+
+
+def load_validated(path: Path, text: str, variant: str, seed: int | None) -> Exercise:
+    """Load a text that has passed validation before, in the case that a seed draws.
+
+    Compiling the schema would take longer than all else that `labctl ex` does.
+    """
+    data = _data_of(text)
+    case = None if seed is None else case_of(seed, len(data.get("cases", ())))
+    return _build(data, text, path, variant, case)
+
+
+def load_summary(path: Path) -> Exercise:
+    """Load an exercise without its steps; of a bundled file, read only the top."""
+    if is_bundled(path):
+        with suppress(YamlError, ValueError, LookupError, TypeError):
+            header = path.read_text(encoding="utf-8").partition("\nsteps:")[0]
+            data = {**_data_of(header), "steps": [], "variant": ""}
+            return _parse_exercise(data, path.parent)
+    return load(path)._replace(steps=())
+
+
+@lru_cache(maxsize=128)
+def _data_of(text: str) -> Any:
+    return read(text)[0]
+
+
+def _build(
+    data: Any, text: str, path: Path, variant: str, case: int | None
+) -> Exercise:
     cases = data.get("cases", ())
     if case is None:
         case = len(cases) if "common" in data else 0
@@ -51,7 +85,7 @@ def load(
         data = _apply_case(data, values)
     exercise = _parse_exercise(_apply_variant(data, variant, path), path.parent)
     return exercise._replace(
-        version=version_of(path), case=case, cases=len(cases), source=file.text
+        version=version_of(path), case=case, cases=len(cases), source=text
     )
 
 

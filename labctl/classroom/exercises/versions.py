@@ -12,6 +12,7 @@ from labctl.classroom.exercises import library
 from labctl.classroom.exercises.essence import changed_answers, is_same_task, marking_of
 from labctl.classroom.exercises.exercise import Exercise
 from labctl.classroom.exercises.folders import versions
+from labctl.classroom.exercises.load import load_validated
 from labctl.classroom.exercises.origin import Origin
 from labctl.classroom.exercises.wording import reworded_questions
 
@@ -24,6 +25,16 @@ class Begun(NamedTuple):
     origin: Origin
     seed: int
     copy: str  # of the file; empty if the attempt has none
+
+
+def unchanged_version(begun: Begun) -> Exercise | None:
+    """Return an attempt's exercise if its file has not changed since it began."""
+    name, variant, origin, seed, copy = begun
+    path = versions(library.path_of(name)).get(origin.version)
+    if not path or not copy or path.read_bytes() != copy.encode():
+        return None
+    exercise = load_validated(path, copy, variant, seed if origin.personal else None)
+    return library.with_rules_of(origin, exercise)
 
 
 def matching_version(begun: Begun) -> Exercise | None:

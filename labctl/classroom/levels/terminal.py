@@ -6,11 +6,14 @@ from contextlib import contextmanager, suppress
 
 from labctl.classroom.attempts import attempt
 from labctl.classroom.attempts.attempt import Attempt
-from labctl.classroom.attempts.feedback import CHECK_COMMAND, next_action, print_options
+from labctl.classroom.attempts.feedback import (
+    CHECK_COMMAND,
+    print_options,
+    suggest_onward,
+)
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import Puzzle, split_command
 from labctl.classroom.journal import PredictionLocked, StepRetried, events_of
-from labctl.classroom.levels.level_map import chapters, level_ids
 from labctl.classroom.levels.marks import CLAIM_ID, played_moves
 from labctl.classroom.levels.moves import (
     available_moves,
@@ -19,8 +22,7 @@ from labctl.classroom.levels.moves import (
 )
 from labctl.classroom.scoring.marking import split
 from labctl.console.console import Console
-from labctl.console.content import Content, Styled
-from labctl.console.theme import GOOD, NOTE, Mark
+from labctl.console.theme import Mark
 from labctl.errors import ASKED_FALSE, CONFLICT, DONE, USAGE, LabError
 from labctl.execution.declaration import Access, names_of
 from labctl.i18n.text import Text
@@ -72,7 +74,7 @@ def set_up(
     (step,) = active.exercise.steps
     if events_of(StepRetried, active.journal):
         marks, records = attempt.marks(active, console)
-        if attempt.has_lab(active, console) or marks.is_done(step):
+        if not needs_set_up(active) or marks.is_done(step):
             return
         attempt.keep(active, records)
         attempt.note(active, StepRetried(step.id, ready=False, seal=""))
@@ -83,11 +85,20 @@ def set_up(
     attempt.note(active, StepRetried(step.id, ready=True, seal=""))
 
 
+def needs_set_up(active: Attempt) -> bool:
+    """Return whether this is an unfinished level whose lab is gone, or incomplete."""
+    is_open = bool(active.exercise.puzzle) and not attempt.is_complete(active)
+    return is_open and not (_was_set_up(active) and active.lab_is_up)
+
+
 def is_abandoned(active: Attempt) -> bool:
     """Return whether this is a level whose lab the student has removed."""
+    return _was_set_up(active) and not active.lab_is_up
+
+
+def _was_set_up(active: Attempt) -> bool:
     setups = events_of(StepRetried, active.journal)
-    was_set_up = bool(active.exercise.puzzle and setups and setups[-1].ready)
-    return was_set_up and not active.lab_is_up
+    return bool(active.exercise.puzzle and setups and setups[-1].ready)
 
 
 def require_move(active: Attempt, args: Sequence[str], console: Console) -> None:
@@ -156,7 +167,7 @@ def claim_impossible(entry: str, console: Console) -> int:
     if not is_right:
         console.suggest(Text("ex.offer.show"))
         return ASKED_FALSE
-    console.suggest(next_action(CHECK_COMMAND, "check"))
+    suggest_onward(CHECK_COMMAND, "check", console)
     return DONE
 
 
@@ -166,23 +177,3 @@ def claim_reply(puzzle: Puzzle, reason: str) -> Text:
         return Text("level.claim.possible")
     correct = reason == puzzle.impossible
     return Text("level.claim.right" if correct else "level.claim.other-reason")
-
-
-def show_map(solved_ids: set[str], console: Console) -> None:
-    """Print the levels by chapter."""
-    console.heading(Text("level.map"))
-    rows: list[dict[str, Content]] = []
-    for chapter in chapters():
-        names: list[Content] = [
-            [Styled("✓" if name in solved_ids else "", GOOD), name, " "]
-            for name in chapter.levels
-        ]
-        title = Styled(chapter.title.render(console.lang, {}), NOTE)
-        rows.append({"chapter": title, "levels": names})
-    console.table(rows, headings=False)
-
-
-def recommendations(solved_ids: set[str]) -> list[Text]:
-    """Return the suggestion to start the first unsolved level, if there is one."""
-    remaining = [name for name in level_ids() if name not in solved_ids]
-    return [Text("level.next", {"id": name}) for name in remaining[:1]]

@@ -8,8 +8,8 @@ import pytest
 import yaml
 
 from labctl.classroom.exercises import library
-from labctl.classroom.exercises.course import CHAPTER_OF, next_exercise
-from labctl.classroom.exercises.names import public_name
+from labctl.classroom.exercises.course import CHAPTER_OF, OPTIONAL, next_exercise
+from labctl.classroom.exercises.names import id_of, public_name
 from labctl.classroom.levels.level_map import level_ids
 from labctl.execution.sandbox import Sandbox
 from tests.labctl.classroom.handing_in import hand_in, solved
@@ -71,13 +71,22 @@ def test_next_exercise_follows_the_chapters_and_then_offers_the_rest():
     assert sorted(map(public_name, order)) == sorted(
         [*EXERCISES, *(path.stem for path in code_files)]
     )
-    for name, number in CHAPTER_OF.items():
-        page = CHAPTERS[number].read_text(encoding="utf-8")
+    required = [name for name in CHAPTER_OF if name not in OPTIONAL]
+    for name in required:
+        page = CHAPTERS[CHAPTER_OF[name]].read_text(encoding="utf-8")
         assert public_name(name) in page.partition("## Exercise")[2]
-    numbers = [CHAPTER_OF[name] for name in order[: len(CHAPTER_OF)]]
+    numbers = [CHAPTER_OF[name] for name in order[: len(required)]]
     assert [number for number, _ in groupby(numbers)] == list(CHAPTERS)[1:]
     after_lesson = next_exercise(exercises, (), {"first-quorum", "kill-leader"})
     assert CHAPTER_OF[after_lesson.id] == 4
+
+
+def test_every_exercise_is_listed_after_those_that_it_requires():
+    exercises = library.summaries()
+    order = [exercise.id for exercise in exercises]
+    assert order == list(CHAPTER_OF)
+    for number, exercise in enumerate(exercises):
+        assert set(map(id_of, exercise.requires)) <= set(order[:number])
 
 
 def block(page: Path, kind: str, after_text: str = "") -> str:

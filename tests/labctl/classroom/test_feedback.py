@@ -9,14 +9,15 @@ import pytest
 from rich.cells import cell_len
 from rich.console import Console as RichConsole
 
+from labctl.classroom import student
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.checklist import evidence_of
-from labctl.classroom.attempts.feedback import commands, show_step
+from labctl.classroom.attempts.feedback import commands
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import Bilingual
-from labctl.classroom.journal import LogChange
+from labctl.classroom.journal import LogChange, StepBegan
 from labctl.classroom.scoring.mark import Mark
-from labctl.classroom.scoring.marking import CHECK
+from labctl.classroom.scoring.marking import CHECK, mark
 from labctl.console.console import Console
 from labctl.i18n.text import CATALOG, LANGUAGES
 from node.events import Record
@@ -45,15 +46,21 @@ def steps() -> list[tuple[Path, str, str]]:
 def test_exercise_step_fits_on_one_terminal_screen(
     path: Path, variant: str, name: str, lang: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(Attempt, "lab_is_up", True)  # or later steps show no commands
     exercise = library.find(path.stem, variant)
+    step = exercise.step(name)
+    needs_lab = not step.starts_lab or "labctl down --yes" in step.do
+    monkeypatch.setattr(Attempt, "lab_is_up", needs_lab)
     console, output = Console(lang), io.StringIO()
     console.screen.rich = RichConsole(
         file=output, width=COLUMNS, force_terminal=True, color_system=None
     )
-    attempt = Attempt(exercise, "ada", "default", 0.0, "", [])
+    journal = [Record("1", "", 0, "", 1, 0.0, (), "", StepBegan(exercise.id, name, ""))]
+    attempt = Attempt(exercise, "ada", "default", 0.0, "", journal)
     variables = {"old": 20, "new": 11, "winner": 3, **exercise.variables_for(1)}
-    show_step(attempt, exercise.step(name), variables, console)
+    marks = mark(exercise, journal, 1)._replace(variables=variables)
+    state = attempt, step, marks, journal
+    monkeypatch.setattr(student.attempt, "current_state", lambda _console: state)
+    student.show_current_step(console)
     lines = output.getvalue().splitlines()
     assert sum(math.ceil(cell_len(line) / COLUMNS) or 1 for line in lines) <= LINES
     # The terminal wraps a long command itself, so that it is copied in one piece.
@@ -88,7 +95,7 @@ CAUSES = [key.partition(".")[2] for key in CATALOG if key.startswith("logwhy.")]
 
 
 def feedback_text(change: LogChange, lang: str) -> str:
-    mark = Mark(
+    item = Mark(
         "a/b",
         CHECK,
         Bilingual("read", "读"),
@@ -98,7 +105,7 @@ def feedback_text(change: LogChange, lang: str) -> str:
         evidence=("1",),
     )
     record = Record("1", "", 0, "", 1, 0.0, (), "", change)
-    return evidence_of([mark], [record], {}, Console(lang))["1"].words
+    return evidence_of([item], [record], {}, Console(lang))["1"].words
 
 
 @pytest.mark.parametrize("reason", ["", *CAUSES])

@@ -11,7 +11,7 @@ import pytest
 
 from labctl.classroom.attempts import code_checks
 from labctl.classroom.exercises import library, reading
-from labctl.classroom.exercises.course import CHAPTER_OF
+from labctl.classroom.exercises.course import CHAPTER_OF, OPTIONAL
 from labctl.errors import LabError
 from labctl.execution.sandbox import Sandbox
 from labctl.glossary.explain import find_term
@@ -128,7 +128,7 @@ def test_sections_exist_in_both_languages_and_match_the_course():
     for number, heading, names in reading.SECTIONS:
         assert reading.section(number, heading, "en").heading == heading
         assert not reading.section(number, heading, "zh").heading.isascii()
-        for name in names.split():
+        for name in set(names.split()) - OPTIONAL:
             assert CHAPTER_OF.get(name, number) == number
 
 

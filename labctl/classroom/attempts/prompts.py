@@ -1,0 +1,84 @@
+"""Asks a student at a terminal. An entry that is not understood is asked for again."""
+
+import re
+from collections.abc import Callable, Sequence
+from contextlib import suppress
+
+from labctl.classroom.exercises.exercise import Question
+from labctl.classroom.scoring import answers
+from labctl.console.console import Console
+from labctl.console.content import Content
+from labctl.console.typed import plain_answer, yes_or_no
+from labctl.i18n.text import Text
+
+_PASTED_COMMAND = re.compile(r"[$%>\s]*(\S*[/\\])?labctl\b")
+_HINT_ENTRY = "?"
+
+
+def ask_yes_or_no(question: Content, console: Console, *, default: bool) -> bool:
+    """Ask a question; Enter alone gives the default."""
+    while True:
+        console.prompt([question, " [Y/n]" if default else " [y/N]"])
+        if not (entry := console.read_entry()):
+            return default
+        if (answer := yes_or_no(entry)) is not None:
+            return answer
+        _refuse(entry, Text("ex.prompt.yes-or-no"), console)
+
+
+def ask_name(console: Console) -> str:
+    """Ask for the student's name; "" if it is left out."""
+    console.heading(Text("ex.prompt.name"))
+    console.print(Text("ex.prompt.name.why"))
+    while True:
+        entry = console.read_entry(Text("ex.prompt.name.how"))
+        meaning = yes_or_no(entry)
+        if not meaning and not _PASTED_COMMAND.match(entry):
+            return entry if meaning is None else ""
+        _refuse(entry, Text("ex.prompt.not-a-name", {"said": entry}), console)
+
+
+def ask_answer(
+    question: Question,
+    sids: Sequence[int],
+    console: Console,
+    hint_offer: Callable[[], Text | None] = lambda: None,
+    show_hint: Callable[[], None] = lambda: None,
+) -> str:
+    """Return a valid answer to the question above; `?` shows a hint that is offered."""
+    while True:
+        offer = hint_offer()
+        entry = console.read_entry([_form_of(question, sids), offer or ""])
+        if offer and plain_answer(entry) == _HINT_ENTRY:
+            show_hint()
+            continue
+        answer = _as_meant(question, entry)
+        with suppress(answers.InvalidAnswer):
+            answers.normalize(question, answer, tuple(sids))
+            if not _PASTED_COMMAND.match(entry) and answer != _HINT_ENTRY:
+                return answer
+        if entry:
+            _refuse(entry, Text("ex.prompt.no-answer", {"said": entry}), console)
+
+
+def _refuse(entry: str, reason: Text, console: Console) -> None:
+    is_command = _PASTED_COMMAND.match(entry)
+    console.warning(Text("ex.prompt.command") if is_command else reason)
+
+
+def _as_meant(question: Question, entry: str) -> str:
+    """Return an entry without an input method's forms, and with y or n spelled out."""
+    if question.kind == "text":
+        return entry
+    meaning = yes_or_no(entry)
+    if meaning is not None and {"yes", "no"} <= set(question.options):
+        return "yes" if meaning else "no"
+    is_label = any(entry in labels for labels in question.names)
+    return entry if is_label else plain_answer(entry).removesuffix("号")
+
+
+def _form_of(question: Question, sids: Sequence[int]) -> Text:
+    """Say what an answer looks like."""
+    if question.kind == "node" and sids:
+        return Text("ex.prompt.form.node.of", {"first": min(sids), "last": max(sids)})
+    return Text(f"ex.prompt.form.{question.kind}", {"last": len(question.options)})

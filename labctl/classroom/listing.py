@@ -1,0 +1,195 @@
+"""`ex ls`: the course's exercises with the student's progress, and what comes next."""
+
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from typing import NamedTuple
+
+from labctl.classroom.attempts import attempt
+from labctl.classroom.attempts.attempt import Attempt
+from labctl.classroom.attempts.earned import settled_marks
+from labctl.classroom.attempts.feedback import GUIDE_COMMAND, duration_of
+from labctl.classroom.exercises import library
+from labctl.classroom.exercises.course import CHAPTER_OF, OPTIONAL, next_exercise
+from labctl.classroom.exercises.exercise import Exercise
+from labctl.classroom.levels.level_map import chapters, level_ids
+from labctl.console.console import Console
+from labctl.console.content import Content, Styled
+from labctl.console.theme import GOOD, NOTE, Mark
+from labctl.errors import LabError
+from labctl.i18n.text import Text
+
+_BAR_CELLS = 20
+_NEARBY_ROWS = 2  # before and after the next exercise
+
+
+class Progress(NamedTuple):
+    """The exercises in the course's order, and how far the student has come."""
+
+    exercises: Sequence[Exercise]  # without their steps
+    attempts: Mapping[str, Attempt]
+    finished: set[str]  # levels too
+
+    def next_exercise(self, after: str = "") -> Exercise | None:
+        """Return the exercise to do next; `after` has just been finished."""
+        return next_exercise(self.exercises, self.attempts, self.finished, after)
+
+    def next_level(self) -> str:
+        """Return the first level that is not solved; "" if there is none."""
+        return next((name for name in level_ids() if name not in self.finished), "")
+
+
+def read_progress(console: Console) -> Progress:
+    """Return the progress; a last step that is done counts without `ex check`."""
+    attempts = attempt.stored_attempts()
+    finished = set()
+    for name, active in attempts.items():
+        last = active.exercise.steps[-1]
+        with suppress(LabError):  # an unreadable lab must not hide the other exercises
+            if attempt.is_complete(active) or (
+                attempt.step_of(active) is last
+                and attempt.marks(active, console)[0].is_done(last)
+            ):
+                finished.add(name)
+    return Progress(library.summaries(), attempts, finished)
+
+
+def ls(console: Console) -> None:
+    """List the exercises by chapter, and the groups of levels."""
+    progress = read_progress(console)
+    following = progress.next_exercise()
+    show_count(progress, console)
+    _show_table(progress.exercises, progress, following, console)
+    if console.is_verbose:
+        _show_variants(progress.exercises, console)
+    _show_levels(progress, console)
+    console.suggest(recommendation(progress, console), *level_offers(progress))
+
+
+def show_count(progress: Progress, console: Console) -> None:
+    """Print how many exercises are finished, with a bar."""
+    count = sum(exercise.id in progress.finished for exercise in progress.exercises)
+    total = len(progress.exercises)
+    filled = -(-_BAR_CELLS * count // total)
+    bar: Content = [Styled("━" * filled, GOOD), "─" * (_BAR_CELLS - filled), "  "]
+    counts = Text("ex.ls.count", {"finished": count, "all": total})
+    shown_bar = "" if console.plain else Styled(bar, NOTE)
+    console.heading([Text("ex.ls.head"), "  ", shown_bar, counts])
+
+
+def show_nearby(progress: Progress, following: Exercise, console: Console) -> None:
+    """Print the few rows around the next exercise."""
+    exercises = [
+        exercise
+        for exercise in progress.exercises
+        if exercise.id not in OPTIONAL
+        or exercise.id in (following.id, *progress.attempts)
+    ]
+    index = exercises.index(following)
+    nearby = exercises[max(index - _NEARBY_ROWS, 0) : index + _NEARBY_ROWS + 1]
+    _show_table(nearby, progress, following, console)
+    console.note(Text("ex.none.hint"))
+
+
+def _show_table(
+    exercises: Sequence[Exercise],
+    progress: Progress,
+    following: Exercise | None,
+    console: Console,
+) -> None:
+    rows: list[dict[str, Content]] = []
+    previous: int | None = 0
+    for exercise in exercises:
+        chapter = CHAPTER_OF.get(exercise.id)
+        heading = Text("ex.ls.chapter" if chapter else "ex.ls.own", {"number": chapter})
+        mark, standing = _standing(exercise, progress, console)
+        if exercise == following:
+            mark = Mark.CURRENT
+        name = Styled(exercise.public_name, mark.text_role)
+        rows.append(
+            {
+                "chapter": Styled("" if chapter == previous else heading, NOTE),
+                "name": [Styled(mark.glyph, mark.role), " ", name],
+                "title": Styled(exercise.title.render(console.lang, {}), name.role),
+                "standing": standing,
+            }
+        )
+        previous = chapter
+    console.gap()
+    console.table(rows, shortened="title", headings=False)
+
+
+def _standing(
+    exercise: Exercise, progress: Progress, console: Console
+) -> tuple[Mark, Content]:
+    """Return an exercise's mark with its points, or else with its duration."""
+    active = progress.attempts.get(exercise.id)
+    if active and exercise.id in progress.finished:
+        score, most = active.final_points or _settled_points(active, console)
+        points = Text("ex.points", {"score": f"{score:g}", "most": f"{most:g}"})
+        return Mark.GOOD, points
+    if active:
+        return Mark.PENDING, Text("ex.ls.begun")
+    duration = duration_of(exercise)
+    if exercise.id in OPTIONAL:
+        duration = Text("ex.ls.optional", {"duration": duration})
+    return Mark.NONE, Styled(duration, NOTE)
+
+
+def _settled_points(active: Attempt, console: Console) -> tuple[float, float]:
+    """Return a solved exercise's points, and finish its last step if that is open."""
+    if attempt.is_complete(active):
+        marks, _ = attempt.marks(active, console)
+    else:
+        with attempt.locked("ex ls"):
+            marks, _ = settled_marks(attempt.reread(active), console)
+    return marks.score, marks.max_score
+
+
+def _show_variants(exercises: Sequence[Exercise], console: Console) -> None:
+    for exercise in exercises:
+        for variant in library.find(exercise.id).variants:
+            params = {"name": exercise.public_name, "id": variant.id}
+            params["title"] = variant.title.render(console.lang, {})
+            console.note(Text("ex.ls.variant", params))
+
+
+def _show_levels(progress: Progress, console: Console) -> None:
+    """Print each group of levels with its next one, or with all of them under `-v`."""
+    console.heading(Text("level.map"))
+    rows: list[dict[str, Content]] = []
+    for group in chapters():
+        unsolved = [name for name in group.levels if name not in progress.finished]
+        names: list[Content] = [
+            [Styled("" if name in unsolved else Mark.GOOD.glyph, GOOD), name, " "]
+            for name in (group.levels if console.is_verbose else unsolved[:1])
+        ]
+        total = len(group.levels)
+        count = Text("level.solved", {"solved": total - len(unsolved), "all": total})
+        title = group.title.render(console.lang, {})
+        rows.append({"group": title, "count": Styled(count, NOTE), "levels": names})
+    console.table(rows, headings=False)
+    if not console.is_verbose:
+        console.note(Text("level.map.more"))
+
+
+def recommendation(progress: Progress, console: Console, after: str = "") -> Text:
+    """Offer the next exercise, and name the chapter that prepares for it."""
+    exercise = progress.next_exercise(after)
+    if exercise is None:
+        return Text("ex.ls.all-finished")
+    params: dict[str, object] = {"id": exercise.public_name}
+    if exercise.id in progress.attempts:
+        return Text("ex.ls.next.unfinished", params)
+    if console.is_interactive and not progress.attempts:
+        return Text("ex.ls.next.guide", {"command": GUIDE_COMMAND})
+    if chapter := CHAPTER_OF.get(exercise.id):
+        is_same = chapter == CHAPTER_OF.get(after)
+        key = "ex.ls.next.same-chapter" if is_same else "ex.ls.next.chapter"
+        return Text(key, params | {"chapter": chapter})
+    return Text("ex.ls.next", params)
+
+
+def level_offers(progress: Progress) -> list[Text]:
+    """Return the suggestion to start the first unsolved level, if there is one."""
+    name = progress.next_level()
+    return [Text("level.next", {"id": name})] if name else []

@@ -1,0 +1,334 @@
+"""Plain `labctl ex` at a terminal, used by a student who reads only the screen."""
+
+import io
+import json
+import re
+import shlex
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from labctl.assignments.track import filename_of
+from labctl.classroom.attempts import attempt
+from labctl.classroom.exercises import library
+from labctl.classroom.exercises.exercise import split_commands
+from labctl.classroom.journal import HintTaken, PredictionLocked, events_of
+from labctl.classroom.levels.level_map import level_ids
+from labctl.classroom.scoring import answers
+from labctl.errors import DONE, INTERRUPTED, USAGE
+from labctl.execution.sandbox import Sandbox
+from tests.e2e.solving import simulated
+from tests.labctl.assignments.solutions import CORRECT_RULES
+from tests.labctl.classroom.students import commands
+from tests.support.student_zab import ZAB
+from tests.support.terminal import FakeTerminal
+
+DATA = Path(__file__).parents[2] / "data"
+CTRL_C = object()
+EXERCISES = [exercise.id for exercise in library.summaries()]
+
+
+@pytest.fixture
+def sandbox(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("NO_COLOR", "1")
+    monkeypatch.setenv("COLUMNS", "200")
+    with Sandbox(seed=1) as sandbox:
+        yield sandbox
+
+
+class Keyboard(io.StringIO):
+    """Answers each prompt with what `reply` returns for the prompt's line."""
+
+    def __init__(self, screen, reply):
+        super().__init__()
+        self.screen, self.reply = screen, reply
+
+    def isatty(self):
+        return True
+
+    def readline(self, _size=-1):
+        entry = self.reply(plain(self.screen).splitlines()[-1])
+        if entry is CTRL_C:
+            raise KeyboardInterrupt
+        self.screen.write(f"{entry}\n")
+        return f"{entry}\n"
+
+
+def plain(screen):
+    return re.sub(r"\x1b\[[0-9;]*m", "", screen.getvalue())
+
+
+def at_terminal(sandbox, line, reply):
+    screen = FakeTerminal()
+    code = sandbox.run(line, stdin=Keyboard(screen, reply), out=screen).code
+    return code, plain(screen)
+
+
+def typed(sandbox, *entries, line="ex", code=DONE):
+    """Run a command with exactly these entries, and return its screen."""
+    left = list(entries)
+    result, screen = at_terminal(sandbox, line, lambda _prompt: left.pop(0))
+    assert (result, left) == (code, []), screen
+    return screen
+
+
+def run(sandbox, *lines):
+    return "".join(sandbox.run(line).out for line in lines)
+
+
+def current(sandbox):
+    with sandbox.entered():
+        return attempt.current()
+
+
+def predictions(sandbox):
+    return [x.answer for x in events_of(PredictionLocked, current(sandbox).journal)]
+
+
+def right_source(track):
+    if track in ("rules", "server-replication"):
+        return CORRECT_RULES if track == "rules" else ZAB
+    pattern = f"recipes/right/{track}-*"
+    if track == "server-election":
+        pattern = "elections/right/by-the-book.txt"
+    return min(DATA.glob(pattern)).read_text("utf-8")
+
+
+def work(sandbox, step, listed):
+    """Do a step's work: the listed commands, or what a student has to find out."""
+    active = current(sandbox)
+    with sandbox.entered():
+        variables = attempt.marks(active, None)[0].variables if step.solve else {}
+    lines = split_commands(step.solve, variables) or map(shlex.split, listed)
+    if step.puzzle and step.puzzle.impossible:
+        number = step.puzzle.reasons.index(step.puzzle.impossible) + 1
+        lines = [["ex", "claim", str(number)]]
+    for words in lines:
+        if words[1:3] == ["code", "check"]:
+            Path(filename_of(step.track)).write_text(right_source(step.track), "utf-8")
+        if words[0] == "sed":
+            subprocess.run(words, check=True)
+        else:
+            sandbox.run(words)
+
+
+def with_guide(sandbox, name, answer_of):
+    def reply(prompt):
+        if "[" in prompt:
+            return "n" if prompt.startswith("Start") else "y"
+        if "your name" in prompt:
+            return ""
+        active = attempt.current()
+        return answer_of(attempt.unanswered(active, attempt.step_of(active))[0])
+
+    run(sandbox, f"ex start {name}")
+    for _ in range(len(library.find(name).steps) + 1):
+        code, screen = at_terminal(sandbox, "ex", reply)
+        assert code == DONE, screen
+        if "Hand this file in" in screen:
+            return
+        step = attempt.step_of(current(sandbox))
+        assert step.is_goal or commands(screen)[-1] == "labctl ex", screen
+        work(sandbox, step, commands(screen)[:-1])
+    raise AssertionError(screen)
+
+
+def with_single_commands(sandbox, name, answer_of):
+    run(sandbox, f"ex start {name}")
+    for step in library.find(name).steps:
+        for question in step.questions:
+            sandbox.run(["ex", "predict", answer_of(question)])
+        work(sandbox, step, commands(run(sandbox, "ex show")))
+        run(sandbox, "ex check", "ex next")
+    run(sandbox, "ex submit")
+
+
+def outcome_of(mark):
+    return mark["id"], mark["passed"], mark["score"], mark.get("predicted")
+
+
+@pytest.mark.long(in_full=["write-rules", "broken-ensemble", "two-crowns"])
+@pytest.mark.full(in_system=["first-quorum", "read-the-log", "two-of-three"])
+@pytest.mark.parametrize("name", [*EXERCISES, *level_ids()])
+def test_guide_and_single_commands_earn_the_same_marks(name, tmp_path, monkeypatch):
+    monkeypatch.setenv("COLUMNS", "200")
+    exercise = library.find(name)
+    first = next((item for step in exercise.steps for item in step.questions), None)
+    variables = simulated(name, "") if first else {}
+
+    def answer_of(question):
+        """Return the right answer, but to the first question the simplest one."""
+        if question == first and question.kind in ("node", "number", "choice"):
+            return "1"
+        return answers.correct_answer(question, variables)
+
+    reports = []
+    for student in (with_guide, with_single_commands):
+        (tmp_path / student.__name__).mkdir()
+        monkeypatch.chdir(tmp_path / student.__name__)
+        with Sandbox(seed=1) as sandbox:
+            student(sandbox, name, answer_of)
+            assert attempt.is_complete(current(sandbox))
+            (report,) = json.loads(run(sandbox, "grade . --json"))["submissions"]
+        reports.append((report["score"], list(map(outcome_of, report["results"]))))
+    assert reports[0] == reports[1]
+    assert reports[0][0] > 0
+
+
+def test_a_newcomer_is_asked_for_a_name_once_and_hands_in(sandbox):
+    screen = typed(sandbox, "", "Ada Li", "n4", "3")
+    assert "→ start-order" in screen
+    assert commands(screen) == ["labctl up --nodes 7", "labctl ex"]  # Ada's own case
+    assert "Next  labctl ex  " in typed(sandbox, line="up --nodes 7")
+    screen = typed(sandbox, "", "n5", "y")
+    assert "start-order is finished: 7 of 7" in screen
+    assert len(list(Path().glob("start-order*Ada*.sub.gz"))) == 1
+    assert (current(sandbox).name, current(sandbox).student) == (
+        "next-in-line",
+        "Ada Li",
+    )
+    assert not sandbox.stored_script
+
+
+def test_a_name_that_was_left_out_is_not_asked_for_again(sandbox):
+    typed(sandbox, "", "", CTRL_C, code=INTERRUPTED)
+    assert "your name" not in typed(sandbox, CTRL_C, code=INTERRUPTED)
+    assert not current(sandbox).origin.personal
+
+
+def test_an_exercise_begun_without_a_name_still_gets_the_students_case(sandbox):
+    run(sandbox, "ex start start-order")
+    typed(sandbox, "labctl ex", "y", "Ada Li", CTRL_C, code=INTERRUPTED)
+    assert current(sandbox).student == "Ada Li"
+    assert current(sandbox).origin.personal
+
+
+@pytest.mark.parametrize("line", ["ex", "ex predict"])
+def test_a_mistyped_answer_or_a_pasted_command_is_asked_again(sandbox, line):
+    run(sandbox, "ex start kill-leader --student Ada")
+    wrong = ["", "n9", "three", "1 2", "labctl up --nodes 3", "$ labctl ex predict 3"]
+    typed(sandbox, *wrong, "ｎ２", line=line)
+    assert predictions(sandbox) == ["2"]
+    assert not events_of(HintTaken, current(sandbox).journal)
+
+
+def test_a_pasted_command_is_not_taken_for_a_students_own_words(sandbox):
+    run(sandbox, "ex new own")
+    text = Path("own.yaml").read_text("utf-8").replace("type: node", "type: text")
+    Path("own.yaml").write_text(text, "utf-8")
+    run(sandbox, "ex start own.yaml --student Ada")
+    typed(sandbox, ".venv/bin/labctl up", "The same one.")
+    assert predictions(sandbox) == ["The same one."]
+
+
+def test_a_question_mark_buys_one_hint(sandbox):
+    run(sandbox, "ex start kill-leader --student Ada")
+    screen = typed(sandbox, "?", "?", "3")
+    assert screen.count("Hint 1 of 1") == 1
+    assert len(events_of(HintTaken, current(sandbox).journal)) == 1
+
+
+def test_an_interruption_keeps_the_answers_so_far(sandbox):
+    typed(sandbox, CTRL_C, code=INTERRUPTED)
+    typed(sandbox, "", CTRL_C, code=INTERRUPTED)
+    typed(sandbox, "", "", "4", CTRL_C, code=INTERRUPTED)
+    assert "Predict (2 of 2)" in typed(sandbox, "2")
+    assert predictions(sandbox) == ["4", "2"]
+
+
+def test_an_answer_is_dropped_if_another_terminal_has_gone_on(sandbox):
+    run(sandbox, "ex start kill-leader --student Ada")
+    entries = [CTRL_C, "1"]
+
+    def reply(_prompt):
+        if len(entries) == 2:
+            run(sandbox, "ex next --skip")  # its question has the same id
+        return entries.pop()
+
+    at_terminal(sandbox, "ex", reply)
+    assert predictions(sandbox) == []
+
+
+def test_enter_alone_keeps_a_lab_that_is_in_the_way(sandbox):
+    run(sandbox, "up", "ex start kill-leader --student Ada", "ex predict 3")
+    assert commands(typed(sandbox, ""))[0] == "labctl down --yes"
+    assert commands(run(sandbox, "ex show"))[0] == "labctl down --yes"
+    assert sandbox.stored_script
+    assert commands(typed(sandbox, "y"))[0].startswith("labctl up")
+    assert not sandbox.stored_script
+
+
+def test_a_blocked_step_is_started_over_only_on_a_yes(sandbox):
+    run(sandbox, "ex start kill-leader --seed 1", "ex predict 3", "up --nodes 2")
+    assert "This step is blocked" in typed(sandbox, "")
+    assert sandbox.stored_script
+    assert commands(typed(sandbox, "y"))[0].startswith("labctl up")
+    assert predictions(sandbox) == ["3"]
+
+
+def test_a_resumed_exercise_gets_its_own_lab_back(sandbox):
+    run(sandbox, "ex start kill-leader --student Ada", "ex predict 3")
+    up = commands(run(sandbox, "ex show"))[0]
+    run(sandbox, up, "ex leave", "down -y", "up --nodes 2")
+    assert "holds other work" in run(sandbox, "ex start kill-leader")
+    typed(sandbox, "")
+    assert sandbox.commands[0].args[-1] == "2"
+    assert up not in commands(typed(sandbox, "y"))
+    assert f"/{up[-1]} voters" in run(sandbox, "status")
+
+
+def test_a_resumed_level_gets_its_own_lab_back(sandbox):
+    run(sandbox, "ex start two-of-three", "start 1", "ex start next-leader")
+    assert "n3 ✕ DOWN" in run(sandbox, "ex start two-of-three")
+    assert "2/3 voters" in run(sandbox, "status")
+
+
+def test_a_level_leads_to_the_next_but_enter_keeps_its_lab(sandbox):
+    run(sandbox, "ex start two-of-three --student Ada", "start 1", 'do "set /x B"')
+    assert "Start next-leader? It replaces lab default" in typed(sandbox, "")
+    assert current(sandbox).name == "two-of-three"
+    assert "Hand this file in" not in typed(sandbox, "y")
+    assert current(sandbox).name == "next-leader"
+
+
+def test_without_a_terminal_the_help_is_printed(sandbox):
+    result = sandbox.run("ex")
+    assert (result.code, result.out) == (USAGE, run(sandbox, "ex --help"))
+    assert typed(sandbox, line="ex --help") == result.out
+
+
+def test_only_a_command_that_was_carried_out_is_said_to_forfeit(sandbox):
+    run(sandbox, "up", "ex start start-order")
+    assert "forfeits" not in sandbox.run("up --nodes 6").err + sandbox.run("kill 9").err
+    assert "forfeits 6 points" in sandbox.run("kill 1").err
+
+
+@pytest.mark.system
+def test_no_hint_is_sold_for_a_stage_that_is_passed(sandbox):
+    source = ZAB.replace(
+        "def on_request(self, txn):", "def on_request(self, txn):\n        return"
+    )
+    Path("server_replication.py").write_text(source, "utf-8")
+    run(sandbox, "ex start write-zab", "code check server_replication.py")
+    assert "Hint 2 of 3" in run(sandbox, "ex hint")
+    assert "3.5 of 20 points" in run(sandbox, "ex check")
+
+
+def test_the_list_follows_the_course_with_one_line_for_each_group_of_levels(sandbox):
+    run(sandbox, "ex start start-order", "ex predict 4", "up --nodes 6", "ex check")
+    output = run(sandbox, "ex ls")
+    numbers = re.findall(r"^  Chapter (\d+)", output, re.MULTILINE)
+    assert numbers == [str(number) for number in range(2, 18)]
+    assert re.search(r"✓ start-order .* 4 of 7\n", output)
+    assert re.findall(r"→ (\S+)", output) == ["next-in-line"]
+    assert len(set(output.split()) & set(level_ids())) == 8
+    assert set(run(sandbox, "ex ls -v").split()) >= set(level_ids())
+
+
+def test_summaries_agree_with_the_whole_files():
+    for summary in library.summaries():
+        whole = library.find(summary.id)
+        for field in ("title", "level", "minutes", "requires"):
+            assert getattr(summary, field) == getattr(whole, field)
