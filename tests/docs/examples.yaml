@@ -81,7 +81,8 @@ simulated:
   labctl ex lint FILE: {after: [], with: {FILE: conf/exercises/levels/next-leader.yaml}}
   labctl ex lint follower-dies.yaml:
     {after: [], files: {follower-dies.yaml: docs/reference/exercise-format.md}}
-  labctl ex ls: {after: []}
+  labctl ex: {after: [], exit: 2}  # without a terminal; test_guide.py gives it one
+  labctl ex ls*: {after: []}
   labctl ex start *: {after: []}
   labctl ex present *: {after: []}
   labctl ex predict: {after: [ex start first-quorum], add: ["2"]}

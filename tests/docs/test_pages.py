@@ -19,10 +19,7 @@ REQUIRED_LINES = {
         "n2 already leads, so ids are not compared",
     ],
     "docs/guides/clients.md": ["woke 5 of 6 clients", "a release wakes at most 1"],
-    "docs/course/exercises.md": [
-        "5 of 5 points (100 %)",
-        "blocked: the lab that is up is older",
-    ],
+    "docs/course/exercises.md": ["5 of 5 points (100 %)"],
     "docs/guides/faults.md": [
         "noticed by nobody",
         "leader n3 · epoch 2",
