@@ -206,7 +206,7 @@ def test_lab_runs_on_podman(cli, tmp_path):
     output = run([*_UNSHARE, "bash", "-ec", script], tmp_path, cli.environment)
     assert output.count("running quorumlab-") == 3
     assert "f1: unplug n1" in output
-    assert output.count("No faults remain") == 2
+    assert output.count("Nothing else needs healing") == 2
     if "cannot change the limits" in output:  # Podman 4.3
         assert "No fault is active" in output.partition("cannot change the limits")[2]
     assert "leader n3 · epoch" in output

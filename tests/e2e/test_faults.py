@@ -169,7 +169,8 @@ def test_a_leader_in_the_minority_loses_no_acknowledged_write(lab_cli: Cli) -> N
     writer.wait_for_more()
     story = lab_cli.ok("partition", "leader", "/", "rest", "--detail=story")
     assert re.search(r"f\d+: partition n2 / n1 n3", story)
-    assert "no word from n2 for syncLimit × tickTime = 2 s" in story
+    rule = "within the timeout that zoo.cfg sets (syncLimit × tickTime = 2 s)"
+    assert f"no word from n2 {rule}" in story
     assert "leader n3 · epoch 2" in story
     assert "n2: 1 of 3 voters, need 2: looks for a leader, serves nobody" in story
     writer.wait_for_more()

@@ -43,7 +43,7 @@ def test_shell_in_a_pipe_keeps_its_released_form(lab: Sandbox) -> None:
     assert lab.run("sh", stdin="get -w /a\nset /a 2").out.splitlines() == [
         " /a = 1  (version 0)",
         " ◇ watch: /a has new data; it fired and is gone",
-        " set /a: its data is now version 1",
+        " set /a; its version, which counts its changes, is now 1",
         "   zxid 0x100000005 = epoch 1, counter 5"
         " · n1 answered in 4 ms, after a quorum had it on disk",
     ]

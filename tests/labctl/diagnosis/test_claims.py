@@ -145,7 +145,10 @@ def test_missing_myid_is_reported_only_for_a_local_server(
     (tmp_path / "data").mkdir()
     config = f"dataDir={tmp_path / folder}\n" + ENSEMBLE_CONFIG.format(own=own)
     out = run("doctor", config).out
-    assert ("there is no" in out, "Not read: myid" in out) == (missing, not missing)
+    assert ("there is no" in out, "did not read: myid" in out) == (
+        missing,
+        not missing,
+    )
 
 
 def test_summary_mentions_warnings_instead_of_saying_all_is_fine(run):

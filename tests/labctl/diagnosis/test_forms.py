@@ -140,7 +140,7 @@ def test_verdict_lists_the_files_that_were_not_read(
     }
     code = Console("en").render(report.doctor([write(files, tmp_path)]))
     *_, verdict, unread_line, _scope = capsys.readouterr().out.splitlines()
-    assert name in unread_line.partition("Not read: ")[2]
+    assert name in unread_line.partition("did not read: ")[2]
     if (form.__name__, absent) in FILES_WITH_ALL_SETTINGS:
         assert (code, verdict.split()[1]) == (9, "Inconclusive:")
     else:
@@ -301,7 +301,7 @@ def test_data_dir_without_a_volume_is_reported(image, volumes, lost, tmp_path):
 def test_operator_resource_is_reported_as_not_fully_checked(tmp_path, capsys):
     resource = {"kind": "Kafka", "spec": {"zookeeper": {"replicas": 3}}}
     Console("en").render(report.doctor([write({"zk.yaml": resource}, tmp_path)]))
-    assert "Not read: what the operator generates" in capsys.readouterr().out
+    assert "did not read: what the operator generates" in capsys.readouterr().out
 
 
 def test_wurstmeister_image_is_not_mistaken_for_the_official_one(tmp_path):

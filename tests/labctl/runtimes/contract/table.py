@@ -33,7 +33,7 @@ _LAB_FIELDS = ("verb", "fault", "sid", "how", "why", "op", "path", "value")
 _LAYOUT_PATTERN = re.compile(r"^  node +myid .*\n(?:.+\n)+", re.MULTILINE)
 _PLACEHOLDER_BY_PATTERN = {
     r"^t\+\S+": "t+",
-    r"^(Clients connect to|A simulated lab opens no ports).*": "CONNECT",
+    r"^(Clients connect to|A simulated lab has no real ports).*": "CONNECT",
     r"\b\d+(\.\d+)? (m?s)\b": r"# \2",
     r"0x[0-9a-f]{12,}": "SESSION",
     r":\d{4,5}\b": ":PORT",
