@@ -79,6 +79,8 @@ class Peer:
         self.read_only = False  # serving reads while LOOKING
         # How many times we, as an observer, have tried a voter.
         self.observer_master_attempts = 0
+        # Of our last two roles: the epoch, if we lost its leader within half a tick.
+        self.early_losses = (0, 0)
         self.election = election.Election(member.membership, member.election_timeouts)
         self.new_leader: Callable[..., Leader] = Leader
         self.new_learner: Callable[..., Learner] = Learner
@@ -266,10 +268,23 @@ class Peer:
             upstream_sid = self._next_observer_master(vote.leader)
         if upstream_sid != vote.leader:
             effects.append(note(ObserverMasterChosen(upstream_sid, vote.leader)))
-        elif self.role.observer and member.reconnect_spread_ms:
-            part = member.sid * GOLDEN_RATIO % 1
-            return [*effects, SetTimer("call", int(member.reconnect_spread_ms * part))]
+        elif pause_ms := self._pause_before_dialing_ms(self.role):
+            return [*effects, SetTimer("call", pause_ms)]
         return [*effects, *self.role.start(upstream_sid)]
+
+    def _pause_before_dialing_ms(self, learner: Learner) -> int:
+        """Return how long a learner waits before it connects to the leader.
+
+        Joining an established leader takes milliseconds. If the same error ended every
+        join, a learner that never paused would fill the disks with log lines.
+        """
+        member = self.member
+        earlier_epoch, last_epoch = self.early_losses
+        if last_epoch and last_epoch == earlier_epoch:
+            return member.limits.tick_ms // 2
+        if learner.observer:
+            return int(member.reconnect_spread_ms * (member.sid * GOLDEN_RATIO % 1))
+        return 0
 
     def _next_observer_master(self, leader: int) -> int:
         """Return the next observer master to try, in round-robin order.
@@ -330,6 +345,8 @@ class Peer:
         leader's history.  If another server wins, it truncates our log as needed.
         """
         role, self.role = self.role, None
+        epoch = role.epoch if isinstance(role, Learner) and not role.half_ticks else 0
+        self.early_losses = (self.early_losses[1], epoch)
         effects: list[Effect] = [do.CloseLinks()]
         if self.serving:
             effects += [do.StopServing(why), note(ServingStopped(why))]

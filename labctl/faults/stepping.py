@@ -38,7 +38,7 @@ class Timer(NamedTuple):
     """A timer that is frozen in step mode."""
 
     sid: int
-    name: str  # tick | init | redial | resend | finalize
+    name: str  # tick | init | call | redial | resend | finalize
     left_ms: int
 
 

@@ -1,8 +1,9 @@
-"""A peer without a leader: read-only mode, and newer member lists in votes."""
+"""A peer between roles: read-only mode, newer member lists, and failed joins."""
 
 import pytest
 
 from node.broadcast import effects as do
+from node.broadcast import events as on
 from node.broadcast.history import History
 from node.broadcast.limits import Limits
 from node.effects import Note, SetTimer, StopTimer, TimerFired
@@ -12,6 +13,8 @@ from node.peer import Boot, Effect, Member, Peer
 from node.quorum import Ensemble, Majority
 from node.service_events import ReadOnlyStarted, ReadOnlyStopped
 from node.wire.notification import Notification, PeerState
+from node.wire.quorum import Batch, PacketType
+from node.zxid import make_zxid
 
 THREE_VOTER_ENSEMBLE = Ensemble(Majority(frozenset((1, 2, 3))), "", frozenset())
 
@@ -89,6 +92,29 @@ def test_read_only_mode_is_off_without_the_setting() -> None:
     member_peer, start_effects = peer(0)
     assert SetTimer("read-only", 0) not in start_effects
     assert StopTimer("read-only") not in join_leader(member_peer)
+
+
+def fail_to_follow(member_peer: Peer, epoch: int, *events: TimerFired) -> None:
+    """Accept an epoch; then the leader breaks the protocol."""
+    leaderinfo = Batch.of(PacketType.LEADERINFO, make_zxid(epoch, 0))
+    received = on.Received(do.UPSTREAM, leaderinfo)
+    for event in (on.LinkUp(do.UPSTREAM), received, *events, received):
+        member_peer.handle(event, 5)
+    assert member_peer.state is PeerState.LOOKING
+
+
+def test_follower_pauses_while_it_keeps_losing_its_leader_at_once() -> None:
+    member_peer, _ = peer(0)
+    for epoch in (1, 2, 2):
+        assert do.Dial(3) in join_leader(member_peer)
+        fail_to_follow(member_peer, epoch)
+    for events in ((), (TimerFired("tick"),)):
+        effects = join_leader(member_peer)
+        assert SetTimer("call", 100) in effects
+        assert do.Dial(3) not in effects
+        assert do.Dial(3) in member_peer.handle(TimerFired("call"), 5)
+        fail_to_follow(member_peer, 2, *events)
+    assert do.Dial(3) in join_leader(member_peer)
 
 
 @pytest.mark.parametrize("dynamic", [True, False])

@@ -24,7 +24,7 @@ SIDS = (1, 2, 3)
 # Fields that never change here, or that only say when a timer fires.
 IGNORED_FIELDS = frozenset(
     """member membership limits timeouts observers config resend_ms
-    last_zxid_per_tick""".split()
+    last_zxid_per_tick early_losses""".split()
 )
 
 
@@ -189,6 +189,8 @@ class Server:
                 output.sent.append(("shows", 0, tuple(self.tree)))
             case do.OwnAck():
                 self._handle(effect, output)
+            case SetTimer("call"):
+                self._handle(TimerFired("call"), output)
             case SetTimer("finalize") | StopTimer("finalize"):
                 self.finalizing = isinstance(effect, SetTimer)
 
