@@ -27,6 +27,7 @@ from labctl.clients.endpoints import (
     run_and_record,
     run_in_session,
     select_nodes,
+    timeouts_for,
 )
 from labctl.clients.execute import (
     CommandResult,
@@ -153,7 +154,8 @@ def do_as_named_client(lab: OpenLab, options: DoOptions, name: str) -> SessionRe
     """Execute each client command in the persistent session of a named client."""
     commands = [parse_command(line) for line in options.lines]
     sids = nodes_to_try(lab, options.node)
-    spec = ClientSpec(lab.topology.lab, name, sids, options.timeout_ms)
+    session_ms = timeouts_for(lab, sids, options.timeout_ms).session_ms
+    spec = ClientSpec(lab.topology.lab, name, sids, session_ms)
     if clock.current_virtual():  # so that `why` knows each write and watch
         trace_clients(lab)
     elif any(command.watch or command.kind == "watch" for command in commands):
@@ -248,11 +250,13 @@ def do_async(lab: OpenLab, options: DoOptions, hold_s: float, after_s: float) ->
     if hold_s * 1000 != options.timeout_ms:
         args += ["--hold", f"{hold_s:g}s"]
     lab.record_command("do", [*args, line], [node])
-    spec = WriteSpec(lab.topology.lab, line, node, options.timeout_ms, after_s, hold_s)
+    limit_s, session_ms = timeouts_for(lab, [node], options.timeout_ms)
+    spec = WriteSpec(lab.topology.lab, line, node, session_ms, after_s, hold_s)
     name = clock.token(3)
     writer = start_writer(spec, name)
     stages = (OPEN, SEND_REQUESTED, SENT) if after_s else (SENT,)
-    session = _session_of(writer, status_path(lab.folder, "async", name), stages, node)
+    path = status_path(lab.folder, "async", name)
+    session = _session_of(writer, path, stages, node, limit_s)
     params = {"line": line, "node": node, "session": session, "pid": writer.pid}
     params |= {"hold": f"{hold_s:g}", "after": f"{after_s:g}"}
     console = lab.console
@@ -295,15 +299,15 @@ def send(lab: OpenLab) -> None:
 
 
 def _session_of(
-    writer: ClientProcess, path: Path, stages: Sequence[str], node: int
+    writer: ClientProcess, path: Path, stages: Sequence[str], node: int, limit_s: float
 ) -> str:
     """Wait until the background writer reaches a stage; return its session id."""
-    deadline = clock.monotonic() + TIMEOUT_S
+    deadline = clock.monotonic() + limit_s
     while (entry := read_status(path)).get("stage") not in stages:
         if clock.monotonic() > deadline:
             writer.kill()
             raise LabError.of(
-                "data.async.none", TIMED_OUT, nodes=(node,), limit=f"{TIMEOUT_S:g}"
+                "data.async.none", TIMED_OUT, nodes=(node,), limit=f"{limit_s:g}"
             )
         clock.sleep(_POLL_S)
     return str(entry["session"])

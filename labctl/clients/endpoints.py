@@ -4,15 +4,17 @@ import asyncio
 import contextlib
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Sequence
 from textwrap import shorten
-from typing import Any, TypeVar
+from typing import Any, NamedTuple, TypeVar
 
 from labctl.clients.client import AllServersDown, Client, ConnectionLost
 from labctl.clients.execute import CommandResult, execute_command
 from labctl.clients.grammar import Command
 from labctl.clients.history import History
 from labctl.clients.steps import run_in_steps
+from labctl.config.fault_ledger import Ledger
 from labctl.config.selectors import select
 from labctl.errors import NO_MATCH, TIMED_OUT, USAGE, LabError, NoReply, ServerSilent
+from labctl.events.ensemble import PATIENCE_S
 from labctl.events.lab_events import ClientDid
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
@@ -26,7 +28,38 @@ from labctl.system import clock
 T = TypeVar("T")
 SESSION_MS = 10_000
 TIMEOUT_S = 10.0  # how long a person waits for one answer
+_MARGIN = 3  # for jitter, and for a request that waits behind another write
 _NAMES_MAX = 80  # characters of a listing that are recorded
+
+
+class Timeouts(NamedTuple):
+    """How long a client waits for one answer, and the timeout of its session."""
+
+    answer_s: float
+    session_ms: int
+
+
+def timeouts_for(
+    lab: OpenLab, sids: Sequence[int], session_ms: int = SESSION_MS
+) -> Timeouts:
+    """Return timeouts that outlast a write on the first of these nodes that takes one.
+
+    Opening a session is a write too, and a client gives it a third of the session's
+    timeout. So the default timeout grows; one that the caller has chosen stays.
+    """
+    write_ms = _write_ms(lab, sids) * _MARGIN
+    if session_ms == SESSION_MS:
+        session_ms = max(session_ms, 3 * write_ms)
+    return Timeouts(max(TIMEOUT_S, write_ms / 1000), session_ms)
+
+
+def _write_ms(lab: OpenLab, sids: Sequence[int]) -> int:
+    effects = (entry.what.effect for entry in Ledger(lab.folder).in_force())
+    if not any(effect.latency_ms or effect.fsync_ms for effect in effects):
+        return 0  # without asking every server
+    by_node = verdict(lab.look(), lab.changed_rule()).write_ms
+    times_ms = (by_node[sid] for sid in sids if sid in by_node)
+    return next((ms for ms in times_ms if ms < PATIENCE_S * 1000), 0)
 
 
 def nodes_by_port(lab: OpenLab) -> dict[int, int]:
@@ -114,9 +147,10 @@ def run_in_session(
 
 async def connect(lab: OpenLab, sids: Sequence[int], timeout_ms: int) -> Client:
     """Open a session, or explain why no server granted one."""
+    limit_s, timeout_ms = timeouts_for(lab, sids, timeout_ms)
     client = Client(0, addresses(lab, sids), History(), timeout_ms, exit_predicate(lab))
     try:
-        await with_timeout(client.connect(), sids)
+        await with_timeout(client.connect(), sids, limit_s)
     except ServerSilent as error:
         error.hint = _no_session_hint(lab, sids)
         raise
@@ -171,8 +205,9 @@ async def run_command(
                     )
                     raise
 
+    limit_s = timeouts_for(lab, [nodes[client.endpoint], *sids]).answer_s
     return await with_timeout(
-        retry_until_answered(), sorted(sids), writes=command.writes
+        retry_until_answered(), sorted(sids), limit_s, writes=command.writes
     )
 
 

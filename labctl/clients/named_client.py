@@ -36,6 +36,7 @@ from labctl.clients.endpoints import (
     record_result,
     record_unanswered,
     silence_error,
+    timeouts_for,
 )
 from labctl.clients.execute import CommandResult, execute_command
 from labctl.clients.grammar import Command, parse_command
@@ -109,10 +110,10 @@ def request(
     elif stage_of(path) == _STAGE_REQUESTED:
         raise LabError.of("data.client.busy", CONFLICT, name=spec.name)
     command = parse_command(line)
-    _wait_until_idle(path, spec, writes=False)
+    _wait_until_idle(lab, path, spec, writes=False)
     reports_expiry = json.dumps(not source.renews_session)
     set_stage(path, _STAGE_REQUESTED, line=line, reports_expiry=reports_expiry)
-    _wait_until_idle(path, spec, writes=command.writes)
+    _wait_until_idle(lab, path, spec, writes=command.writes)
     status = read_status(path)
     for notice in json.loads(status.get("notices", "[]")):
         on_notice(Notice(*notice))
@@ -163,10 +164,18 @@ def _kill_process(pid: int) -> None:
     wait_until(lambda: not is_alive(pid), TIMEOUT_S, _POLL_S)
 
 
-def _wait_until_idle(path: Path, spec: ClientSpec, *, writes: bool) -> None:
-    if not wait_until(lambda: stage_of(path) == _STAGE_IDLE, TIMEOUT_S, _POLL_S):
-        nodes = _awaited_nodes(path, spec)
-        raise silence_error(writes=writes, nodes=nodes, limit=f"{TIMEOUT_S:g}")
+def _wait_until_idle(
+    lab: OpenLab, path: Path, spec: ClientSpec, *, writes: bool
+) -> None:
+    def is_idle() -> bool:
+        return stage_of(path) == _STAGE_IDLE
+
+    if wait_until(is_idle, TIMEOUT_S, _POLL_S):
+        return
+    nodes = _awaited_nodes(path, spec)  # the client has named them by now
+    limit_s = timeouts_for(lab, nodes).answer_s
+    if not wait_until(is_idle, limit_s - TIMEOUT_S, _POLL_S):
+        raise silence_error(writes=writes, nodes=nodes, limit=f"{limit_s:g}")
 
 
 def _awaited_nodes(path: Path, spec: ClientSpec) -> tuple[int, ...]:

@@ -14,6 +14,7 @@ from labctl.clients.endpoints import (
     nodes_by_port,
     nodes_to_try,
     run_and_record,
+    timeouts_for,
 )
 from labctl.clients.grammar import help_texts, parse_command
 from labctl.clients.history import EVENT_NAMES, Event
@@ -39,7 +40,8 @@ def shell(lab: OpenLab, node: str | None, source: Input) -> int:
     sids = nodes_to_try(lab, node)
     interactive = sys.stdin.isatty() and lab.console.out.is_terminal
     with clock.current().runner() as run:
-        client = run(connect(lab, sids, _SESSION_TIMEOUT_MS))
+        timeout_ms = max(_SESSION_TIMEOUT_MS, timeouts_for(lab, sids).session_ms)
+        client = run(connect(lab, sids, timeout_ms))
         client.on_event = lambda event: _print_event(lab, event)
         client.reports_expiry = True
         client.on_expired = lambda session: _print_expiry(lab, session)

@@ -49,7 +49,7 @@ _OVERDUE_MS = 1600  # a server whose resends are further apart has waited 3 s
 _HARMLESS_MS = 20  # a tenth of an election's final wait
 _USUAL_SYNC_LIMIT_S = 10.0  # until a server has said what it runs with
 _USUAL_INIT_LIMIT_S = 20.0
-_LEADER_WAIT_MS = 400  # a follower tries its new leader's port for this long
+_LEADER_WAIT_MS = 400  # a follower on a quick link tries its leader for this long
 _WRITE_MESSAGES = ("PROPOSAL", "ACK")
 
 
@@ -218,14 +218,32 @@ class Ensemble:
         if left_out := tuple(sid for sid in serving if sid not in contact):
             causes = (f for sid in left_out for f in self._keeping_out(leader, sid))
             yield Uncounted(left_out, _distinct(causes))
+        ms, faults = self._commit_delay(leader)
+        if ms >= NOTICEABLE_MS:
+            yield SlowCommits(leader, ms, _distinct(faults))
+        if faults := [f for f in self.faults if f.what.effect.hinders_clients]:
+            yield ClientsHindered(_distinct(faults))
+
+    def _commit_delay(self, leader: int) -> tuple[int, list[FaultSet]]:
+        """Return the ACK delay of the voter that completes the fastest quorum."""
+        contact = self.in_contact(leader)
         acks = sorted((*self._ack_delay(leader, sid), sid) for sid in contact)
         for count, (ms, faults, _) in enumerate(acks, 1):
             if self.suffice([sid for *_, sid in acks[:count]]):
-                if ms >= NOTICEABLE_MS:
-                    yield SlowCommits(leader, ms, _distinct(faults))
-                break
-        if faults := [f for f in self.faults if f.what.effect.hinders_clients]:
-            yield ClientsHindered(_distinct(faults))
+                return ms, faults
+        return 0, []
+
+    def write_ms(self, leader: int) -> dict[int, int]:
+        """Return how long faults may make a write take, by the server that gets it.
+
+        A learner adds a round trip: its request, and the leader's commit.
+        """
+        commit_ms, _ = self._commit_delay(leader)
+        return {
+            server.sid: commit_ms + self._ack_delay(leader, server.sid)[0]
+            for server in self.alive
+            if server.serving and not self._keeping_out(leader, server.sid)
+        }
 
     def _is_unplugged(self, sid: int) -> bool:
         return any(f.what == Unplug() and sid in f.nodes for f in self.faults)

@@ -12,7 +12,7 @@ verdict is that of the rule under which the ensemble gets furthest. While a reco
 in flight, a quorum takes a majority of the proposed voters too.
 """
 
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import NamedTuple
 
 from labctl.events.beliefs import Server, awaited
@@ -58,6 +58,7 @@ class Verdict(NamedTuple):
     wait_s: float | None  # so long without progress, it is in vain; None: unknown
     repair: Repair
     caveats: tuple[Caveat, ...]  # on a write that can commit
+    write_ms: Mapping[int, int]  # what faults add to a write sent to each server
     replication_file: str = ""  # a student's, which may commit what Zab would not
     suspects_files: bool = False  # the odd servers' files may keep a server out
 
@@ -182,6 +183,7 @@ def _verdict_of(ensemble: Ensemble) -> Verdict:
         wait_s=ensemble.wait_s(wait),
         repair=ensemble.repair(wait) if committer is None else Repair(),
         caveats=() if committer is None else tuple(ensemble.caveats(committer)),
+        write_ms={} if committer is None else ensemble.write_ms(committer),
     )
 
 

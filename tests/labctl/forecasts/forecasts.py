@@ -8,7 +8,6 @@ from tests.labctl.forecasts.sentences import find, nodes_in
 CHECKS = {}  # by catalog key
 _TICKS_S = 4  # timeouts are checked once in a tick, and the last PING may be a tick old
 _BACKOFF_S = 65
-_SLOW_WRITE_S = 4  # a `do` may give up on a slower one
 
 
 def check(*keys):
@@ -40,9 +39,6 @@ def survives_no_failure(lab, _said):
 
 @check("verdict.yes")
 def write_commits(lab, said):
-    slow = find("waiting.SlowCommits", said.string)
-    if slow and float(slow["seconds"]) >= _SLOW_WRITE_S:
-        return
     assert lab.write(_node_for_write(lab, lab.status()["leader"], said.string))
 
 
@@ -57,15 +53,9 @@ def _node_for_write(lab, leader, output):
 @check("waiting.SlowCommits")
 def write_is_that_slow(lab, said):
     sid = _node_for_write(lab, int(said["leader"]), said.string)
-    code, output = lab.run(
-        f"do --json --node {sid} --session-timeout 40s 'create -s /s'"
-    )
-    if code == 0:
-        assert json.loads(output)["answers"][0]["took_ms"] >= 990 * float(
-            said["seconds"]
-        )
-    else:
-        assert float(said["seconds"]) >= _SLOW_WRITE_S
+    code, output = lab.run(f"do --json --node {sid} 'create -s /s'")
+    assert code == 0
+    assert json.loads(output)["answers"][0]["took_ms"] >= 990 * float(said["seconds"])
 
 
 @check(
