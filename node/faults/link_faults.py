@@ -9,7 +9,8 @@ that the pair has, election and quorum:
     ignore  a cut of the opposite direction, for a peer that cannot carry it out
             (Apache's server): nothing is read from it, and no connection opens
     hold    written data waits, in order; new connections still open
-    delay   written data is sent `delay_ms` later, give or take `jitter_ms`, in order
+    delay   written data is sent `delay_ms` later, give or take `jitter_ms`, in order;
+            so are a connection attempt and a close
     lose    the next `times` messages of `from_type` are dropped and later ones
             are sent: TCP never does that, and Zab relies on it
 
@@ -28,6 +29,7 @@ import math
 import random
 from collections import deque
 from collections.abc import Callable, Iterable
+from contextlib import suppress
 from typing import Any, NamedTuple, cast
 
 from node.effects import EXTERNAL_CAUSE, Note, note
@@ -132,10 +134,20 @@ class LinkFaults:
             for fault in self.faults_to(sid)
         )
 
+    def delay_s(self, sid: int) -> float:
+        """Return how long this link delays a connection attempt or a close."""
+        delays = (f for f in self.faults_to(sid) if f.delay_ms and not f.from_type)
+        return max((_random_delay_ms(f, self.rng) for f in delays), default=0) / 1000
+
     async def wait_reachable(self, sid: int) -> None:
-        """Wait until the link to this peer is not cut; the caller sets the timeout."""
-        while self.cut(sid):
-            await self._faults_changed.wait()
+        """Wait until a connection attempt would arrive; the caller sets the timeout.
+
+        When the faults change, the attempt starts over, as TCP repeats its SYN.
+        """
+        with suppress(TimeoutError):  # the delay has passed
+            while (delay_s := self.delay_s(sid)) or self.cut(sid):
+                async with asyncio.timeout(None if self.cut(sid) else delay_s):
+                    await self._faults_changed.wait()
 
     def drops_message(self, faults: Iterable[LinkFault], kind: str) -> str:
         """Return the `lose` fault that drops this message, if any; count the drop."""
@@ -360,6 +372,8 @@ class FaultyTransport:
         if self._closing:
             return
         self._closing = True
+        if delay_s := self.faults.delay_s(self.sid):
+            self._queue.append((_loop().time() + delay_s, b""))
         self._send_due_data()
         if not self.transport.is_closing() and not self.opened_across_cut:
             self.transport.pause_reading()  # a side that has closed does not listen
@@ -420,8 +434,9 @@ class FaultyTransport:
 
 
 def split_notifications(data: bytes) -> Iterable[tuple[str, bytes]]:
-    """Treat a write on an election connection as one message: a vote."""
-    return ((NOTIFICATION, data),)
+    """Treat a write on an election connection as one message: a greeting or a vote."""
+    is_greeting = data.startswith(b"\xff")  # a negative version, instead of a length
+    return (("" if is_greeting else NOTIFICATION, data),)
 
 
 def split_packets(data: bytes) -> Iterable[tuple[str, bytes]]:

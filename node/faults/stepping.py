@@ -99,7 +99,7 @@ class StepController:
             self.link_faults.lost(transport.inner_transport)
 
     async def wait_reachable(self, sid: int) -> None:
-        """Wait until the link to this peer is not cut."""
+        """Wait until a connection attempt would reach this peer."""
         await self.link_faults.wait_reachable(sid)
 
     # --- commands ---------------------------------------------------------------

@@ -45,4 +45,4 @@ class InjectionPoint(Protocol):
         """Forget a connection that has ended."""
 
     async def wait_reachable(self, sid: int) -> None:
-        """Wait until no fault prevents connecting to this peer."""
+        """Wait until a connection attempt would reach this peer."""

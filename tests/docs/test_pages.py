@@ -129,7 +129,7 @@ REQUIRED_LINES = {
         "n5 LEADING 0x200000003 /: a b c zookeeper",
         "/plan was saved and is now gone",
         "n3 steps down too few reported within initLimit",
-        "n2 steps down too few reported within initLimit",
+        "n1 lost leader n2 it timed out",
         "/x = 1",
     ],
     "docs/course/07-sessions.md": [

@@ -8,7 +8,8 @@ from labctl.system.revision import Departure
 STAGES = ("agree", "arrive-late", "elect-again", "lose-votes", "meet-zookeeper")
 AGREE, ARRIVE_LATE, ELECT_AGAIN, LOSE_VOTES, MEET_ZOOKEEPER = STAGES
 _RANDOM_OUTAGES = 3
-# A follower gives up on its leader's port after 0.4 s, so long delays break any design.
+# A follower gives up on its leader's port after 0.4 s, so long delays on only some
+# links can break any design.
 _DELAYS_MS = (20, 50, 100)
 
 

@@ -72,6 +72,20 @@ def test_verdict_says_what_a_fault_does_to_a_write_that_commits(box, faults, sen
     run(box, WRITE)
 
 
+@pytest.mark.system(in_quick=["*1s"])
+@pytest.mark.parametrize("delay", ["*->* 1s", "*->* 3s", "1->3 2s", "3->1 2s"])
+def test_leader_is_replaced_over_slow_links(box, delay):
+    assert "quorum: yes (2/3" in run(box, f"up;delay {delay};kill leader")
+
+
+@pytest.mark.system(in_quick=["--node 1"])
+@pytest.mark.parametrize("options", ["--node 1", "--client A", "--async --node 1"])
+def test_do_waits_as_long_as_a_write_takes(box, options):
+    """Through a follower, a write takes four delays, and so does opening a session."""
+    run(box, f"up --patient;delay *->* 2400ms;do {options} 'create /a 7';wait 10s")
+    assert "/a = 7" in run(box, "call 'get /a'")
+
+
 def test_one_slow_disk_delays_no_write(box):
     assert "Each write" not in run(box, "up;disk 1 --fsync-delay 2s;status")
 

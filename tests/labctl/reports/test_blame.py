@@ -27,13 +27,13 @@ def answer_and_chain(box, line="why"):
 def let_n1_time_out_again_and_again(box):
     run(box, "up")
     set_line(box.folder / "n1/zoo.cfg", "syncLimit", 2)
-    run(box, "restart 1;delay 1-2 4500ms;wait 60s")
+    run(box, "restart 1;delay 1-2 4500ms;wait 68s")
 
 
 @pytest.mark.slow
 def test_leaders_count_leaves_out_a_follower_that_is_still_joining(box):
     let_n1_time_out_again_and_again(box)
-    output = run(box, "kill 3")
+    output = " ".join(box.run("kill 3").out.split())  # n1 and n2 never settle
     assert "lost n3 connection closed; still joining: n1" in output
     assert "only 1 of 3 with it" in output
 
@@ -54,10 +54,10 @@ def test_timeout_is_credited_to_a_cut_despite_a_fault_elsewhere(box):
 def test_edit_is_not_blamed_for_a_start_that_a_delay_prevents(box):
     run(box, "up")
     set_line(box.folder / "n1/zoo.cfg", "initLimit", 11)
-    run(box, "stop 1;kill 3;delay 1-2 1s")
+    run(box, "stop 1;kill 3;delay 2->1 6s")  # longer than cnxTimeout
     result = box.run("start 1")
     assert result.code == TIMED_OUT
-    assert "f1 (delay 1000 ms)" in result.err
+    assert "f1 (delay 6000 ms)" in result.err
     assert "disagree" not in result.err
 
 

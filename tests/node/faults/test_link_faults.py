@@ -1,6 +1,7 @@
 """Link faults: cut, hold, delay and lose, with their ordering and expiry."""
 
 import asyncio
+import json
 from collections.abc import Callable, Coroutine
 from typing import Any
 
@@ -8,6 +9,7 @@ import pytest
 
 from node.faults.commands import CommandRefused
 from node.faults.link_faults import LinkFaults, split_notifications, split_packets
+from node.wire.notification import Greeting, pack_greeting
 from node.wire.quorum import PacketType, pack_data, pack_empty_packet
 from tests.node.faults.wire import FakeTransport
 from tests.support import virtual_loop as leaping
@@ -119,6 +121,17 @@ async def test_delayed_link_keeps_packet_order_and_closes_last() -> None:
 
 
 @run_in_event_loop
+async def test_delay_applies_to_the_close_of_an_idle_connection() -> None:
+    faults, wire, line = lab()
+    faults.handle(b'{"to": 2, "action": "delay", "delay_ms": 20}')
+    line.close()
+    await asyncio.sleep(0.019)
+    assert not wire.closed
+    await asyncio.sleep(0.002)
+    assert wire.closed
+
+
+@run_in_event_loop
 async def test_only_the_end_of_a_long_delay_hurries_its_messages() -> None:
     for delay_ms, arrival_s in ((6_000, 6.0), (30_000, 1.1)):
         faults, wire, line = lab()
@@ -145,15 +158,44 @@ async def test_link_fault_expires_after_its_duration() -> None:
     assert faults.list_active() == []
 
 
+@pytest.mark.parametrize(
+    ("commands", "arrival_s"),
+    [
+        ([{"action": "cut", "for_ms": 3000}], 3),
+        ([{"action": "ignore", "for_ms": 3000}], 3),
+        ([{"action": "delay", "delay_ms": 1000}], 1),
+        ([{"action": "delay", "delay_ms": ms} for ms in (1000, 2000)], 2),
+        ([{"action": "delay", "delay_ms": 60_000, "for_ms": 3000}], 3),
+        ([{"action": "delay", "delay_ms": 1000}, {"action": "cut", "for_ms": 3000}], 4),
+        ([{"action": "delay", "delay_ms": 1000, "to": 3}], 0),
+        ([{"action": "delay", "delay_ms": 1000, "from_type": "COMMIT"}], 0),
+        ([{"action": "hold"}, {"action": "lose"}], 0),
+    ],
+)
+def test_when_a_connection_attempt_arrives(
+    commands: list[dict[str, object]], arrival_s: float
+) -> None:
+    async def attempt() -> None:
+        faults, _, _ = lab()
+        faults.handle(json.dumps([{"to": 2, **fields} for fields in commands]).encode())
+        now_s = asyncio.get_running_loop().time
+        began_s = now_s()
+        await faults.wait_reachable(2)
+        assert now_s() - began_s == pytest.approx(arrival_s, abs=0.001)
+
+    leaping.run(attempt())
+
+
 @run_in_event_loop
-async def test_outgoing_connection_waits_while_the_link_is_cut() -> None:
-    faults, _, _ = lab()
-    faults.handle(b'{"to": 2, "action": "cut", "id": "g"}')
-    connect_task = asyncio.create_task(faults.wait_reachable(2))
-    await asyncio.sleep(0)
-    assert not connect_task.done()
-    faults.clear("g")
-    await asyncio.wait_for(connect_task, 1)
+async def test_lost_vote_is_not_the_greeting_of_a_new_connection() -> None:
+    faults, wire = LinkFaults("lab", {2}), FakeTransport()
+    votes = faults.wrap(wire, split_notifications)
+    faults.identify_peer(votes, 2)
+    faults.handle(b'{"to": 2, "action": "lose", "from_type": "NOTIFICATION"}')
+    greeting = pack_greeting(Greeting(3, ("n3:3888",)))
+    for data in (greeting, b"first", b"second"):
+        votes.write(data)
+    assert wire.sent == greeting + b"second"
 
 
 @run_in_event_loop
