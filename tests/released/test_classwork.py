@@ -2,6 +2,7 @@
 
 import gzip
 import json
+import re
 
 import pytest
 
@@ -54,6 +55,16 @@ def marks(report):
     }
 
 
+def graded_marks(box, folder):
+    """A fix of `do` has changed two runs of the rules' check, which `grade` reports."""
+    result = box.run(["grade", str(folder), "-f", "json"])
+    assert result.code == 0, result
+    files = re.findall(r"the code in (.+) are counted as recorded", result.err)
+    expected = [file.name for file in folder.glob("write-rules.*")]
+    assert (files, len(result.err.splitlines())) == (expected, len(expected)), result
+    return marks(result.out)
+
+
 def released_marks(entry):
     return marks((HERE / entry / "grades.json").read_text(encoding="utf-8"))
 
@@ -66,7 +77,7 @@ def test_submissions_get_the_marks_that_the_release_gave(box, entry):
         for file in folder.iterdir()
     ]
     assert sorted(header["submission"] for header in headers) == FORMATS[entry]
-    assert marks(ok(box, "grade", str(folder), "-f", "json")) == released_marks(entry)
+    assert graded_marks(box, folder) == released_marks(entry)
 
 
 def test_released_formats_are_listed():
@@ -87,7 +98,7 @@ def test_attempts_can_be_submitted_again_with_the_same_marks(box, entry):
     for exercise in released_marks(entry):
         ok(box, "ex", "start", exercise, "--yes")  # a level replaces the lab
         ok(box, "ex", "submit", "-o", str(folder / f"{exercise}.sub.gz"))
-    assert marks(ok(box, "grade", str(folder), "-f", "json")) == released_marks(entry)
+    assert graded_marks(box, folder) == released_marks(entry)
 
 
 @pytest.mark.slow

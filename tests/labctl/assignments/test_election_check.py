@@ -247,7 +247,7 @@ def test_grader_runs_the_file_only_with_run_code(sandbox, tmp_path):
 
 @pytest.mark.system
 def test_stored_answers_still_pass():
-    """Submissions hold such answers, so no change may alter the check's runs."""
+    """A change that alters the check's runs leaves released submissions unconfirmed."""
     answers = json.loads((FOLDER / "eager-answers.json").read_bytes())
     with limited_to(3):
         assert TRACK.replay(answers, no_progress).stages == STAGES
