@@ -308,7 +308,7 @@ class Learner:
         self.acked_newleader = True
         return [
             note(NewLeaderReceived(self.epoch)),
-            *self.config.accept(packet.data, self.unlogged_proposals),
+            *self.config.accept(packet.data),
             *_in_order(
                 rules.newleader_steps(),
                 write=self._write_history(),

@@ -3,11 +3,7 @@
 from collections.abc import Iterable
 
 from node.broadcast import effects as do
-from node.broadcast.reconfig import (
-    keeps_vote_and_address,
-    record_config,
-    record_reconfigs,
-)
+from node.broadcast.reconfig import keeps_vote_and_address, record_config
 from node.membership import Membership, new_config
 from node.quorum import Ensemble, read_ensemble
 from node.wire.errors import ProtocolViolation
@@ -34,20 +30,21 @@ class LearnerConfig:
         """The version of this server's active configuration."""
         return self.membership.committed.version
 
-    def accept(
-        self, text: bytes | None, unlogged_proposals: Iterable[Proposal]
-    ) -> list[do.Effect]:
-        """Parse and keep the configuration that NEWLEADER carries."""
+    def accept(self, text: bytes | None) -> list[do.Effect]:
+        """Save the configuration that NEWLEADER carries, in place of any proposed one.
+
+        It is the leader's last word on the history before it. A reconfig in that
+        history may be older, so it must not be recorded as if it were in flight.
+        """
         if not self.membership.dynamic or not text:
             return []
         try:
             config = self.received = read_ensemble(text.decode())
         except ValueError as error:
             raise ProtocolViolation(f"NEWLEADER's configuration: {error}") from None
-        effects = []
-        if config.version != self.membership.last_seen.version:
-            effects = record_config(self.membership, config, committed=False)
-        return effects + record_reconfigs(self.membership, unlogged_proposals)
+        if config.version == self.membership.last_seen.version:
+            return []
+        return record_config(self.membership, config, committed=False)
 
     def on_proposals(self, pending: Iterable[Proposal]) -> list[do.Effect]:
         """Activate NEWLEADER's config before we log a proposal made under it."""

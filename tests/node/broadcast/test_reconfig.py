@@ -221,6 +221,21 @@ def test_follower_activates_newleaders_config_before_logging_a_later_write() -> 
     assert harness.receive(PacketType.UPTODATE, -1)[-1] == do.Abandon("role changed")
 
 
+def test_follower_keeps_newleaders_config_after_a_reconfig_in_its_diff() -> None:
+    harness = ReconfigLearner()
+    harness.receive(PacketType.PROPOSAL, 1, reconfig(ensemble(1, 2, version=1), 1))
+    harness.receive(PacketType.COMMIT, 1)
+    harness.receive(PacketType.PROPOSAL, 2, reconfig(ensemble(1, 3, version=2), 2))
+    harness.receive(PacketType.COMMIT, 2)
+    config = ensemble(1, 3, 5, version=7)
+    text = config.config.encode()
+    effects = harness.receive(PacketType.NEWLEADER, make_zxid(1, 0), text)
+    assert [each.last_seen.config for each in of(do.Configure, effects)] == [
+        config.config
+    ]
+    assert harness.membership.last_seen.version == config.version
+
+
 def test_follower_leaves_a_new_leader_that_has_finished_its_own_demotion() -> None:
     effects = ReconfigLearner().serve(ensemble(1, 2, observers=(3,), version=2))
     assert of(do.Abandon, effects) == [do.Abandon("handed over")]
