@@ -45,6 +45,7 @@ class Server(NamedTuple):
     progress: JoinProgress = JoinProgress()
     proposal: Proposal = Proposal()  # of a reconfig in flight
     is_retimed: bool = False  # it is odd only in its timeouts
+    active_voters: tuple[int, ...] = ()  # its own, if a reconfig may change them
 
     @property
     def server_id(self) -> int:

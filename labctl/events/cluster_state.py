@@ -75,6 +75,7 @@ class NodeState(NamedTuple):
     progress: JoinProgress = JoinProgress()
     proposal: Proposal = Proposal()  # on disk: the other voters of a reconfig in flight
     replication_file: str = ""  # a student's, which is its leader and follower
+    active_voters: tuple[int, ...] = ()  # its own, if a reconfig may change them
 
     @property
     def status(self) -> str:
@@ -235,6 +236,7 @@ def _as_server(peer: NodeState, cluster: ClusterState) -> Server:
         election_file=peer.ballots.code,
         replication_file=peer.replication_file,
         sync_limit_s=peer.sync_limit_s,
+        active_voters=peer.active_voters,
     )
 
 
@@ -318,7 +320,7 @@ def _started(
     )
     # Older recordings lack `reconfig_enabled`, but show a reconfig's effects.
     if event.reconfig_enabled or cluster.config:
-        return peer
+        return peer._replace(active_voters=event.voters)
     quorum = None if peer.is_standalone else Quorum(event.voters)
     return peer._replace(voter=event.role == "participant", quorum=quorum)
 
@@ -463,8 +465,11 @@ def _track_commits(cluster: ClusterState, record: events.Record) -> ClusterState
             cluster = cluster._replace(epoch=max(cluster.epoch, epoch))
         case events.ConfigProposed():
             return _apply_proposal(cluster, cluster.peers[record.node], record.event)
-        case events.ConfigActivated(version=version) if version > cluster.config:
-            return _apply_reconfig(cluster, record.event)
+        case events.ConfigActivated(version=version, voters=voters):
+            peer = cluster.peers[record.node]._replace(active_voters=voters)
+            cluster = with_peer(cluster, peer)
+            is_news = version > cluster.config
+            return _apply_reconfig(cluster, record.event) if is_news else cluster
         case events.SyncPlanned(sid=sid, gaps=bounds) if sid in cluster.peers:
             gaps = tuple(zip(bounds[::2], bounds[1::2], strict=False))
             return with_peer(cluster, cluster.peers[sid]._replace(sync_gaps=gaps))

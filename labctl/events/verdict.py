@@ -61,6 +61,7 @@ class Verdict(NamedTuple):
     write_ms: Mapping[int, int]  # what faults add to a write sent to each server
     replication_file: str = ""  # a student's, which may commit what Zab would not
     suspects_files: bool = False  # the odd servers' files may keep a server out
+    split_brain: tuple[int, ...] = ()  # the leaders that can commit, if several can
 
     @property
     def voters(self) -> tuple[int, ...]:
@@ -81,6 +82,12 @@ class Verdict(NamedTuple):
     def can_commit(self) -> bool:
         """Whether a write would commit now."""
         return self.committer is not None
+
+    @property
+    def is_well(self) -> bool:
+        """Whether there is exactly one leader, and it can commit."""
+        has_rival = len(self.leaders) > 1 or self.split_brain
+        return self.quorum and self.can_commit and not has_rival
 
     @property
     def blamed(self) -> tuple[str, ...]:
@@ -120,7 +127,33 @@ def decide(
     if alone := [s.sid for s in servers if s.is_running and s.state == STANDALONE]:
         rivals.append(Standalone(tuple(alone)))
     file = next(filter(None, (server.replication_file for server in servers)), "")
-    return verdict._replace(caveats=(*rivals, *verdict.caveats), replication_file=file)
+    return verdict._replace(
+        caveats=(*rivals, *verdict.caveats),
+        replication_file=file,
+        split_brain=_split_brain(servers, faults, rule),
+    )
+
+
+def _split_brain(
+    servers: Collection[Server],
+    faults: Collection[FaultSet],
+    rule: QuorumRuleChanged | None,
+) -> tuple[int, ...]:
+    """Return the leaders that can commit, each by its own members, if several can."""
+    leaders = [s for s in servers if s.is_running and s.serving and s.state == LEADING]
+    if len(leaders) < 2:
+        return ()
+    committers = []
+    for leader in leaders:
+        own = leader.quorum or Quorum(())
+        voting = list(servers)
+        if leader.active_voters:
+            own = own._replace(voters=leader.active_voters).during([leader.proposal])
+            voting = [s._replace(quorum=own, abstains=False) for s in servers]
+        ensemble = Ensemble(voting, own, faults, own.active_rule(rule))
+        if ensemble.suffice(ensemble.in_contact(leader.sid)):
+            committers.append(leader.sid)
+    return tuple(sorted(committers)) if len(committers) > 1 else ()
 
 
 def _with_actual_leader(server: Server, servers: Collection[Server]) -> Server:

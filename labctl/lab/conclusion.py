@@ -28,8 +28,7 @@ def print_verdict(
         Styled(f"{GLYPHS[state]} n{sid}  ", state)
         for sid, state in (states or {}).items()
     ]
-    is_well = status.quorum and status.can_commit and len(status.leaders) < 2
-    console.result(Mark.of(is_well), headline(status), aside=symbols)
+    console.result(Mark.of(status.is_well), headline(status), aside=symbols)
     if waiting := wait_text(status):
         console.print(waiting)
 
@@ -61,7 +60,7 @@ def _print_spare_voters(
     has_oracle = "oraclePath" in lab.topology.settings
     if not status.quorum or not all_serving or has_oracle or not status.by.is_plain:
         return
-    if status.faults or status.caveats or status.odd or not status.can_commit:
+    if status.faults or status.caveats or status.odd or not status.is_well:
         return
     spare = len(status.backers) - status.need
     # Another leader uses other ports and timeouts, which nothing has tried yet.

@@ -45,6 +45,7 @@ def state_from_views(topology: Topology, views: Sequence[NodeView]) -> ClusterSt
             reported_unreachable=True,
             quorum=view.quorum,
             proposal=view.proposal,
+            active_voters=view.active_voters,
             is_standalone=view.role == STANDALONE_ROLE,
             sync_limit_s=view.sync_limit_s,
             ballots=Ballots(code=view.node.election_file),

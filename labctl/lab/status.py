@@ -83,6 +83,12 @@ class NodeView(NamedTuple):
         return config.quorum
 
     @property
+    def active_voters(self) -> tuple[int, ...]:
+        """The voters that it has in force, if a reconfig may have changed them."""
+        answer = self.answer
+        return tuple(answer.voters) if answer and answer.config_version else ()
+
+    @property
     def server_id(self) -> int:
         """The id in its myid, by which the other servers know it."""
         server_id = self.config.server_id if self.config else None
@@ -396,6 +402,7 @@ def _as_server(view: NodeView) -> Server:
         lost=view.answer.lost,
         progress=view.answer.progress,
         uncommitted=view.answer.uncommitted,
+        active_voters=view.active_voters,
     )
 
 

@@ -183,6 +183,8 @@ def _counts(verdict: Verdict) -> dict[str, object]:
 
 
 def _with_rivals(verdict: Verdict, quorum: Text) -> Text:
+    if leaders := verdict.split_brain:
+        return Text("verdict.split-brain", {"quorum": quorum, "leaders": leaders})
     if len(verdict.leaders) > 1:
         return Text("verdict.leaders", {"quorum": quorum, "leaders": verdict.leaders})
     return quorum

@@ -182,7 +182,7 @@ def _with_verdict(reason: Reason, cluster: ClusterState) -> Reason:
         *wait.servers,
     ):
         waiting = None
-    is_well = verdict.quorum and verdict.can_commit and len(verdict.leaders) < 2
+    is_well = verdict.is_well
     if reason.sid is not None:
         is_well = is_well and reason.sid in {
             p.sid for p in cluster.alive() if p.serving
@@ -244,7 +244,7 @@ def explain_lab(timeline: Timeline) -> Reason:
         facts = tuple(itertools.chain(*accounts))
         reason = reason._replace(grounds=Grounds(facts, by_code=True))
     is_healthy = verdict.quorum and verdict.can_commit and not verdict.is_stalled
-    is_unusual = verdict.rule or len(verdict.leaders) > 1
+    is_unusual = verdict.rule or not verdict.is_well
     headline = None
     if reason.election and is_healthy and not is_unusual:
         leader = verdict.leader

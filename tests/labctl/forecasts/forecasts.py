@@ -92,6 +92,12 @@ def write_stays_apart(lab, said):
         assert f"apart{min(apart)}" not in lab.run(f"tree --node {sid}")[1]
 
 
+@check("verdict.split-brain")
+def each_leader_commits(lab, said):
+    for sid in sorted(nodes_in(said["leaders"])):
+        assert lab.write(sid)
+
+
 @check("waiting.SilentLeader", "waiting.SilentLeader.one")
 def followers_give_up(lab, said):
     _expect_new_roles(lab, nodes_in(said["followers"]), float(said["limit"]))

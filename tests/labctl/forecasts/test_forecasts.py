@@ -69,7 +69,7 @@ SITUATIONS = {
         partial(edits.make_standalone, sid=1),
         "restart 1",
     ],
-    "waiting.SecondEnsemble waiting.SlowCommits": [
+    "waiting.SecondEnsemble waiting.SlowCommits verdict.split-brain": [
         lambda folder: edits.append(folder, 1, "group.1=1:2:3", "weight.1=3"),
         "restart 1",
         "delay 2-3 600ms",

@@ -718,7 +718,9 @@ def enough_running(c):
     return len(c.facts.running() & c.facts.voters) >= c.facts.need
 
 
-@claim("<L> each claim to lead")
+@claim(
+    "<L> each claim to lead", "split brain: <L> each claim to lead, and each can commit"
+)
 def rival_leaders(c, leaders):
     return leaders == c.facts.leaders()
 
