@@ -5,6 +5,7 @@ ZooKeeper does not know by name become its system properties `zookeeper.KEY`;
 here they are kept in `Config.extra` (what becomes of each: `config_keys.py`).
 """
 
+import re
 from collections.abc import Mapping
 from pathlib import Path
 from typing import NamedTuple, NoReturn
@@ -386,6 +387,7 @@ class _Reader:
         """Load the members from `dynamicConfigFile`, if there is one."""
         path = self.members_file = self._text("dynamicConfigFile", "")
         if not path:
+            self._read_version()
             return
         for key in self.unread:
             if key.startswith(MEMBERSHIP_PREFIXES):
@@ -403,6 +405,13 @@ class _Reader:
             if not key.startswith(MEMBERSHIP_PREFIXES):
                 self._fail(f"Unrecognised parameter: {key}", key)
         self.unread |= members
+
+    def _read_version(self) -> None:
+        """Read the version of members that are listed in zoo.cfg itself."""
+        text = self._text("version", "0") if self.dynamic else "0"
+        if not re.fullmatch("[0-9a-fA-F]{1,15}", text):
+            self._fail(f'version: For input string: "{text}"', "version")
+        self.version = int(text, 16)
 
     def _read_groups(self, servers: Mapping[int, ServerSpec]) -> Groups | None:
         """Parse the `group.N` and `weight.N` settings of a hierarchical quorum."""

@@ -7,8 +7,9 @@ zoo.cfg.dynamic.next        members that a reconfig proposed
 
 from pathlib import Path
 
+from node.members import OBSERVER, ServerSpec
 from node.properties import parse_properties
-from node.quorum import Ensemble, read_ensemble
+from node.quorum import Ensemble, ensemble_of, read_ensemble
 
 DYNAMIC_SUFFIX, NEXT_SUFFIX = ".dynamic", ".dynamic.next"  # appended to zoo.cfg's name
 DYNAMIC_FILE_KEY = "dynamicConfigFile"
@@ -37,6 +38,21 @@ def next_ensemble(path: str) -> Ensemble | None:
     return read_ensemble(text)
 
 
+def members_for_restart(text: str, own_server: ServerSpec) -> str:
+    """Return the list with which a server restarts, even if a reconfig removed it.
+
+    A server starts only if its list names it, so a removed one is added as an observer.
+    The list keeps a version: without one, the server would adopt older members from a
+    peer that missed the reconfig, and the two could elect a second leader. The version
+    is one too low, so that the real list replaces it in the first election.
+    """
+    members = read_ensemble(text)
+    if own_server.sid in members.members:
+        return text
+    servers = [*members.servers, own_server._replace(role=OBSERVER)]
+    return ensemble_of(servers, members.version - 1, members.quorum.groups).config
+
+
 def point_to_dynamic_file(text: str, path: Path, members: Ensemble, my_id: int) -> str:
     """Return zoo.cfg with its member lines replaced by a pointer to their file.
 
@@ -48,6 +64,11 @@ def point_to_dynamic_file(text: str, path: Path, members: Ensemble, my_id: int) 
         _CLIENT_KEYS if own_server is not None and own_server.client_port else ()
     )
     return f"{without_members(text, moved_keys)}{DYNAMIC_FILE_KEY}={path.as_posix()}\n"
+
+
+def with_members(text: str, members: str) -> str:
+    """Return zoo.cfg with this list, and its version, in place of its members."""
+    return f"{without_members(text)}{members}\n"
 
 
 def without_members(text: str, extra_keys: tuple[str, ...] = ()) -> str:

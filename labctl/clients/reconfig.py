@@ -34,6 +34,7 @@ class Members(NamedTuple):
 
     version: int
     roles: Mapping[int, str]  # participant | observer, by sid
+    text: str  # as in the znode
 
 
 def read_members(lab: OpenLab, sids: Sequence[int]) -> Members:
@@ -96,7 +97,7 @@ async def _read_config(client: Client) -> Members:
         if key.startswith("server.")
     }
     roles = {sid: server.role for sid, server in servers.items() if server is not None}
-    return Members(int(dict(pairs).get("version", "0"), 16), roles)
+    return Members(int(dict(pairs).get("version", "0"), 16), roles, text)
 
 
 def _request(target: Topology, current: Members) -> ReconfigRequest:

@@ -82,8 +82,8 @@ class Provisioning(Capability):
         """Create the resources that nodes need to start; yield progress messages."""
 
     @abstractmethod
-    def configure(self, sid: int) -> None:
-        """Rewrite one node's files with the current members."""
+    def configure(self, sid: int, members: str = "") -> None:
+        """Rewrite one node's files; see `servers.configure`."""
 
     @abstractmethod
     def wipe(self, sid: int, patterns: Sequence[str]) -> int:

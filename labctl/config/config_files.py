@@ -21,6 +21,7 @@ from labctl.system.ownership import remove_files
 from labctl.system.ports import LOOPBACK
 from node import VERSION
 from node.config_keys import JVM_PREFIX
+from node.dynamic_files import with_members
 from node.members import ServerSpec
 from node.properties import PropertiesError, decode_settings, parse_properties
 
@@ -45,10 +46,10 @@ PER_NODE_PREFIXES = ("server.", "quorumlab.")
 _SUPER_DIGEST_KEY = "DigestAuthenticationProvider.superDigest"
 
 
-def zoo_cfg(topology: Topology, node: Node, folder: Path) -> str:
+def zoo_cfg(topology: Topology, node: Node, folder: Path, members: str = "") -> str:
     """Return the zoo.cfg of a node, as a process or in a container.
 
-    `folder` is the lab's.
+    `folder` is the lab's. `members` replace those of the topology.
     """
     settings = topology.settings.items()
     overrides = {key.removeprefix(JVM_PREFIX): value for key, value in settings}
@@ -83,7 +84,8 @@ def zoo_cfg(topology: Topology, node: Node, folder: Path) -> str:
         *(_reconfig_lines(folder) if topology.dynamic else ()),
         *missing_defaults(lab_lines(topology.lab, escape(events)), overrides),
     ]
-    return "\n".join(lines) + "\n"
+    text = "\n".join(lines) + "\n"
+    return with_members(text, members) if members else text
 
 
 def optional_address_lines(settings: Mapping[str, str]) -> list[str]:
@@ -115,6 +117,16 @@ def server_line(topology: Topology, node: Node) -> str:
     With dynamic membership it also names the client port, which clients read to
     discover servers.
     """
+    server = server_spec(topology, node)
+    if topology.dynamic:
+        return f"server.{node.sid}={server.describe()}"
+    ports = f"{server.quorum_port}:{server.election_port}"
+    observer_suffix = "" if node.voter else ":observer"
+    return f"server.{node.sid}={server.host}:{ports}{observer_suffix}"
+
+
+def server_spec(topology: Topology, node: Node) -> ServerSpec:
+    """Return a node's addresses and role, as the other servers know them."""
     if has(topology.runtime, Containers):
         host = f"n{node.sid}"
         ports = (CONTAINER_QUORUM, CONTAINER_ELECTION)
@@ -125,11 +137,7 @@ def server_line(topology: Topology, node: Node) -> str:
         host = f"127.0.0.{node.sid}" if shares_port else LOOPBACK
         ports = (node.quorum, node.election)
         client = (LOOPBACK, node.client)
-    if topology.dynamic:
-        line = ServerSpec(node.sid, host, *ports, node.role, *client).describe()
-        return f"server.{node.sid}={line}"
-    observer_suffix = "" if node.voter else ":observer"
-    return f"server.{node.sid}={host}:{ports[0]}:{ports[1]}{observer_suffix}"
+    return ServerSpec(node.sid, host, *ports, node.role, *client)
 
 
 def escape(text: str) -> str:
@@ -153,11 +161,13 @@ def ensure_my_id(node: Node) -> None:
         write_atomically(data / "myid", f"{node.sid}\n".encode())
 
 
-def write_container_config(folder: Path, topology: Topology, sid: int) -> None:
+def write_container_config(
+    folder: Path, topology: Topology, sid: int, members: str = ""
+) -> None:
     """Write the `zoo.cfg` that is sent to the node's container."""
     node_folder = folder / f"n{sid}"
     node_folder.mkdir(parents=True, exist_ok=True)
-    text = zoo_cfg(topology, topology.node(sid), folder)
+    text = zoo_cfg(topology, topology.node(sid), folder, members)
     write_atomically(node_folder / "zoo.cfg", text.encode())
 
 

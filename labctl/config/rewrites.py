@@ -11,7 +11,14 @@ from labctl.i18n.text import Text
 from node.config_keys import hide_secret
 
 # With reconfig, a server moves these between zoo.cfg and its dynamic file by itself.
-_MEMBERSHIP = ("server.", "group.", "weight.", "clientPort", "dynamicConfigFile")
+_MEMBERSHIP = (
+    "server.",
+    "group.",
+    "weight.",
+    "clientPort",
+    "dynamicConfigFile",
+    "version=",
+)
 
 
 @contextmanager

@@ -10,6 +10,7 @@ from collections.abc import Mapping, Sequence
 
 from labctl.clients import reconfig
 from labctl.clients.endpoints import nodes_to_try
+from labctl.config.config_files import server_spec
 from labctl.config.rewrites import reporting_rewrites
 from labctl.config.topology import (
     MAX_NODES_UNCONFIRMED,
@@ -36,6 +37,7 @@ from labctl.operations.port_checks import check_ports_free
 from labctl.operations.start import start_nodes
 from labctl.runtimes import servers
 from labctl.runtimes.base import DOWN
+from node.dynamic_files import members_for_restart
 from node.zxid import show
 
 VOTERS_MIN = 2  # ZooKeeper's minimum
@@ -64,7 +66,7 @@ def add(lab: OpenLab, args: Sequence[str], *, observer: bool) -> None:
         if sid in new_sids
         or (lab.condition(sid) == DOWN and not lab.runtime.history(sid))
     ]
-    _configure_new_nodes(lab, target, new_sids)
+    _configure_new_nodes(lab, target, interim_roles, new_sids)
     lab.set_topology(with_roles(target, interim_roles, lab.folder))
     with lab.monitor() as monitor:
         for sid in new_sids:
@@ -75,14 +77,29 @@ def add(lab: OpenLab, args: Sequence[str], *, observer: bool) -> None:
     conclude(lab, outcome)
 
 
-def _configure_new_nodes(lab: OpenLab, target: Topology, sids: Sequence[int]) -> None:
-    """Write the files of new nodes; if that fails, the lab keeps its members."""
+def _configure_new_nodes(
+    lab: OpenLab, target: Topology, roles: Mapping[int, str], sids: Sequence[int]
+) -> None:
+    """Write the files of new nodes; if that fails, the lab keeps its members.
+
+    No list may allow a second quorum. So a new node takes the other new ones for
+    observers, as in `roles`, and one that returns gets the ensemble's own list.
+    """
     before = lab.topology
-    lab.set_topology(target)
+    returning = {sid for sid in sids if sid in before.left}
+    current = ""
+    if returning:
+        current = reconfig.read_members(lab, nodes_to_try(lab, None)).text
     try:
         with reporting_rewrites(lab.folder, lab.console.remark):
             for sid in sids:
-                servers.configure(lab.runtime, sid)
+                own_roles = {**roles, sid: target.node(sid).role}
+                lab.set_topology(with_roles(target, own_roles, lab.folder))
+                members = ""
+                if sid in returning:
+                    own_server = server_spec(target, target.node(sid))
+                    members = members_for_restart(current, own_server)
+                servers.configure(lab.runtime, sid, members)
     except BaseException:
         lab.set_topology(before)
         raise

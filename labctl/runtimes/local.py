@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 from labctl.errors import CONFLICT, LabError
 from labctl.runtimes.base import LineTail, Runtime
 from labctl.runtimes.files import FileTail, last_lines, log_files
+from labctl.system.atomic import write_atomically
 from labctl.system.layout import SERVER_DATA
 from labctl.system.lock import lock_holder
 from labctl.system.ownership import remove_lab_folder
@@ -25,9 +26,15 @@ _TRACEBACK_LINES = 40
 class LocalFiles(Runtime):
     """The file handling that the process and simulated runtimes share."""
 
-    def configure(self, sid: int) -> None:
+    def configure(self, sid: int, members: str = "") -> None:
         """Write a node's zoo.cfg and myid, and validate them with the node's parser."""
-        self._write_config(sid)
+        if not members:
+            self._write_config(sid)
+            return
+        from labctl.config.config_files import zoo_cfg
+
+        text = zoo_cfg(self.topology, self.topology.node(sid), self.folder, members)
+        write_atomically(self.node_folder(sid) / "zoo.cfg", text.encode())
 
     def _write_config(self, sid: int) -> "Config":
         from labctl.config import adopt, adopted_files, config_files

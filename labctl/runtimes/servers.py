@@ -65,10 +65,14 @@ def hold(runtime: Runtime, sid: int) -> bool:
     return runtime.hold(sid)
 
 
-def configure(runtime: Runtime, sid: int) -> None:
-    """Rewrite one node's files with the current members."""
+def configure(runtime: Runtime, sid: int, members: str = "") -> None:
+    """Rewrite one node's files with the lab's members.
+
+    A node that returns to the ensemble gets `members` instead, with their version, and
+    keeps any reconfig that was proposed to it.
+    """
     collect_events(runtime, sid)
-    _provisioning(runtime, "reconfig").configure(sid)
+    _provisioning(runtime, "reconfig").configure(sid, members)
 
 
 def wipe(runtime: Runtime, sid: int, patterns: Sequence[str]) -> int:

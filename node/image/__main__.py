@@ -94,6 +94,8 @@ def prepare(environment: Mapping[str, str], host: str) -> Path:
     ):
         _warn_ignored_variables(config, environment)
         sid = environment.get(dialect_of(environment).my_id, "").strip()
+        if "QUORUMLAB_BOOT" in environment and in_swarm():  # started by labctl
+            config = _copy_if_dynamic(config, myid_path.parent, int(sid or 0))
     else:
         generated = read(environment, host=host, stored_id=stored_id)
         if generated.reconfig_enabled and not config.exists():
@@ -104,6 +106,17 @@ def prepare(environment: Mapping[str, str], host: str) -> Path:
     if sid and not stored_id:
         _ensure_writable(myid_path).write_text(f"{sid}\n")
     return config
+
+
+def _copy_if_dynamic(config: Path, data_dir: Path, my_id: int) -> Path:
+    """Move a zoo.cfg that a reconfig may change to the volume; a task keeps no more."""
+    text = config.read_text()
+    if "reconfigEnabled=true" not in text.splitlines():
+        return config
+    copy = _ensure_writable(data_dir / config.name)
+    text, _ = with_saved_members(text, copy, my_id)
+    Files(data_dir).replace(copy.name, text.encode())
+    return copy
 
 
 def folders(environment: Mapping[str, str]) -> list[Path]:

@@ -9,13 +9,13 @@ from pathlib import Path
 
 from node.dynamic_files import (
     DYNAMIC_SUFFIX,
+    members_for_restart,
     point_to_dynamic_file,
     version_of,
-    without_members,
+    with_members,
 )
 from node.image.members import ImageError
-from node.members import OBSERVER
-from node.quorum import Ensemble, ensemble_of, read_ensemble
+from node.quorum import Ensemble, read_ensemble
 from node.zxid import counter_of
 
 
@@ -34,9 +34,12 @@ def with_saved_members(text: str, config: Path, my_id: int) -> tuple[str, str]:
     except (OSError, ValueError) as error:
         broken = f"{path}, the members that a reconfig left, cannot be read: {error}"
         raise ImageError(broken) from None
-    lines = [line for line in text.splitlines() if line.startswith("server.")]
+    saved = saved.with_version(version_of(path.name))
+    lines = [x for x in text.splitlines() if x.startswith(("server.", "version="))]
     configured_members = read_ensemble("\n".join(lines))
-    if configured_members.config == saved.config:
+    if configured_members.version > saved.version:
+        return text, ""
+    if configured_members.with_version(saved.version).config == saved.config:
         return point_to_dynamic_file(text, path, saved, my_id), ""
     warning = (
         f"a reconfig has changed the members to {_format_sids(saved)}:"
@@ -46,20 +49,15 @@ def with_saved_members(text: str, config: Path, my_id: int) -> tuple[str, str]:
     own_server = configured_members.server(my_id)
     if saved.server(my_id) is not None or own_server is None:
         return point_to_dynamic_file(text, path, saved, my_id), warning
-    observer = own_server._replace(role=OBSERVER)
-    known = ensemble_of([*saved.servers, observer], 0, saved.quorum.groups)
-    member_lines = known.config.rpartition("\n")[0]
     warning += f"; server.{my_id} is none of them, and follows without a vote"
-    return f"{without_members(text)}{member_lines}\n", warning
+    return with_members(text, members_for_restart(saved.config, own_server)), warning
 
 
 def _newest_dynamic_file(config: Path) -> Path | None:
-    """Return the newest dynamic config file; None if no reconfig produced it."""
+    """Return the newest dynamic config file that a reconfig produced, if any."""
     dynamic_files = config.parent.glob(f"{config.name}{DYNAMIC_SUFFIX}.*")
-    newest = max(dynamic_files, key=lambda path: version_of(path.name), default=None)
-    if newest is None or not counter_of(version_of(newest.name)):
-        return None
-    return newest
+    by_version = {version_of(path.name): path for path in dynamic_files}
+    return by_version.get(max(filter(counter_of, by_version), default=-1))
 
 
 def _format_sids(members: Ensemble) -> str:

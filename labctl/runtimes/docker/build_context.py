@@ -40,6 +40,13 @@ def pack(files: Mapping[str, bytes], owner: int = 0) -> bytes:
     return buffer.getvalue()
 
 
+def unpack(archive: bytes) -> dict[str, bytes]:
+    """Return the files in a tar archive, by name."""
+    with tarfile.open(fileobj=io.BytesIO(archive)) as tar:
+        files = {entry.name: tar.extractfile(entry) for entry in tar if entry.isfile()}
+        return {name: file.read() for name, file in files.items() if file}
+
+
 def build_wheel(name: str) -> tuple[str, bytes]:
     """Pack an installed pure Python distribution as a wheel: file name, content."""
     package = distribution(name)

@@ -24,7 +24,7 @@ from labctl.config.topology import Topology, to_json
 from labctl.i18n.text import Text
 from labctl.runtimes.base import DOWN, NodeRun, Signal
 from labctl.runtimes.docker import control, holding, impairment
-from labctl.runtimes.docker.build_context import pack
+from labctl.runtimes.docker.build_context import pack, unpack
 from labctl.runtimes.docker.copied_events import CopiedEvents
 from labctl.runtimes.docker.engine import call, find
 from labctl.runtimes.docker.labels import (
@@ -78,12 +78,19 @@ class DockerRuntime(EngineRuntime, DockerCapabilities):
         if (host := self.topology.nodes[0].host) != LOOPBACK:
             yield Text("docker.remote", {"host": host})
 
-    def configure(self, sid: int) -> None:
+    def configure(self, sid: int, members: str = "") -> None:
         """Write a node's zoo.cfg; remove its container, whose members may be stale."""
+        saved = self.node_folder(sid) / _SAVED_CONF
         if self.topology.dynamic:
             self._remove_old_container(sid)
-            (self.node_folder(sid) / _SAVED_CONF).unlink(missing_ok=True)
-        self.restore_config(sid)
+        if not members:
+            saved.unlink(missing_ok=True)
+            self.restore_config(sid)
+            return
+        config_files.write_container_config(self.folder, self.topology, sid, members)
+        files = unpack(saved.read_bytes()) if saved.exists() else {}
+        files["conf/zoo.cfg"] = config_bytes(saved.with_name("zoo.cfg"))
+        write_atomically(saved, pack(files, _UID))
 
     def restore_config(self, sid: int) -> None:
         """Write a node's zoo.cfg; one of an earlier release goes on logging events."""

@@ -142,9 +142,9 @@ class SwarmRuntime(EngineRuntime, SwarmCapabilities):
             if self.topology.dynamic or not self.has_config(sid):
                 self.configure(sid)
 
-    def configure(self, sid: int) -> None:
+    def configure(self, sid: int, members: str = "") -> None:
         """Write a node's zoo.cfg; one of an earlier release goes on logging events."""
-        config_files.write_container_config(self.folder, self.topology, sid)
+        config_files.write_container_config(self.folder, self.topology, sid, members)
         service = self._service(sid)
         if service and config_files.VOLUME_EVENTS not in self._config_of(service):
             config_files.log_events(self.node_folder(sid))

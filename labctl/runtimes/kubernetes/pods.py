@@ -117,9 +117,9 @@ class KubernetesRuntime(RemoteRuntime, KubernetesCapabilities):
         """Return the pods' logs."""
         return LoggedEvents(self.output, self.folder)
 
-    def configure(self, sid: int) -> None:
+    def configure(self, sid: int, members: str = "") -> None:
         """Write the zoo.cfg that the node's pod gets."""
-        config_files.write_container_config(self.folder, self.topology, sid)
+        config_files.write_container_config(self.folder, self.topology, sid, members)
 
     def server_files(self, sid: int) -> ServerFiles:
         """Return the zoo.cfg that the node's pod mounts from the ConfigMap."""

@@ -140,7 +140,22 @@ def test_removed_member_restarts_as_an_observer(
         reloaded_config = load_config(str(image.prepare(env, "")))
         assert reloaded_config.voters == {1, 2}
         assert reloaded_config.observers == {3}
+        assert reloaded_config.version == 0x100000004  # so it adopts no older list
         assert "server.3 is none of them" in capsys.readouterr().err
+
+
+def test_swarm_task_of_a_lab_keeps_its_members_on_the_volume(
+    folder: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(image, "in_swarm", lambda: True)
+    env = variables(folder, ZOO_MY_ID="1", QUORUMLAB_BOOT="task")
+    lines = f"initLimit=5 syncLimit=2 reconfigEnabled=true {TWO_SERVERS}".split()
+    mounted = folder / "conf" / "zoo.cfg"
+    mounted.write_text("\n".join([*lines, f"dataDir={folder}/data", ""]))
+    config = image.prepare(env, "")
+    assert config.parent == folder / "data"
+    save_membership(config, *THREE_SERVERS.split())
+    assert load_config(str(image.prepare(env, ""))).voters == {1, 2, 3}
 
 
 def test_unreadable_dynamic_config_is_an_error(folder: Path) -> None:

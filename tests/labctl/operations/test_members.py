@@ -1,0 +1,73 @@
+"""`add` gives no server a member list with which it could elect a second leader."""
+
+import pytest
+
+from labctl.config.server_files import settings_in
+from labctl.errors import TIMED_OUT
+from labctl.operations import members
+from tests.labctl.forecasts.search import simulated_lab
+from tests.labctl.operations.test_own_reports import said
+
+pytestmark = pytest.mark.system
+
+# n1 knows only the first three members, and is cut off with n3 when that returns.
+RETURN_BESIDE_A_STALE_MEMBER = (
+    "up --dynamic; kill 1; add 4,5; partition 1,3/2,4,5; remove 3; start 1; add 3"
+)
+
+
+@pytest.fixture
+def lab():
+    with simulated_lab() as new_lab:
+        yield new_lab
+
+
+def test_returning_server_does_not_revive_older_members(lab):
+    said(lab, RETURN_BESIDE_A_STALE_MEMBER)
+    assert lab.nodes(state="LEADING") == {2}
+    assert lab.nodes(state="LOOKING") == {1, 3}
+    said(lab, "heal --all; wait 70s")
+    assert lab.nodes(serving=True) == {1, 2, 3, 4, 5}
+
+
+def test_status_and_why_begin_with_two_leaders_that_can_commit(lab, monkeypatch):
+    monkeypatch.setattr(members, "members_for_restart", lambda *_: "")  # it forgets
+    said(lab, RETURN_BESIDE_A_STALE_MEMBER, code=TIMED_OUT)
+    for command in ("status", "why"):
+        first_words = lab.run(command)[1].split()[:5]
+        assert first_words == ["✗", "split", "brain:", "n2,", "n3"]
+    assert lab.write(2)
+    assert lab.write(3)
+
+
+def test_server_returns_after_all_members_that_it_knew_have_left(lab, monkeypatch):
+    said(lab, "up --dynamic; remove 1; add 4,5; remove 2,3")
+    proposed = lab.folder / "n1" / "zoo.cfg.dynamic.next"
+    proposed.write_text("server.1=127.0.0.1:1:2:participant\nversion=1")
+    kept = []
+    start_nodes = members.start_nodes
+
+    def start(*args, **options):
+        kept.append(proposed.exists())
+        start_nodes(*args, **options)
+
+    monkeypatch.setattr(members, "start_nodes", start)
+    assert "3/3 voters" in said(lab, "add 1")
+    assert kept == [True]
+
+
+def test_new_servers_are_no_majority_by_their_own_files(lab, monkeypatch):
+    lists = {}
+
+    def read_lists(*_args, **_options):
+        for sid in (4, 5):
+            settings = settings_in((lab.folder / f"n{sid}/zoo.cfg").read_text())
+            lists[sid] = {
+                key for key, text in settings.items() if "participant" in text
+            }
+
+    said(lab, "up --dynamic")
+    monkeypatch.setattr(members, "start_nodes", read_lists)
+    said(lab, "add 4,5")
+    old = {"server.1", "server.2", "server.3"}
+    assert lists == {4: {*old, "server.4"}, 5: {*old, "server.5"}}
