@@ -120,7 +120,8 @@ class Client:
         self.state = CONNECTING
         self.connection_number += 1
         self.host = host
-        self.later(self.world.network.delay_ms(), self._open_connection)
+        delay_ms = self.world.network.delay_ms((self.number, host.sid))
+        self.later(delay_ms, self._open_connection)
 
     def _open_connection(self) -> None:
         host = self.host

@@ -9,6 +9,7 @@ It implements `node.storage.disk.Disk`, so the node's own storage code runs on i
 `crash_point` is called before each step, and may end the process there.
 """
 
+from collections import deque
 from collections.abc import Callable
 from random import Random
 
@@ -74,6 +75,7 @@ class SimDisk:
     def __init__(self, crash_point: Callable[[], None]) -> None:
         """Create an empty disk; `crash_point` runs before each step, and may raise."""
         self.crash_point = crash_point
+        self.on_change: Callable[[], None] = lambda: None  # of what a power cut leaves
         self.files: dict[str, File] = {}
         self.journaled_files: dict[str, File] = {}  # the names that a power cut leaves
         self.journal: list[dict[str, File]] = []  # the names after each change since
@@ -113,6 +115,7 @@ class SimDisk:
             self.failing_syncs -= 1
             raise OSError(5, "Input/output error")
         self.files[name].sync()
+        self.on_change()
         if self.journal:
             self.crash_point()
             self._sync_directory()
@@ -140,6 +143,7 @@ class SimDisk:
         """Truncate a file durably."""
         self.crash_point()
         self.files[name].truncate(size)
+        self.on_change()
 
     def remove(self, name: str) -> None:
         """Delete a file, durably."""
@@ -160,6 +164,7 @@ class SimDisk:
         }
         for file in self.files.values():
             file.lose_power(rng)
+        self.on_change()
 
     def after_worst_power_cut(self) -> "SimDisk":
         """Return a new disk with only what is sure to survive a power cut."""
@@ -173,9 +178,9 @@ class SimDisk:
         """Discard unsynced data that makes a log unreadable, as an operator would."""
         for name, data in self.durable_files.items():
             if name in self.files:
-                self.files[name].data = bytearray(data)
-                self.files[name].durable = bytearray(data)
+                self.files[name] = File(data)
         self.durable_files = {}
+        self._sync_directory()
 
     def _journal_directory_change(self) -> None:
         self.journal.append(dict(self.files))
@@ -183,6 +188,7 @@ class SimDisk:
     def _sync_directory(self) -> None:
         self.journaled_files = dict(self.files)
         self.journal = []
+        self.on_change()
 
 
 class SimWorker:
@@ -192,6 +198,7 @@ class SimWorker:
         """`later(callback, *args)` runs the callback after the disk's delay."""
         self.later = later
         self.job: Job | None = None
+        self.queued: deque[tuple[Job, DoneCallback]] = deque()
 
     def start(self, job: Job, done: DoneCallback) -> None:
         """Start a job, which runs after the disk's delay."""
@@ -199,11 +206,17 @@ class SimWorker:
         self.job = job
 
     def enqueue(self, job: Job, done: DoneCallback) -> None:
-        """Run a job at once, in no virtual time."""
-        run_now(job, done)
+        """Run a job after the disk's delay, but before any job that starts later."""
+        self.later(self._run_queued)
+        self.queued.append((job, done))
+
+    def _run_queued(self) -> None:
+        while self.queued:
+            run_now(*self.queued.popleft())
 
     def finish(self) -> None:
-        """Run the pending job at once."""
+        """Run the pending jobs at once."""
+        self._run_queued()
         job = self.job
         self.job = None
         if job is not None:

@@ -108,16 +108,22 @@ class Faults:
         if kind not in CRASH_KINDS:
             world.report(kind, host.sid)
 
-    def _undo_later(
-        self, after_ms: int, undo: Callable[..., None], *args: object
+    def unless_repaired(
+        self, after_ms: int, action: Callable[..., None], *args: object
     ) -> None:
-        """End a fault later, unless `repair` has decided its fate by then."""
+        """Begin or end a fault later, unless `repair` has been called by then."""
 
-        def end_fault() -> None:
+        def act() -> None:
             if not self.world.faults_over:
-                undo(*args)
+                action(*args)
 
-        self.world.later(after_ms, end_fault)
+        self.world.later(after_ms, act)
+
+    def count(self, kind: str, host: Host) -> None:
+        """Count and report an injected fault."""
+        self.injected[kind] = self.injected.get(kind, 0) + 1
+        if kind not in CRASH_KINDS:
+            self.world.report(kind, host.sid)
 
     def _inject(self, fault: PlannedFault) -> None:
         if self.world.faults_over:
@@ -125,9 +131,7 @@ class Faults:
         rng = Random(fault.roll)
         host = self._choose_target(rng)
         if _INJECTORS[fault.kind](self, host, rng):
-            self.injected[fault.kind] = self.injected.get(fault.kind, 0) + 1
-            if fault.kind not in CRASH_KINDS:
-                self.world.report(fault.kind, host.sid)
+            self.count(fault.kind, host)
 
     def _choose_target(self, rng: Random) -> Host:
         """Choose a server to fault: the leader half of the time."""
@@ -164,7 +168,7 @@ class Faults:
         cut = _draw_cut(isolated_sids, rest, rng)
         network = self.world.network
         network.cut_links(cut)
-        self._undo_later(rng.randint(300, 4000), network.restore_links, cut)
+        self.unless_repaired(rng.randint(300, 4000), network.restore_links, cut)
         return True
 
     def _inject_reset(self, host: Host, rng: Random) -> bool:
@@ -173,12 +177,12 @@ class Faults:
     def _inject_delay(self, _host: Host, rng: Random) -> bool:
         network = self.world.network
         network.slow(rng.choice((20, 80, 300)), rng.choice((0.0, 0.1, 0.4)))
-        self._undo_later(rng.randint(500, 4000), network.slow, 2)
+        self.unless_repaired(rng.randint(500, 4000), network.slow, 2)
         return True
 
     def _inject_pause(self, host: Host, rng: Random) -> bool:
         host.pause()
-        self._undo_later(rng.randint(200, 4000), host.resume)
+        self.unless_repaired(rng.randint(200, 4000), host.resume)
         return host.up
 
     def _inject_skew(self, host: Host, rng: Random) -> bool:
@@ -191,7 +195,7 @@ class Faults:
 
     def _slow_down_disk(self, host: Host, rng: Random) -> bool:
         host.slow(rng.choice(DISK_DELAYS_MS))
-        self._undo_later(rng.randint(500, 3000), host.slow)
+        self.unless_repaired(rng.randint(500, 3000), host.slow)
         return True
 
     def _disrupt_client(self, host: Host, rng: Random) -> bool:
@@ -205,7 +209,7 @@ class Faults:
         cut = pairs if rng.random() < 0.5 else pairs[: rng.randint(1, 2)]
         self.world.network.cut_links(cut)
         outage_ms = rng.randint(300, 4000)
-        self._undo_later(outage_ms, self.world.network.restore_links, cut)
+        self.unless_repaired(outage_ms, self.world.network.restore_links, cut)
         return True
 
 

@@ -7,7 +7,7 @@ or in the middle of a disk operation.
 
 from abc import ABC, abstractmethod
 from collections import deque
-from collections.abc import Callable, Mapping
+from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass
 from random import Random
@@ -63,6 +63,7 @@ class Host(ABC):
         self.config = config
         self.sid = config.my_id
         self.disk = SimDisk(self.crash_point)
+        self.disk.on_change = lambda: world.checker.on_disk_changed(self.sid)
         self.up = False
         self.incarnation = 0  # callbacks for an older incarnation are dropped
         self.inbox: deque[Entry] | None = None  # callbacks queued while paused
@@ -71,13 +72,9 @@ class Host(ABC):
         self.crash_countdown = -1  # calls until the crash; -1 for none
         self.crash_mode = KILL
         self.crash_trigger: tuple[str, int, str] | None = None  # starts the countdown
+        self.on_event: Callable[[object], None] = lambda _event: None
         self.server: Server
         self.workers: tuple[SimWorker, ...] = ()
-
-    @property
-    def disks(self) -> Mapping[int, SimDisk]:
-        """Return the disks of all servers, by sid."""
-        return {sid: host.disk for sid, host in self.world.hosts.items()}
 
     @property
     def is_running(self) -> bool:
@@ -178,6 +175,7 @@ class Host(ABC):
 
     def check_crash_trigger(self, event: object) -> None:
         """Arm the delayed crash if this is the event that it waits for."""
+        self.on_event(event)
         if self.crash_trigger and type(event).__name__ == self.crash_trigger[0]:
             _, self.crash_countdown, self.crash_mode = self.crash_trigger
             self.crash_trigger = None

@@ -36,15 +36,16 @@ class Network:
         self.cuts: Counter[tuple[int, int]] = Counter()  # from, to: how many cuts hold
         self.held_links: dict[tuple[int, int], str] = {}  # cut from this packet type on
         self.delay_max_ms = 2
+        self.link_delays_ms: dict[tuple[int, int], int] = {}  # those with their own
         self.loss_probability = 0.0  # of notifications
 
     def socket_latency_us(self) -> int:
         """Return a random latency for one socket write, in microseconds."""
         return self.rng.randint(*SOCKET_LATENCY_US)
 
-    def delay_ms(self) -> int:
+    def delay_ms(self, link: tuple[int, int]) -> int:
         """Return a random delay for one message on a channel, in milliseconds."""
-        return self.rng.randint(0, self.delay_max_ms)
+        return self.rng.randint(0, self.link_delays_ms.get(link, self.delay_max_ms))
 
     def slow(self, delay_max_ms: int, loss_probability: float = 0.0) -> None:
         """Set the maximum message delay, and the share of votes that get lost."""
@@ -60,6 +61,7 @@ class Network:
     def _clear(self) -> None:
         self.cuts.clear()
         self.held_links.clear()
+        self.link_delays_ms.clear()
         self.slow(NORMAL_DELAY_MS)
 
     def cut(self, sender: int, receiver: int) -> bool:
@@ -109,7 +111,7 @@ class Channel:
         """Queue an item for delivery after a random delay."""
         if self.open:
             self.queue.append(item)
-            delay_ms = after_ms + self.network.delay_ms()
+            delay_ms = after_ms + self.network.delay_ms(self.endpoints)
             self.network.scheduler.later(delay_ms, self._deliver_next)
 
     def end(self, item: Any, *, drop_in_flight: bool, after_ms: int = 0) -> None:

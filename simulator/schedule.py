@@ -6,6 +6,7 @@ from random import Random
 from typing import NamedTuple
 
 from simulator.checkers.violation import Violation
+from simulator.churn import Churn
 from simulator.clients import Client, ReconfigClient
 from simulator.contender import LockContender
 from simulator.drills.play import DrillRunner
@@ -52,12 +53,14 @@ def play(
     """
     bias_rng = Random(f"steer {world.seed}") if biased and kinds is None else None
     faults = Faults(world, _plan_faults(world, rng, kinds, bias_rng, drill))
+    if world.scenario.churning:
+        Churn(world, faults, Random(f"churn {world.seed}"))
     broken = ""
     try:
         _run_with_faults(world, rng, rare_requests=bias_rng is not None)
         liveness = Liveness(world, faults, adds_faults=kinds is None)
         liveness.check()
-        if world.scenario.reconfiguring:
+        if world.scenario.reconfiguring and not world.scenario.churning:
             _interrupt_reconfigs(world, rng, liveness)
         for host in world.hosts.values():
             host.server.publish_txn_ranges()
@@ -91,6 +94,8 @@ def _plan_faults(
     if drill:
         DrillRunner(world, Random(f"drills {world.seed}"), drill)
         return []
+    if world.scenario.churning:
+        return []
     plan = [] if kinds == () else draw_plan(rng, FAULT_PHASE_MS, kinds or ())
     if bias_rng is not None and bias_rng.random() < 0.5 and len(world.voters) > 1:
         keep_probability = bias_rng.choice((0.0, 0.1, 0.3))
@@ -118,6 +123,8 @@ def _run_with_faults(world: World, rng: Random, *, rare_requests: bool) -> None:
         _add_successors(world)
     if world.scenario.reconfiguring:
         operator = ReconfigClient(world, -90, Random(f"operator {world.seed}"))
+        if world.scenario.churning:
+            operator.turns_per_reconfig = 2
         world.clients.append(operator)
         world.later(1500, operator.connect)
     world.run(FAULT_PHASE_MS)

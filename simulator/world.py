@@ -38,6 +38,7 @@ class Scenario(NamedTuple):
     reconfiguring: bool = False  # whether the last two voters are to join first
     groups: VoterGroups = ()  # of voters, for hierarchical quorums
     relaying: bool = False  # whether followers serve observers
+    churning: bool = False  # whether the faults are those of `simulator.churn`
 
     @classmethod
     def draw(cls, rng: Random, nodes: int = 0) -> "Scenario":
@@ -68,6 +69,7 @@ class World:
         self.voters = frozenset(range(1, scenario.voters + 1))
         initial_voters = scenario.voters - (JOINERS if scenario.reconfiguring else 0)
         self.checker = Checker(frozenset(range(1, initial_voters + 1)), scenario.groups)
+        self.checker.watch_disks(self.hosts)
         self.clients: list[Client] = []
         self.deaths = 0
         self.faults_over = False
@@ -89,24 +91,13 @@ class World:
         self.boot(*self.hosts.values())
 
     def boot(self, *hosts: Host) -> None:
-        """Start the servers that are down, repairing any power-cut damage.
-
-        A removed server also gets a member list that includes it, so it can rejoin.
-        It must remember its removal, or it could revive the old configuration together
-        with a server that has missed the commit.
-        """
+        """Start the servers that are down, repairing any power-cut damage."""
         for host in hosts:
             self._boot(host)
 
     def _boot(self, host: Host) -> None:
         if host.up or host.sid in self.kept_down:
             return
-        if host.sid not in host.config.servers:
-            servers = {**host.config.servers, host.sid: server_spec(host.sid)}
-            last_seen = host.config.next_ensemble or host.config.ensemble()
-            host.config = host.config._replace(
-                servers=servers, version=0, next_ensemble=last_seen
-            )
         try:
             host.boot()
         except Crashed as crash:
@@ -125,12 +116,14 @@ class World:
             host.die(KILL)
             self.boot(host)
         else:
+            host.disk.durable_files = {}  # a later refusal is not the power cut's fault
             self.checker.check_state(host)
 
     def crash_and_restart(self, host: Host, crash_mode: str) -> None:
         """Crash a server, and restart it after a random delay."""
         self.end(host, crash_mode)
-        downtime_ms = self.rng.randint(10, self.rng.choice((200, 2500)))
+        longest_ms = (50, 400) if self.scenario.churning else (200, 2500)
+        downtime_ms = self.rng.randint(10, self.rng.choice(longest_ms))
         self.later(downtime_ms, self.boot, host)
 
     def end(self, host: Host, crash_mode: str, steps: int = -1) -> None:
@@ -194,7 +187,9 @@ def _make_config(sid: int, scenario: Scenario) -> Config:
     for number in _sids(scenario):
         role = "participant" if number <= scenario.voters else "observer"
         is_joiner = scenario.reconfiguring and number > scenario.voters - JOINERS
-        if not is_joiner or number == sid:
+        if is_joiner and number != sid:
+            role = "observer"
+        if not is_joiner or sid > scenario.voters - JOINERS:
             servers[number] = server_spec(number, role)
     extra_settings = {
         "preAllocSize": "8",
@@ -210,6 +205,10 @@ def _make_config(sid: int, scenario: Scenario) -> Config:
         extra_settings["reconfigEnabled"] = "true"
     if scenario.relaying:
         extra_settings["observerMasterPort"] = "2191"
+    if scenario.churning:  # short elections; DIFFs from the log, and many SNAPs
+        extra_settings["quorumlab.finalizeWaitMs"] = "30"
+        extra_settings["commitLogCount"] = "500" if sid % 3 else "15"
+        extra_settings.setdefault("snapshotSizeFactor", "10")
     if scenario.purging:
         extra_settings["autopurge.purgeInterval"] = "1"
     return Config(

@@ -116,6 +116,7 @@ def _run_schedule(
     with scheduled_lab(seed, Scenario.draw(rng, request.nodes), console) as lab:
         if request.bug is not None:
             lab.virtual.start_monitor()
+            lab.checker.durability = None  # it would stop the run before any harm shows
         result = play(lab, rng, kinds, biased=request.drills)
         verdicts = lab.record_verdicts() if result.broken else []
         if request.file is not None:

@@ -22,16 +22,17 @@ from node.dynamic_files import (
 from node.properties import decode_settings
 from node.quorum import Ensemble
 from node.shell.files import Files
+from node.storage.disk import Disk
 
 
 class ConfigFiles:
     """Writes one server's zoo.cfg and the dynamic configuration files beside it."""
 
-    def __init__(self, config: Config) -> None:
+    def __init__(self, config: Config, disk: Disk | None = None) -> None:
         """Resolve the config directory to an absolute path, which survives restarts."""
         path = Path(config.path)
         self.path = path.parent.resolve() / path.name
-        self.disk = Files(self.path.parent)
+        self.disk = disk or Files(self.path.parent)
         self.me = config.my_id
 
     def save(self, committed: Ensemble, last_seen: Ensemble) -> None:
@@ -61,7 +62,7 @@ class ConfigFiles:
             return
         name = f"{self.path.name}{DYNAMIC_SUFFIX}.{committed.version:x}"
         members = self.path.with_name(name)
-        data = self.path.read_bytes()
+        data = self.disk.read(self.path.name)
         text = decode_settings(data)
         if f"{DYNAMIC_FILE_KEY}={members.as_posix()}" in text.splitlines():
             return

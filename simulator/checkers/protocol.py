@@ -2,7 +2,7 @@
 
 Names are those of the Zab paper and of ZooKeeper's TLA+ specifications.  What
 clients see is checked in `simulator.checkers.replies`, published events in
-`simulator.checkers.spec`.
+`simulator.checkers.spec`, and the disks in `simulator.checkers.durability`.
 """
 
 from collections.abc import Iterable, Mapping
@@ -19,19 +19,18 @@ from node.events import (
     ElectionDecided,
     LeaderLost,
     LearnerLost,
-    NewLeaderReceived,
     Record,
     ServingClients,
     SessionExpired,
     SyncPlanned,
 )
 from node.server import Server
-from node.storage.epochfiles import ACCEPTED, CURRENT
 from node.storage.recovery import recover
 from node.wire.notification import Notification, PeerState
 from node.wire.quorum import Batch, PacketType, unpack_touches
 from node.zxid import counter_of, epoch_of
 from simulator.checkers.coverage import Coverage
+from simulator.checkers.durability import DurabilityChecker, StoredServer
 from simulator.checkers.exchanges import VoteExchanges
 from simulator.checkers.history import AgreedHistory
 from simulator.checkers.lock import Lock
@@ -58,10 +57,6 @@ class CheckedServer(Protocol):
     def now_ms(self) -> int:
         """Return the server's monotonic time in milliseconds."""
 
-    @property
-    def disks(self) -> Mapping[int, SimDisk]:
-        """Return the disks of all servers in the ensemble, by sid."""
-
 
 @dataclass
 class ServingPeriod:
@@ -86,17 +81,29 @@ class Checker:
         self.coverage = Coverage()
         self.spec = SpecChecker(voters, groups)
         self.exchanges = VoteExchanges()
+        self.durability: DurabilityChecker | None = None
         self.proposed: dict[int, bytes] = {}
         self.leaders: dict[int, int] = {}  # epoch -> the sid of its leader
         self.epoch_starts: dict[int, int] = {}  # epoch -> its leader's last zxid
         self.votes: set[tuple[int, ...]] = set()  # (sid, round, leader, zxid, epoch)
         self.serving_periods: dict[int, ServingPeriod] = {}
-        self.epochs: dict[int, dict[str, int]] = {}
-        self.epoch_savers: dict[int, set[int]] = {}  # epoch -> sids that ever saved it
-        self.epoch_files: dict[int, tuple[object, object]] = {}
         self.pending_truncs: dict[int, tuple[object, int]] = {}  # sid -> its role, zxid
         self.elections = 0
         self.operations = 0  # client requests that got a reply
+
+    def watch_disks(self, hosts: Mapping[int, StoredServer]) -> None:
+        """Also check each step against these servers' simulated disks."""
+        self.durability = DurabilityChecker(hosts, self.spec.lacks_quorum)
+
+    def on_disk_changed(self, sid: int) -> None:
+        """Check what a server's disk would now keep in a power cut."""
+        if self.durability:
+            self.durability.on_disk_changed(sid)
+
+    def on_members_changed(self, sid: int) -> None:
+        """Check the members with which a server would now restart."""
+        if self.durability:
+            self.durability.on_members_changed(sid)
 
     # --- events and messages --------------------------------------------------------
 
@@ -104,6 +111,8 @@ class Checker:
         """Check an event that a server has published."""
         self.spec.feed(record)
         self.exchanges.feed(record)
+        if self.durability:
+            self.durability.on_event(host.sid, record.event)
         match record.event:
             case ElectionDecided() as event:
                 self._check_decision(host, event)
@@ -118,8 +127,6 @@ class Checker:
                     self._check_new_leader(host, epoch)
             case SessionExpired(session):
                 self.sessions.expired(host.sid, session, self._record_step(host))
-            case NewLeaderReceived(epoch):
-                self._check_epoch_unsaved(host, epoch)
             case SyncPlanned() as event:
                 self.coverage.count_sync_plan(host.server.peer, event)
             case LeaderLost(_, why) | LearnerLost(_, _, why):
@@ -141,46 +148,25 @@ class Checker:
         self.sessions.record_step(host.sid, now_ms, gap_max_ms)
         return now_ms
 
-    def _check_epoch_unsaved(self, host: CheckedServer, epoch: int) -> None:
-        """A learner must not save the new epoch before it has that history."""
-        state = self.spec.servers[host.sid]
-        target_zxid = state.sync_target[1]
-        lacks_history = state.current < epoch and state.durable_zxid < target_zxid
-        if lacks_history and _epochs_on(host.disk).get(CURRENT) == epoch:
-            raise Violation(
-                f"n{host.sid} saved currentEpoch {epoch} while its log ends at"
-                f" {state.durable_zxid:#x}, before {target_zxid:#x}"
-            )
-
     def _check_new_leader(self, host: CheckedServer, epoch: int) -> None:
         leader = self.leaders.setdefault(epoch, host.sid)
         self.epoch_starts[epoch] = host.server.peer.history.committed_zxid
-        self._check_established(host, epoch)
         if leader != host.sid:
             raise Violation(f"Leadership: n{leader} and n{host.sid} in epoch {epoch}")
-
-    def _check_established(self, host: CheckedServer, epoch: int) -> None:
-        """A leader serves only once a quorum has its epoch on disk as current.
-
-        A disk may have gone on to a later epoch since: a leader that was paused while
-        another was elected still handles the old ACKs when it resumes.
-        """
-        disks = host.disks
-        voters = self.spec.voters
-        sids_on_disk = {s for s in voters if _epochs_on(disks[s]).get(CURRENT) == epoch}
-        saved_by = sorted(sids_on_disk | self.epoch_savers.get(epoch, set()) & voters)
-        if self.spec.lacks_quorum(saved_by, voters):
-            raise Violation(f"n{host.sid} serves, epoch {epoch} is only on {saved_by}")
 
     def on_vote_sent(self, host: CheckedServer, vote: Notification) -> None:
         """Record a vote that a server has sent."""
         self.votes.add((host.sid, vote.round, vote.leader, vote.zxid, vote.peer_epoch))
+        if self.durability:
+            self.durability.on_vote_sent(host.sid, vote)
 
     def received(self, host: CheckedServer, link: int, batch: Batch) -> None:
         """Check packets that a server received, and note sessions that they touch."""
         peer = host.server.peer
         self.coverage.received(peer, link, batch)
         self._check_truncated(host, batch)
+        if self.durability:
+            self.durability.received(host.sid, batch)
         if not isinstance(peer.role, Leader):
             return
         learner = peer.role.learners.get(link)
@@ -214,6 +200,8 @@ class Checker:
 
     def sent(self, host: CheckedServer, batch: Batch) -> None:
         """Check packets that a server sends."""
+        if self.durability:
+            self.durability.sent(host.sid, batch)
         if batch.type == PacketType.PROPOSAL:
             for zxid, entry in batch.pairs:
                 self._check_proposal(host, zxid, entry)
@@ -255,17 +243,12 @@ class Checker:
     # --- server state, after each step --------------------------------------------
 
     def check_state(self, host: CheckedServer, *, is_exiting: bool = False) -> None:
-        """Check a server's epochs, history and tree after a step.
+        """Check a server's history and tree after a step.
 
         A server that dies in mid-step may not have applied its decisions yet, so its
         history counts but its tree does not.
         """
         self._record_step(host)
-        files = host.disk.files
-        epoch_files = files.get(ACCEPTED), files.get(CURRENT)
-        if self.epoch_files.get(host.sid) != epoch_files and not is_exiting:
-            self.epoch_files[host.sid] = epoch_files
-            self._check_epoch_files(host)
         peer = host.server.peer
         if not peer.serving:
             self.serving_periods.pop(host.sid, None)
@@ -280,18 +263,6 @@ class Checker:
             self._check_history(host, period, is_exiting=is_exiting)
         elif period.zxid != peer.history.committed_zxid:
             self._check_deliveries(host, period, is_exiting=is_exiting)
-
-    def _check_epoch_files(self, host: CheckedServer) -> None:
-        """Epochs never decrease, and currentEpoch never exceeds acceptedEpoch."""
-        sid = host.sid
-        epochs = _epochs_on(host.disk)
-        for name, before in self.epochs.get(sid, {}).items():
-            if epochs.get(name, 0) < before:
-                raise Violation(f"n{sid} lowered its {name} from {before} to {epochs}")
-        self.epochs[sid] = epochs
-        self.epoch_savers.setdefault(epochs.get(CURRENT, 0), set()).add(sid)
-        if epochs.get(ACCEPTED, 0) < epochs.get(CURRENT, 0):
-            raise Violation(f"n{sid} claims an epoch it never accepted: {epochs}")
 
     def _check_history(
         self, host: CheckedServer, period: ServingPeriod, *, is_exiting: bool
@@ -330,6 +301,9 @@ class Checker:
         history = host.server.peer.history
         newest_first = reversed(history.recent)
         delivered = list(takewhile(lambda txn: txn[0] > period.zxid, newest_first))
+        if len(delivered) == history.recent.maxlen:  # there may have been more
+            self._check_history(host, period, is_exiting=is_exiting)
+            return
         for proposal in reversed(delivered):
             period.index += 1
             if period.index == len(reference.agreed):
@@ -380,6 +354,8 @@ class Checker:
     def _mark_agreed(self, sid: int, txn: tuple[int, bytes]) -> None:
         if self.proposed.get(txn[0]) != txn[1]:
             raise Violation(f"Integrity: n{sid}: {txn[0]:#x} was never proposed so")
+        if self.durability:
+            self.durability.on_commit(txn[0])
         header = self.agreed_history.extend(txn)
         if self.agreed_history.model.changed and (write := self.writes.agreed(header)):
             self.sessions.agreed(header, write.connection)
@@ -438,7 +414,3 @@ class Checker:
             if reference.agreed[reference.index.get(zxid, -1)] != (zxid, entry):
                 raise Violation(f"Durability: n{host.sid}'s disk has another {zxid:#x}")
         return end
-
-
-def _epochs_on(disk: SimDisk) -> dict[str, int]:
-    return {n: int(disk.read(n)) for n in (ACCEPTED, CURRENT) if disk.size(n)}

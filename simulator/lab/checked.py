@@ -1,7 +1,7 @@
 """A lab's server, monitored by the simulator's checkers."""
 
 from collections import defaultdict
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Sequence
 from typing import Any
 
 from node.clients.connection import OPEN, Connection
@@ -11,25 +11,12 @@ from node.events import Record
 from node.shell.eventlog import EventLog
 from node.shell.server import Node
 from node.shell.zklog import ZkLog
-from node.storage.epochfiles import ACCEPTED, CURRENT
 from node.wire.notification import Notification
 from node.wire.quorum import Batch
 from simulator.checkers.protocol import Checker
 from simulator.checkers.violation import Violation
-from simulator.lab.files import SimFolder
 from simulator.lab.server import ServerProcess
 from simulator.network import FrameDecoder
-
-
-class EpochFiles(SimFolder):
-    """A data directory, of which the checkers read only the epoch files."""
-
-    @property
-    def files(self) -> dict[str, bytes]:
-        """The contents of the two epoch files."""
-        return {
-            name: self.read(name) for name in (ACCEPTED, CURRENT) if self.size(name)
-        }
 
 
 class LabChecker:
@@ -61,20 +48,10 @@ class CheckedProcess(ServerProcess):
         if self.lab_checker.checker is None:
             self.lab_checker.checker = Checker(frozenset(config.voters))
         self.sid = config.my_id
-        self.disk = self._disk(self.sid)
         node = CheckedNode(self._check, config, events, log, self)
         self.server = node.server
         self.now_ms = node.now_ms
         return node
-
-    @property
-    def disks(self) -> Mapping[int, EpochFiles]:
-        """The disks of all servers in the ensemble, by sid."""
-        assert self.node is not None
-        return {sid: self._disk(sid) for sid in self.node.config.servers}
-
-    def _disk(self, sid: int) -> EpochFiles:
-        return EpochFiles(self.folder.parent / f"n{sid}/data/version-2")
 
     def _check(self, rule: Callable[..., None], *args: object) -> None:
         self.lab_checker.check(rule, self, *args)

@@ -6,8 +6,10 @@ recordings a schedule is much cheaper, so the tests can run thousands of them.
 
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Sequence
+from functools import partial
 from itertools import groupby, zip_longest
 from operator import itemgetter
+from pathlib import Path
 from random import Random
 from typing import Any, NamedTuple
 
@@ -15,16 +17,28 @@ from node import events
 from node.broadcast import effects
 from node.clients import connection
 from node.clients.connection import Connection
+from node.config import Config
+from node.dynamic_files import NEXT_SUFFIX, members_for_restart, version_of
 from node.effects import Note, note
 from node.events import Record
-from node.quorum import Ensemble
+from node.quorum import Ensemble, read_ensemble
 from node.server import Server
 from node.settings import started_event
+from node.shell.config_files import ConfigFiles
 from node.storage.snapshot import StreamReader
 from node.wire.notification import Notification
 from node.wire.quorum import BROADCAST_TYPES, Batch, PacketType
+from simulator.disk import SimDisk
 from simulator.drills.play import VOTERS_BY_DRILL
-from simulator.host import FSYNC_FAILURE, POWER_CUT, Crashed, Host
+from simulator.host import (
+    FSYNC_FAILURE,
+    KILL,
+    POWER_CUT,
+    Crashed,
+    Host,
+    HostWorld,
+    server_spec,
+)
 from simulator.network import (
     NORMAL_DELAY_MS,
     Channel,
@@ -58,6 +72,7 @@ def run_schedule(
     reconfiguring: bool = False,
     grouped: bool = False,
     relaying: bool = False,
+    churning: bool = False,
     drill: str = "",
     listener: Listener | None = None,
 ) -> Result:
@@ -66,18 +81,19 @@ def run_schedule(
     `nodes` is the number of voters (0: random).  See `simulator.schedule.play` for
     `kinds`, `biased` and `drill`.  The flags add features: `purging` deletes old
     snapshots and logs, `expiring` adds container and TTL nodes, `reconfiguring` adds
-    reconfigs, `grouped` uses hierarchical quorums, and `relaying` adds three observers
-    that connect to followers.
+    reconfigs, `grouped` uses hierarchical quorums, `relaying` adds three observers that
+    connect to followers, and `churning` aims the faults at the protocol's steps.
     """
     rng = Random(seed)
     voters = nodes or VOTERS_BY_DRILL.get(drill, 0)
-    scenario = Scenario.draw(rng, voters)._replace(purging=purging, expiring=expiring)
+    scenario = Scenario.draw(rng, voters)
     if reconfiguring:
         scenario = Scenario(5, 0, scenario.snap_count, reconfiguring=True)
     elif grouped:
         scenario = Scenario(5, 0, scenario.snap_count, groups=GROUPS)
     elif relaying:
         scenario = Scenario(3, 3, scenario.snap_count, relaying=True)
+    scenario = scenario._replace(purging=purging, expiring=expiring, churning=churning)
     return play(FastWorld(seed, scenario, listener), rng, kinds, drill, biased=biased)
 
 
@@ -102,7 +118,7 @@ class FastWorld(World):
         ):
             return
         previous_ms = self.vote_arrivals_ms.get((sender, receiver), 0)
-        at_ms = max(self.now_ms + network.delay_ms(), previous_ms)
+        at_ms = max(self.now_ms + network.delay_ms((sender, receiver)), previous_ms)
         self.vote_arrivals_ms[sender, receiver] = at_ms
         self.later(at_ms - self.now_ms, deliver)
 
@@ -137,11 +153,23 @@ class FastHost(Host):
     port_taken = False  # by a third-party process
     token = 0  # of the latest timer that was set
 
+    def __init__(self, world: HostWorld, config: Config) -> None:
+        super().__init__(world, config)
+        self.config_disk = SimDisk(lambda: None)
+        self.config_disk.replace(config.path, b"")
+        self.config_disk.crash_point = self.crash_point
+        self.config_disk.on_change = self._read_members
+        self.config_files = ConfigFiles(config, self.config_disk)
+
     def nonce(self) -> str:
         return f"{self.world.rng.getrandbits(64):x}"
 
     def boot(self) -> None:
         """Start the server from its disk; raise StorageError if recovery fails."""
+        self.config_disk.sync(
+            self.config.path
+        )  # a killed process may have left a rename
+        self._readmit_if_removed()
         self.incarnation += 1
         self.up = True
         self.seq = 0  # events of this life
@@ -160,6 +188,8 @@ class FastHost(Host):
         self.later(self.config.tick_ms // 2, self._on_half_tick)
 
     def _disconnect(self, mode: str) -> None:
+        if mode != KILL and self.config_disk.journal:
+            self.config_disk.lose_power(self.world.rng)
         delay_ms = self.world.rng.randint(0, 1500) if mode == POWER_CUT else 0
         for link in list(self.links.values()):
             link.abort_stream(
@@ -262,18 +292,47 @@ class FastHost(Host):
         self.server.settle()
 
     def run_in_background(self, job: Callable[[], Any], on_done: Callable) -> None:
-        """Run a background job immediately, taking no virtual time."""
-        on_done(job())
+        """Run a job that reads the disk, while the server goes on."""
+        self._disk_job(lambda: on_done(job()))
 
     def configure(self, committed: Ensemble, last_seen: Ensemble) -> None:
-        """Save the membership, which outlives the process."""
-        self.crash_point()
-        self.config = self.config._replace(
-            servers={server.sid: server for server in committed.servers},
-            version=committed.version,
-            groups=committed.quorum.groups,
-            next_ensemble=last_seen if last_seen != committed else None,
-        )
+        """Save the membership; while we serve, in the log's worker, as a node does."""
+        save = partial(self.config_files.save, committed, last_seen)
+        if self.server.service.serving:
+            self.store.run_before_next_write(save, lambda _error: None)
+        else:
+            save()
+
+    def _readmit_if_removed(self) -> None:
+        """Prepare a removed server as `labctl add` does, or else as our image does."""
+        configs = (host.config for host in self.world.hosts.values())
+        newest = max(configs, key=lambda config: config.version)
+        is_removed = self.config.version and self.sid not in newest.servers
+        if is_removed and self.world.rng.random() < 0.5:
+            known = newest.membership()
+        elif self.sid not in self.config.servers:
+            known = self.config.membership()
+        else:
+            return
+        members = read_ensemble(members_for_restart(known, server_spec(self.sid)))
+        self.config_files.save(members, self.config.next_ensemble or members)
+
+    def _read_members(self) -> None:
+        """Take the members from the files that a power cut would leave."""
+        files = self.config_disk.journaled_files
+        texts = {name: file.durable.decode() for name, file in files.items()}
+        config = self.config
+        if name := Path(texts[config.path].strip()).name:  # of the dynamic file
+            members = read_ensemble(texts[name])
+            config = config._replace(
+                servers={server.sid: server for server in members.servers},
+                version=version_of(name),
+                groups=members.quorum.groups,
+            )
+        proposed = read_ensemble(texts.get(config.path + NEXT_SUFFIX, ""))
+        is_pending = proposed.version > config.version
+        self.config = config._replace(next_ensemble=proposed if is_pending else None)
+        self.world.checker.on_members_changed(self.sid)
 
     def send_vote(self, receiver: int, notification: Notification) -> None:
         """Send a vote."""
@@ -319,9 +378,8 @@ class FastHost(Host):
         """Connect to a leader or a follower, after a delay; it may fail."""
         peer = self.world.hosts[sid]
         listening = "observers" if follower else "learners"
-        self.later(
-            1 + 2 * self.world.network.delay_ms(), self._on_dialed, peer, listening
-        )
+        delay_ms = 1 + 2 * self.world.network.delay_ms((self.sid, sid))
+        self.later(delay_ms, self._on_dialed, peer, listening)
 
     def _on_dialed(self, peer: "FastHost", listening: str) -> None:
         if self.server.peer.upstream_sid != peer.sid or effects.UPSTREAM in self.links:

@@ -4,7 +4,7 @@ from collections.abc import Iterable
 
 import pytest
 
-from node.quorum import JointMajority
+from node.quorum import JointMajority, ensemble_of
 from simulator.host import KILL, server_spec
 from simulator.world import Scenario
 from tests.simulator.fast_mode import FastWorld, run_schedule
@@ -43,8 +43,10 @@ def test_restarted_leader_that_removed_itself_needs_the_new_majority():
     world.run(3000)
     for host in (n1, n2, n3):
         host.die(KILL)
-    members = {sid: server_spec(sid) for sid in (1, 2, 5)}
-    n3.config = n3.config._replace(servers=members, version=n3.config.version + 1)
+    world.checker.durability = None  # no log has the reconfig that is made up here
+    members = ensemble_of(map(server_spec, (1, 2, 5)), n3.config.version + 5)
+    n2.config_files.save(n2.config.ensemble(), members)
+    n3.config_files.save(members, members)
     world.boot(n1, n3)
     world.run(10_000)
     assert not n1.server.peer.serving

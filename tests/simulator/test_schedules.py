@@ -12,7 +12,7 @@ from simulator.schedule import Result
 from tests.simulator.fast_mode import Listener, run_schedule
 from tests.simulator.parallel import parallel_map
 from tests.simulator.reachable import ALWAYS_REACHED, RARELY_REACHED
-from tests.simulator.replay import REPLAY_COMMAND
+from tests.simulator.replay import MIX, REPLAY_COMMAND, run_mixed
 from tests.support.seeds import fresh_seeds
 from tests.torture import figures
 
@@ -20,19 +20,21 @@ STAGE = "simulator"
 # Fresh schedules in one test. Many schedules have no partition, so a smaller batch
 # would fall short of the minimums in `assert_no_violations` by chance.
 BATCH_SIZE = 100
-SHORT_SEED_RANGES = [range(10)]
+SHORT_SEED_RANGES = [range(len(MIX))]
 
 
 def assert_no_violations(
-    results: Iterable[Result], *, has_fresh_seeds: bool = False
+    results: Iterable[Result],
+    *,
+    has_fresh_seeds: bool = False,
+    option: str = "--mixed ",
 ) -> None:
     """Assert that no guarantee was violated, and that the schedules did enough work."""
     results = list(results)
     for result in results:
         if result.broken:
-            pytest.fail(
-                f"{result.broken}\nreplay: {REPLAY_COMMAND} --seed {result.seed}"
-            )
+            replay = f"{REPLAY_COMMAND} {option}--seed {result.seed}"
+            pytest.fail(f"{result.broken}\nreplay: {replay}")
 
     count = len(results)
     partition_count = sum(r.faults.get("partition", 0) for r in results)
@@ -53,14 +55,14 @@ def assert_no_violations(
 @pytest.mark.sim
 @pytest.mark.parametrize("seeds", SHORT_SEED_RANGES, ids=str)
 def test_guarantees_hold_under_random_schedules(seeds: range) -> None:
-    assert_no_violations(run_schedule(seed) for seed in seeds)
+    assert_no_violations(run_mixed(seed) for seed in seeds)
 
 
 @pytest.mark.sim
 @pytest.mark.torture
 def test_schedules_deliver_each_packet_in_each_state_where_it_is_common() -> None:
     results = list(parallel_map(run_schedule, range(10, 200)))
-    assert_no_violations(results)
+    assert_no_violations(results, option="")
     reached = {pair for result in results for pair in result.reached}
     assert reached - RARELY_REACHED.keys() == ALWAYS_REACHED
 
@@ -69,7 +71,7 @@ def test_schedules_deliver_each_packet_in_each_state_where_it_is_common() -> Non
 @pytest.mark.parametrize("first", fresh_seeds(9, step=BATCH_SIZE))
 def test_guarantees_hold_under_fresh_seeds(first: int) -> None:
     seeds = range(first, first + BATCH_SIZE)
-    assert_no_violations(parallel_map(run_schedule, seeds), has_fresh_seeds=True)
+    assert_no_violations(parallel_map(run_mixed, seeds), has_fresh_seeds=True)
 
 
 @pytest.mark.slow
