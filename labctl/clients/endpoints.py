@@ -17,11 +17,13 @@ from labctl.errors import NO_MATCH, TIMED_OUT, USAGE, LabError, NoReply, ServerS
 from labctl.events.ensemble import PATIENCE_S
 from labctl.events.lab_events import ClientDid
 from labctl.i18n.text import Text
+from labctl.lab.conclusion import quorum_repair
 from labctl.lab.open_lab import OpenLab
+from labctl.lab.spent_faults import full_disk
 from labctl.lab.status import candidates, verdict
-from labctl.narration.verdict import headline, repair_commands
+from labctl.narration.verdict import headline
 from labctl.runtimes import servers
-from labctl.runtimes.base import DOWN
+from labctl.runtimes.base import DOWN, UP
 from labctl.runtimes.exits import exception_hint
 from labctl.system import clock
 
@@ -89,12 +91,7 @@ def select_nodes(lab: OpenLab, target: str | None) -> tuple[int, ...]:
     serving = tuple(view.node.sid for view in views if view.serving)
     if not serving:
         status = verdict(views, lab.changed_rule())
-        hint = Text("data.nobody.why")
-        if refusal := servers.refusal(lab.runtime, "start", lab.nodes(DOWN)):
-            hint = refusal.hint or hint
-        elif any(status.repair):
-            commands = repair_commands(status, lab.start_remedy(status))
-            hint = Text("data.nobody.hint", {"commands": commands})
+        hint = quorum_repair(lab, status) or Text("data.nobody.why")
         raise LabError(Text("data.nobody", {"now": headline(status)}), hint, NO_MATCH)
     return serving
 
@@ -149,10 +146,15 @@ async def connect(lab: OpenLab, sids: Sequence[int], timeout_ms: int) -> Client:
     """Open a session, or explain why no server granted one."""
     limit_s, timeout_ms = timeouts_for(lab, sids, timeout_ms)
     client = Client(0, addresses(lab, sids), History(), timeout_ms, exit_predicate(lab))
+    faults = Ledger(lab.folder).active()
+    full = lab.nodes(UP, among=[s for s in lab.topology.sids if full_disk(faults, s)])
     try:
         await with_timeout(client.connect(), sids, limit_s)
-    except ServerSilent as error:
-        error.hint = _no_session_hint(lab, sids)
+    except LabError as error:
+        if exited := tuple(lab.nodes(DOWN, among=full)):
+            error.hint = Text("data.silent.full", {"nodes": exited})
+        elif isinstance(error, ServerSilent):
+            error.hint = _no_session_hint(lab, sids)
         raise
     return client
 

@@ -15,7 +15,7 @@ from labctl.lab.open_lab import OpenLab
 from labctl.lab.solo_history import solo_history_texts
 from labctl.lab.spent_faults import full_disk, remaining_faults
 from labctl.lab.status import NodeView, mixed_code_text, verdict
-from labctl.narration.verdict import headline, repair_commands, repair_text, wait_text
+from labctl.narration.verdict import headline, repair_text, wait_text
 from labctl.runtimes import servers
 from labctl.runtimes.base import PAUSED
 
@@ -50,6 +50,13 @@ def conclude(lab: OpenLab, *details: Text | None) -> None:
     for warning in filter(None, (*warnings, *others)):
         console.warning(warning)
     console.suggest(*_next_steps(lab, views, status))
+
+
+def quorum_repair(lab: OpenLab, status: Verdict) -> Text | None:
+    """Return the commands that let writes commit again, if any are needed."""
+    if not any(status.repair):
+        return None
+    return repair_text(status, lab.start_remedy(status))
 
 
 def _print_spare_voters(
@@ -94,10 +101,10 @@ def _next_steps(lab: OpenLab, views: Sequence[NodeView], status: Verdict) -> lis
 def _repair(
     lab: OpenLab, views: Sequence[NodeView], status: Verdict, *, is_puzzling: bool
 ) -> Text | None:
-    repair = status.repair
-    if repair.heal or (repair.resume and repair.start):
-        commands = repair_commands(status, lab.start_remedy(status))
-        return Text("next.repair", {"commands": commands})
+    """Return what restores the quorum; with one, what brings back the rest."""
+    is_only_stopped = not (any(view.up for view in views) or status.repair.heal)
+    if not is_only_stopped and (repair := quorum_repair(lab, status)):
+        return repair
     if paused := [view.node.sid for view in views if view.run.condition == PAUSED]:
         return _step_on_nodes("next.resume", paused)
     reachable = [view for view in views if not view.run.is_host_silent]
@@ -109,9 +116,6 @@ def _repair(
         return Text("next.remedy", {"remedy": refusal.hint})
     if len(down_sids) == len(views):
         return Text("next.start-all")
-    if down_sids and repair.start and not repair.hosts:
-        remedy = repair_text(status, lab.start_remedy(status))
-        return Text("next.remedy", {"remedy": remedy})
     if down_sids:
         return _step_on_nodes("next.start", down_sids)
     for view in views:

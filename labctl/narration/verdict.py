@@ -128,7 +128,7 @@ def repair_text(
             params = {"short": len(repair.start), "nodes": _argument(repair.start)}
             return Text("why.repair.more", params)
         return Text(
-            "why.repair.commands", {"commands": repair_commands(verdict, start)}
+            "why.repair.commands", {"commands": _repair_commands(verdict, start)}
         )
     if isinstance(verdict.wait, Misconfigured) or not verdict.enough_running:
         return Text("why.repair.files")
@@ -142,7 +142,7 @@ def repair_text(
     return None if is_in_doubt else Text("why.repair.wait")
 
 
-def repair_commands(verdict: Verdict, start: Text | None = None) -> Text:
+def _repair_commands(verdict: Verdict, start: Text | None = None) -> Text:
     """Return the commands of a repair in order; `start` replaces `labctl start`."""
     repair = verdict.repair
     commands = [Text("repair.heal", {"fault": fault}) for fault in repair.heal]

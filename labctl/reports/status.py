@@ -15,7 +15,7 @@ from labctl.events.lab_events import GuaranteeBroken, network_fault
 from labctl.faults.active import Fault, faults
 from labctl.faults.matrix import print_faults
 from labctl.i18n.text import Text
-from labctl.lab.conclusion import print_verdict
+from labctl.lab.conclusion import print_verdict, quorum_repair
 from labctl.lab.divergence import mismatch_texts, mismatches
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.status import (
@@ -27,7 +27,6 @@ from labctl.lab.status import (
     verdict,
 )
 from labctl.narration.guarantees import guarantee_text, timed_verdicts
-from labctl.narration.verdict import repair_text
 from labctl.operations.config_problems import config_remarks
 from labctl.runtimes.base import UP
 from labctl.runtimes.exits import (
@@ -81,8 +80,7 @@ class StatusReport(Result):
         if active:
             console.gap()
             print_faults(console, active)
-        needs_repair = any(status.repair) and not is_starting
-        if needs_repair and (repair := repair_text(status, lab.start_remedy(status))):
+        if not is_starting and (repair := quorum_repair(lab, status)):
             console.suggest(repair)
 
     def _print_nodes(self, console: Console) -> list[Fault]:

@@ -12,7 +12,7 @@ from labctl.console.line import STORY, WIRE, Line
 from labctl.events.cluster_state import ClusterState
 from labctl.events.topics import topic_of
 from labctl.i18n.text import Text
-from labctl.lab.conclusion import print_verdict
+from labctl.lab.conclusion import print_verdict, quorum_repair
 from labctl.lab.monitor import Hooks
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.runs import follow
@@ -83,8 +83,7 @@ class Watch:
             self.summary.flush()
             console, verdict = self.lab.console, self.monitor.cluster.verdict()
             print_verdict(console, verdict)
-            start = self.lab.start_remedy(verdict)  # too costly for every poll
-            if any(verdict.repair) and (repair := repair_text(verdict, start)):
+            if repair := quorum_repair(self.lab, verdict):  # too costly for every poll
                 console.field("repair", repair)
             console.gap()
 

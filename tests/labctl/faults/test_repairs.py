@@ -1,6 +1,7 @@
 """Verdicts cover every fault, repairs leave nothing behind, and commands end."""
 
 import json
+import re
 
 import pytest
 
@@ -84,6 +85,21 @@ def test_do_waits_as_long_as_a_write_takes(box, options):
     """Through a follower, a write takes four delays, and so does opening a session."""
     run(box, f"up --patient;delay *->* 2400ms;do {options} 'create /a 7';wait 10s")
     assert "/a = 7" in run(box, "call 'get /a'")
+
+
+@pytest.mark.parametrize(("sids", "names"), [("1,3", "n1, n3"), ("all", "n1, n2, n3")])
+def test_read_says_that_its_session_ended_servers_with_full_disks(box, sids, names):
+    run(box, f"up;disk {sids} --full")
+    assert f"{names} could not log that, and exited" in box.run("do 'get /x'").err
+
+
+@pytest.mark.system(in_quick=["pause*"])
+@pytest.mark.parametrize("faults", ["pause 1,3", "partition 1 / 2 / 3", "kill 1,3"])
+def test_commands_agree_on_the_repair(box, faults):
+    repair = re.search(r"Next (labctl .*?) labctl why", run(box, f"up;{faults}"))[1]
+    for line in ("status", "why", "do 'get /x'"):
+        result = box.run(line)
+        assert repair in " ".join((result.out + result.err).replace(":", "").split())
 
 
 def test_one_slow_disk_delays_no_write(box):

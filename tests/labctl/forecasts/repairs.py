@@ -111,7 +111,6 @@ repair(
     "edit.unapplied",
     "why.repair.more",
     "why.repair.commands",
-    "next.repair",
     "why.repair.reconnect",
     "why.repair.go",
     "why.repair.epoch",

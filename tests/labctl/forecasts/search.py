@@ -47,7 +47,7 @@ def try_on_copies(lab, output):
     if next_advice(output):
         with lab.trial():
             tried.update(follow_advice(lab, output))
-    if said := find("next.repair", output):  # a command's own advice
+    if said := find("why.repair.commands", output):  # a command's own advice
         with lab.trial():
             tried.update(follow_advice(lab, said[0]))
     return tried

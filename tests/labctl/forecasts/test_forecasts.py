@@ -22,7 +22,6 @@ FORECAST_KEYS = (
     "waiting.",
     "why.repair.",
     "short.spare",
-    "next.repair",
     "files.",
     "edit.lab-line",
 )
@@ -46,7 +45,7 @@ WRONG_ELECTION_PORT = [partial(edits.move_election_port, sid=3, member=1), "rest
 SITUATIONS = {
     "verdict.yes short.spare short.spare.none outcome.same": ["kill 1", "start 1"],
     "why.repair.more": ["kill 1,2"],
-    "next.repair why.repair.commands": ["partition 1 / 2 / 3"],
+    "why.repair.commands": ["partition 1 / 2 / 3"],
     "verdict.stalled waiting.SilentLeader": [
         partial(steps.set_everywhere, line="syncLimit=1", files=[1]),
         "restart 1; hold 2->*",
@@ -226,7 +225,8 @@ def test_repair_starts_the_voter_whose_weight_makes_a_quorum():
 @pytest.mark.slow
 def test_repair_heals_a_delay_that_would_defeat_its_election():
     faults = "partition 1 / rest; delay 2->* 1200ms; kill 2; kill 1"
-    assert "next.repair" in search.carry_out(["up --observers 1", faults], 29494554)
+    tried = search.carry_out(["up --observers 1", faults], 29494554)
+    assert "why.repair.commands" in tried
 
 
 @pytest.mark.slow
@@ -234,7 +234,7 @@ def test_delay_counts_against_the_timeout_of_its_receiver():
     edit = partial(steps.set_everywhere, line="syncLimit=1", files=[1, 3])
     lines = "restart 1; restart 3; delay 2->* 3s"
     tried = search.carry_out(["up", edit, lines, "kill 1"])
-    assert {"waiting.SilentLeader", "next.repair"} <= tried
+    assert {"waiting.SilentLeader", "why.repair.commands"} <= tried
     assert "outcome.same" not in tried
 
 
@@ -273,7 +273,7 @@ def test_search_catches_a_repair_that_loses_a_write():
     advice = "labctl wipe all --yes --out-of-model, then labctl start all"
     commands = Text("as-is", {"text": advice})
     with (
-        patch("labctl.narration.verdict.repair_commands", return_value=commands),
+        patch("labctl.narration.verdict._repair_commands", return_value=commands),
         pytest.raises(AssertionError, match="lacks a write"),
     ):
         search.carry_out(["up", "pause 1,3"])

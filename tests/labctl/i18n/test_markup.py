@@ -36,7 +36,8 @@ def test_open_markup_is_refused():
 
 
 def test_nested_text_keeps_its_roles_and_its_lab():
-    message = Text("next.repair", {"commands": Text("repair.heal", {"fault": "f1"})})
+    heal = Text("repair.heal", {"fault": "f1"})
+    message = Text("why.repair.commands", {"commands": heal})
     rendered = pieces(message, "en", " --lab a")
     assert rendered[0] == Piece("labctl heal f1 --lab a", COMMAND)
     assert "".join(piece.text for piece in rendered) == text(message, "en", " --lab a")
