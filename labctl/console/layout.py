@@ -60,8 +60,18 @@ def table(
             columns.pop(name, None)
     excess = _width([*columns.values()]) - width
     if excess > 0 and shortened in columns:
-        room = max(_width([columns[shortened]]) - int(excess), _SHORTENED_CELLS_MIN)
-        columns[shortened] = [shorten(c, room, ellipsis) for c in columns[shortened]]
+        room = _width([columns[shortened]]) - int(excess)
+        position = [*columns].index(shortened)
+        if position > 1 and -GAP <= room < _SHORTENED_CELLS_MIN:  # the keys stay apart
+            joined = [*columns][position - 1]
+            room += _width([columns[joined]]) + GAP
+            pairs = zip(columns[joined], columns.pop(shortened), strict=True)
+            columns[joined] = [_join(*pair, room, ellipsis) for pair in pairs]
+        else:
+            room = max(room, _SHORTENED_CELLS_MIN)
+            columns[shortened] = [
+                shorten(c, room, ellipsis) for c in columns[shortened]
+            ]
     keys, *others = columns.values()
     group = [keys]
     for column in others:
@@ -71,6 +81,14 @@ def table(
             group = [keys]
         group.append(column)
     yield from _table_lines(group, width)
+
+
+def _join(first: Row, second: Row, room: int, ellipsis: str) -> Row:
+    """Return a cell with as much of the next one as fits."""
+    room -= cells(first) + 1
+    if room <= len(ellipsis):
+        return first
+    return first + spaces(1) + shorten(second, room, ellipsis)
 
 
 def _table_lines(columns: Sequence[Column], width: float) -> Iterator[Row]:

@@ -175,7 +175,8 @@ class Printer(TextFilter):
         """Print rows of cells by column; a heading is `column.NAME`, or else the name.
 
         To fit a terminal, the `optional` columns go in turn, the column `shortened` is
-        cut, and the last one wraps. The remaining columns continue in a second table.
+        cut or else joins the one before it, and the last one wraps. The remaining
+        columns continue in a second table.
         """
         if self.is_mute or not rows:
             return

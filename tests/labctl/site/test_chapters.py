@@ -162,18 +162,10 @@ def unwrapped(text):
     return re.sub(r"[\s#]", "", text)
 
 
-def rejoined_log(output):
-    """Return the rows of `log`, whose last columns continue in a second table."""
-    rows = {}
-    for zxid, cells in re.findall(r"(?m)^  (zxid|0x\w+)(  .*)", output):
-        rows[zxid] = rows.get(zxid, zxid) + cells
-    return "\n".join(rows.values())
-
-
 def check_output(step, spans):
     """Assert that the output has the book's lines, wherever it wraps them."""
     output = "".join(text for text, _ in spans)
-    printed = unwrapped(output + rejoined_log(output))
+    printed = unwrapped(output)
     for command in step.setup + step.commands:
         for line in command.shown:
             assert unwrapped(line) in printed, command.line
