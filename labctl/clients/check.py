@@ -147,7 +147,7 @@ def _reply_time(call: Call) -> float:
 def check_history(lab: OpenLab, file: Path | None) -> "HistoryReport":
     """Check a history; by default, the lab's newest."""
     path = file or newest_history(lab)
-    logs = [entries_in(lab.runtime.txn_logs(sid)) for sid in lab.topology.sids]
+    logs = [entries_in(lab.runtime.open_txn_logs(sid)) for sid in lab.topology.sids]
     return replace(check_file(path, logs), nodes=nodes_by_port(lab))
 
 

@@ -5,14 +5,19 @@ it checks.
 """
 
 import struct
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import combinations
+from typing import IO
 from zlib import adler32
 
 from node.wire.txn import TxnHeader, header_of
 from node.zxid import counter_of
 
 Entries = Mapping[int, bytes]  # zxid -> the transaction as it was logged
+
+_FILE_HEADER_BYTES = 16
+_RECORD_HEAD = struct.Struct(">qi")  # checksum, length
+_ZXID = struct.Struct(">12xq")  # after the session and the cxid
 
 
 class Contradiction(Exception):
@@ -41,24 +46,36 @@ def final_history(servers: Sequence[Entries]) -> list[TxnHeader]:
     return [header_of(entries[zxid]) for zxid in sorted(entries)]
 
 
-def entries_in(files: Iterable[bytes]) -> dict[int, bytes]:
+def entries_in(files: Iterable[IO[bytes]], newest: int = 0) -> dict[int, bytes]:
     """Return the transactions in a server's log files, oldest file first.
 
-    A file has a 16-byte header, then records: an adler32 checksum (a long), a length,
-    the entry, and the byte "B". Zeros or a torn record end the file.
+    With `newest`, at least that many of the highest zxids are kept, but not all.
     """
     entries: dict[int, bytes] = {}
-    for data in files:
-        offset = 16
-        while offset + 12 <= len(data):
-            checksum, length = struct.unpack_from(">qi", data, offset)
-            entry = data[offset + 12 : offset + 12 + length]
-            offset += 13 + length
-            is_complete = length and data[offset - 1 : offset] == b"B"
-            if not is_complete or adler32(entry) != checksum:
-                break
-            entries[header_of(entry).zxid] = entry
+    for file in files:
+        for entry in _read_entries(file):
+            entries[_ZXID.unpack_from(entry)[0]] = entry
+            if newest and len(entries) > 10 * newest:
+                entries = {zxid: entries[zxid] for zxid in sorted(entries)[-newest:]}
     return entries
+
+
+def _read_entries(file: IO[bytes]) -> Iterator[bytes]:
+    """Yield a file's entries up to a torn record, or to its padding of 64 MB of zeros.
+
+    After the file's header, a record is an adler32 checksum, a length, the entry, and
+    the byte "B".
+    """
+    file.read(_FILE_HEADER_BYTES)
+    size = _RECORD_HEAD.size
+    while len(head := file.read(size)) == size:
+        checksum, length = _RECORD_HEAD.unpack(head)
+        if length <= 0:
+            return
+        entry = file.read(length)
+        if file.read(1) != b"B" or adler32(entry) != checksum:
+            return
+        yield entry
 
 
 def _contiguous_runs(zxids: Sequence[int]) -> list[list[int]]:

@@ -207,7 +207,7 @@ def votes(ctx: Context, run: RecordingOption = "") -> Result:
     """Show the last election as a matrix."""
     from labctl.narration.votes import VoteMatrix
 
-    timeline = ctx.timeline(run)
+    timeline = ctx.timeline(run, condensed=True)
     return VoteMatrix(timeline.at(timeline.end))
 
 
@@ -226,14 +226,17 @@ def log(
     from labctl.narration.transactions import LogComparison, log_rows
     from labctl.reports.why import selectable_nodes
 
-    timeline = ctx.timeline(run)
+    timeline = ctx.timeline(run, condensed=True)
+    if timeline.at(timeline.end).replication_file:  # each row needs the code's steps
+        timeline = ctx.timeline(run)
     state = timeline.at(timeline.end)
     sids = select(targets or ["all"], selectable_nodes(state))
     entries = {}
     java_nodes: tuple[int, ...] = ()
     if not run:
         runtime = ctx.open_lab().runtime
-        entries = {sid: entries_in(runtime.txn_logs(sid)) for sid in state.peers}
+        for sid in state.peers:
+            entries[sid] = entries_in(runtime.open_txn_logs(sid), newest=lines + 1)
         java_nodes = runtime.topology.java
     rows = log_rows(state, entries, lines + 1)
     has_earlier = len({row.zxid for row in rows}) > lines

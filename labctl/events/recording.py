@@ -1,18 +1,15 @@
 """A recording: all events of one lab, in order of time."""
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from functools import lru_cache
-from itertools import groupby
+from itertools import count
 from typing import NamedTuple
 
 from labctl.events.cluster_state import ClusterState
 from labctl.events.lab_events import LAB_EVENTS, LabOpened, NodeAdded, is_lab_event
+from labctl.events.lines import condense
 from labctl.events.order import causal_order
-from node.events import Record, decode, encode
-from node.zxid import epoch_of
-
-_WRITE_KINDS = ('"TxnsProposed"', '"TxnsLogged"', '"TxnsCommitted"')
-_RECENT_WRITE_LINES = 30  # of a condensed run of writes, these stay as they are
+from node.events import Record, decode
 
 
 class Recording(NamedTuple):
@@ -23,6 +20,10 @@ class Recording(NamedTuple):
     voters: tuple[int, ...]
     observers: tuple[int, ...]  # nodes that were not voters at first
     before: ClusterState | None = None  # for an excerpt: the state at its start
+    left_out: int = 0  # how many records fewer it has, if it is condensed
+
+
+Parse = Callable[[str, Iterable[str]], Recording]  # from a name and lines
 
 
 @lru_cache(maxsize=4096)
@@ -39,6 +40,16 @@ def parse(name: str, lines: Iterable[str]) -> Recording:
     return _build_recording(name, map(decode_line, lines))
 
 
+def parse_condensed(name: str, lines: Iterable[str]) -> Recording:
+    """Parse a recording for its states; long runs of writes become a few records.
+
+    The events do not keep their numbers, and most steps of a student's Zab are missing.
+    """
+    counter = count()
+    kept = list(condense(line for line, _ in zip(lines, counter, strict=False)))
+    return parse(name, kept)._replace(left_out=next(counter) - len(kept))
+
+
 class Parser:
     """Parses a growing recording repeatedly, decoding only the new lines."""
 
@@ -47,8 +58,9 @@ class Parser:
         self._decoded: dict[str, Record | None] = {}
         self._recording = Recording("", (), (), ())
 
-    def parse(self, name: str, lines: list[str]) -> Recording:
+    def parse(self, name: str, lines: Iterable[str]) -> Recording:
         """Parse a recording, reusing the records of lines that were seen before."""
+        lines = list(lines)
         if lines != self._lines:
             self._decoded = {
                 line: self._decoded.get(line) or decode_line(line) for line in lines
@@ -56,47 +68,6 @@ class Parser:
             self._recording = _build_recording(name, map(self._decoded.get, lines))
             self._lines = lines
         return self._recording._replace(name=name)
-
-
-class CondensingParser(Parser):
-    """Merges each long run of a node's writes, so that most need no decoding.
-
-    The final state is the same, but events do not keep their numbers, and the earlier
-    steps of a student's Zab are left out.
-    """
-
-    def parse(self, name: str, lines: list[str]) -> Recording:
-        """Parse a recording whose lines are grouped by node."""
-        condensed = []
-        for is_write, group in groupby(lines, key=_is_about_writes):
-            run = list(group)
-            if is_write and len(run) > 2 * _RECENT_WRITE_LINES:
-                run[:-_RECENT_WRITE_LINES] = _merge_writes(run[:-_RECENT_WRITE_LINES])
-            condensed += run
-        return parse(name, condensed)
-
-
-def _is_about_writes(line: str) -> bool:
-    return '"event":"Txns' in line or '"event":"ReplicationCodeStep"' in line
-
-
-def _merge_writes(lines: list[str]) -> list[str]:
-    """Return one line for each kind, unless the writes are of several epochs."""
-    merged = []
-    for kind in _WRITE_KINDS:
-        marker = f'"event":{kind}'
-        of_kind = [line for line in lines if marker in line]
-        if not of_kind:
-            continue
-        head, tail = decode_line(of_kind[0]), decode_line(of_kind[-1])
-        if head is None or tail is None:
-            return lines
-        first, last = head.event.first, tail.event.last
-        if epoch_of(first) != epoch_of(last):
-            return lines
-        event = type(tail.event)(first, last, last - first + 1)
-        merged.append(encode(tail._replace(event=event)))
-    return merged
 
 
 def _build_recording(name: str, decoded_records: Iterable[Record | None]) -> Recording:

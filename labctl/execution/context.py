@@ -125,14 +125,14 @@ class Context:
             yield lab
 
     def timeline(self, run: str = "", *, condensed: bool = False) -> "Timeline":
-        """Return the timeline of a recording, or of the lab; see `CondensingParser`."""
-        from labctl.events.recording import CondensingParser
+        """Return the timeline of a recording, or of the lab; see `parse_condensed`."""
+        from labctl.events.recording import parse, parse_condensed
         from labctl.lab.runs import find
         from labctl.narration.timeline import Timeline
 
         if self.caller.sandbox and not run:
             return self.caller.sandbox.timeline(self.lab, self.console)
-        parser = CondensingParser() if condensed else None
+        parser = parse_condensed if condensed else parse
         return Timeline(find(run, self.lab, self.console, parser))
 
     def render(self, result: "Result | int | None") -> int:

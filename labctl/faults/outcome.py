@@ -217,11 +217,12 @@ def _leaderless_outcome(
 
 def _print_lost_writes(lab: OpenLab) -> None:
     """Only the recording knows what was committed before this command."""
-    from labctl.lab.runs import current_recording  # few commands need these
+    from labctl.events.recording import parse_condensed  # few commands need these
+    from labctl.lab.runs import current_recording
     from labctl.narration.lost_writes import lost_writes_text
     from labctl.narration.timeline import Timeline
 
-    timeline = Timeline(current_recording(lab))
+    timeline = Timeline(current_recording(lab, parse_condensed))
     if loss := lost_writes_text(timeline.at(timeline.end)):
         lab.console.warning(loss, Mark.BAD)
 

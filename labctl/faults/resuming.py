@@ -16,13 +16,14 @@ def recall_paused_roles(lab: OpenLab, monitor: EventMonitor) -> None:
 
     They cannot be asked now, and a replaced leader may step down before it is asked.
     """
-    from labctl.lab.runs import current_recording  # `kill` need not load these
+    from labctl.events.recording import parse_condensed  # `kill` need not load these
+    from labctl.lab.runs import current_recording
     from labctl.narration.timeline import Timeline
 
     paused = [peer for peer in monitor.cluster.peers.values() if peer.paused]
     if not paused:
         return
-    recording = current_recording(lab)
+    recording = current_recording(lab, parse_condensed)
     recorded_peers = Timeline(recording).at(len(recording.records)).peers
     for peer in paused:
         last = recorded_peers.get(peer.sid, peer)

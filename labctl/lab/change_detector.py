@@ -7,8 +7,9 @@ that the recording need not be read while nothing has changed.
 """
 
 import json
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
+from itertools import chain
 from math import inf
 from typing import TYPE_CHECKING
 
@@ -65,19 +66,16 @@ class ChangeDetector:
                     return self.record()
         return []
 
-    def complete(self, records: Sequence["Record"]) -> list["Record"]:
-        """Record and return what these records lack, such as a pause that is over."""
+    def complete(self, records: Sequence["Record"]) -> bool:
+        """Record what these records lack, such as a pause that is over; True if any."""
         if self.is_active and self._missing(records, clock.now_ms(), self._runs()):
-            earlier = self.unstored.copy()
-            return earlier + self.record()
-        return []
+            return bool(self.record())
+        return False
 
     def record(self) -> list["Record"]:
         """Record and return the differences, unless another command is at work."""
-        from labctl.events.recording import parse
+        from labctl.events.recording import parse, parse_condensed
         from labctl.lab.differences import is_running
-        from labctl.runtimes.java.streams import all_events
-        from node.events import encode
 
         runtime = self.runtime
         if not self.is_active or not (runtime.folder / "lab.json").exists():
@@ -89,10 +87,11 @@ class ChangeDetector:
             now_ms, runs = clock.now_ms(), self._runs()
             for sid, _ in filter(self._has_changed, runs.items()):
                 servers.collect_events(runtime, sid)
-            records = parse(
-                "", [*all_events(runtime), *map(encode, self.unstored)]
-            ).records
+            records = parse_condensed("", self._lines()).records
             missing = self._missing(records, now_ms, runs)
+            if any(isinstance(item.event, NodeResumed) for item in missing):
+                records = parse("", self._lines()).records  # any write may date it
+                missing = self._missing(records, now_ms, runs)
             if runs != self._runs() or resumes != self._resume_count():
                 return []  # the evidence is of two moments; the next check repeats this
             new_records = self._store([*self._note_starts(missing, runs), *missing])
@@ -111,6 +110,12 @@ class ChangeDetector:
                         ledger = Ledger(runtime.folder)
                         reconcile_faults(ledger, admin_client(runtime), sid)
             return new_records
+
+    def _lines(self) -> Iterable[str]:
+        from labctl.runtimes.java.streams import event_streams
+        from node.events import encode
+
+        return chain(*event_streams(self.runtime), map(encode, self.unstored))
 
     def _resume_count(self) -> int | None:
         """Count the recorded resumes; None while an action is not recorded yet.

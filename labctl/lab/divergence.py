@@ -36,15 +36,14 @@ def _recorded_mismatch(runtime: Runtime, sid: int) -> int | None:
 
 
 def records_of(runtime: Runtime, sid: int) -> Sequence["Record"]:
-    """Return one server's events so far."""
-    from labctl.events.recording import parse  # these load all events
+    """Return one server's events so far, with its writes condensed."""
+    from labctl.events.recording import parse_condensed  # these load all events
     from labctl.runtimes.java.streams import history
 
     try:
-        lines = history(runtime, sid)
+        return parse_condensed("", history(runtime, sid)).records
     except LabError:  # a cluster may refuse the log of a server that answers
         return ()
-    return parse("", lines).records
 
 
 def mismatch_texts(

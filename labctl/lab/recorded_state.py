@@ -5,7 +5,7 @@ from functools import reduce
 from labctl.events.cluster_state import advance, initial_state
 from labctl.events.order import causal_order
 from labctl.events.recorder import read_events
-from labctl.events.recording import parse
+from labctl.events.recording import parse_condensed
 from labctl.lab.probe import NodeAnswer
 from labctl.runtimes.base import Runtime
 from labctl.runtimes.java.streams import history
@@ -13,7 +13,7 @@ from labctl.runtimes.java.streams import history
 
 def recorded_answer(runtime: Runtime, sid: int) -> NodeAnswer | None:
     """Return what the node would answer; None if its current run has no state yet."""
-    own = parse("", history(runtime, sid)).records
+    own = parse_condensed("", history(runtime, sid)).records
     records = causal_order([*own, *read_events(runtime.folder, "NodeEnded")])
     peer = reduce(advance, records, initial_state([sid], ())).peers[sid]
     if not (peer.up and peer.state):

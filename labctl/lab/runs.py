@@ -1,7 +1,8 @@
 """Saved recordings: one compressed file for each lab that was taken down.
 
 LABCTL_HOME/runs/ID.jsonl.gz holds the records in order of time, one JSON object
-per line; ID is the time of `down` and the lab's name. The newest twenty are kept.
+per line; `load` puts causes before their effects. ID is the time of `down` and the
+lab's name. The newest twenty are kept.
 """
 
 import gzip
@@ -9,19 +10,22 @@ import json
 import re
 import time
 import zlib
-from collections.abc import Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
+from io import BytesIO
+from itertools import chain, islice
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
 from labctl.config.capabilities import VirtualTime, has
 from labctl.console.console import Console
 from labctl.errors import NO_MATCH, USAGE, LabError, newer_format_error
+from labctl.events.lines import batches, in_time_order
 from labctl.events.recorder import pending_since_ms
-from labctl.events.recording import Parser, Recording, parse
+from labctl.events.recording import Parse, Recording, parse, parse_condensed
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab, find_topology, missing_lab_hint, open_lab
-from labctl.runtimes.java.streams import all_events
+from labctl.runtimes.java.streams import event_streams
 from labctl.system import clock
 from labctl.system.atomic import write_atomically
 from labctl.system.home import home, lab_folder, lab_names
@@ -42,6 +46,7 @@ _MAX_ID_SHIFT_S = 1000
 _UNPACKED_BYTES_ALLOWED = 128 << 20  # however small the file is
 _PLAIN_BYTES_MAX = 512 << 20  # of a file that is not compressed
 _COMPRESSION_RATIO_MAX = 50  # recordings shrink to about a tenth
+_COMPRESSION_LEVEL = 6  # 9 takes much longer, and saves little
 _MTIME_TOLERANCE_S = 2  # from a gzip header's whole second until the file is written
 LATEST = "latest"
 _HINT_KEY = "run.hint"
@@ -73,11 +78,10 @@ def archive_lab(lab: OpenLab) -> Path | None:
     The lab remembers the file. If `down` then fails halfway, that may have the only
     copy of the events of containers that are gone.
     """
-    recording = current_recording(lab)
-    if not recording.records:
+    if not current_recording(lab, parse_condensed).records:  # which also completes it
         return None
     earlier_path = _earlier_archive(lab)
-    path = archive(recording)
+    path = archive(lab.topology.lab, in_time_order(*_streams(lab)))
     if not has(lab.topology.runtime, VirtualTime):  # there, a failure is undone
         with suppress(OSError):  # on a full disk, `down` must go on
             write_atomically(lab.folder / _ARCHIVED_FILE, path.name.encode())
@@ -108,14 +112,14 @@ def _is_own_archive(path: Path) -> bool:
     return f'"lab":"{name["lab"]}","node":'.encode() in head
 
 
-def archive(recording: Recording) -> Path:
+def archive(name: str, lines: Iterable[str]) -> Path:
     """Save a recording; if its timestamp id is taken, use the next free second."""
     moments = (time.localtime(time.time() + ahead) for ahead in range(_MAX_ID_SHIFT_S))
-    ids = [f"{time.strftime('%Y%m%d-%H%M%S', at)}-{recording.name}" for at in moments]
+    ids = [f"{time.strftime('%Y%m%d-%H%M%S', at)}-{name}" for at in moments]
     newest = max({*ids[:-1]} & {*map(run_id, saved_paths())}, default=None)
     path = folder() / f"{ids[ids.index(newest) + 1 if newest else 0]}{_SUFFIXES[0]}"
     path.parent.mkdir(parents=True, exist_ok=True)
-    write(path, recording.records)
+    _write_lines(path, lines)
     own_paths = list(filter(_is_own_archive, saved_paths()))
     for old in own_paths[:-RECORDINGS_KEPT]:
         old.unlink(missing_ok=True)
@@ -124,9 +128,15 @@ def archive(recording: Recording) -> Path:
 
 def write(path: Path, records: tuple[Record, ...]) -> None:
     """Write records as compressed lines."""
-    lines = "".join(encode(record) + "\n" for record in records)
-    content = gzip.compress(lines.encode(), mtime=int(time.time()))
-    write_atomically(path, content, durable=True)
+    _write_lines(path, map(encode, records))
+
+
+def _write_lines(path: Path, lines: Iterable[str]) -> None:
+    content = BytesIO()
+    with gzip.GzipFile("", "wb", _COMPRESSION_LEVEL, fileobj=content) as file:
+        for batch in batches(lines):
+            file.write("\n".join([*batch, ""]).encode())
+    write_atomically(path, content.getvalue(), durable=True)
 
 
 def saved_at_ms(path: Path) -> float:
@@ -148,9 +158,7 @@ def saved_paths() -> list[Path]:
     return sorted(path for suffix in _SUFFIXES for path in folder().glob(f"*{suffix}"))
 
 
-def find(
-    name: str, lab: str, console: Console, parser: Parser | None = None
-) -> Recording:
+def find(name: str, lab: str, console: Console, parser: Parse = parse) -> Recording:
     """Return the recording with this name; by default, the lab's own.
 
     `name` is a path, a running lab's name, an id prefix, or `latest`: the lab's own
@@ -162,7 +170,7 @@ def find(
     if (newest or not name) and lab_folder(lab).joinpath("lab.json").exists():
         return current_recording(open_lab(lab, console), parser)
     if newest and saved_paths():
-        return load(saved_paths()[-1])
+        return load(saved_paths()[-1], parser)
     if newest or not name:
         hint = Text(_HINT_KEY)
         if not name and (others := lab_names()):
@@ -172,26 +180,23 @@ def find(
         raise LabError(Text("run.no-lab", {"lab": lab}), hint, NO_MATCH)
     path = Path(name).expanduser()
     if path.is_file() and (path.suffix in (".gz", ".jsonl") or holds_submission(path)):
-        return load(path)
+        return load(path, parser)
     if name in lab_names():
-        return current_recording(open_lab(name, console))
-    return _load_by_id(name)
+        return current_recording(open_lab(name, console), parser)
+    return load(_path_by_id(name), parser)
 
 
-def load(path: Path) -> Recording:
+def load(path: Path, parser: Parse = parse) -> Recording:
     """Read a recording from a file."""
     try:
-        if _is_packed(path):
-            text = _unpack(path)
-        else:
-            text = read_limited(path, _PLAIN_BYTES_MAX, "run.compress", NO_MATCH)
-        lines = text.decode("utf-8", "replace").splitlines()
+        lines = _unpack(path) if _is_packed(path) else _read_plain(path)
+        head = list(islice(lines, 1))
+        if (version := _version(head)) > SCHEMA_VERSION:
+            raise newer_format_error(path, version, SCHEMA_VERSION)
+        recording = parser(run_id(path), chain(head, lines))
     except (OSError, EOFError, zlib.error) as error:
         params = {"path": path, "why": str(error)}
         raise LabError.of("run.unreadable", NO_MATCH, _HINT_KEY, **params) from error
-    if (version := _version(lines)) > SCHEMA_VERSION:
-        raise newer_format_error(path, version, SCHEMA_VERSION)
-    recording = parse(run_id(path), lines)
     if not recording.records:
         raise LabError.of("run.empty", NO_MATCH, _HINT_KEY, path=path)
     return recording
@@ -206,19 +211,21 @@ def _is_packed(path: Path) -> bool:
     return path.suffix == ".gz" and not starts_submission(head)
 
 
-def _unpack(path: Path) -> bytes:
+def _read_plain(path: Path) -> Iterator[str]:
+    text = read_limited(path, _PLAIN_BYTES_MAX, "run.compress", NO_MATCH)
+    return iter(text.decode("utf-8", "replace").splitlines())
+
+
+def _unpack(path: Path) -> Iterator[str]:
     """Decompress a recording; LabError if it grows more than any recording does."""
     limit = max(_UNPACKED_BYTES_ALLOWED, _COMPRESSION_RATIO_MAX * path.stat().st_size)
-    chunks = []
-    size = 0
     with gzip.open(path) as file:
-        while chunk := file.read(1 << 20):
-            chunks.append(chunk)
-            size += len(chunk)
-            if size > limit:
-                params = {"path": path, "limit": limit >> 20}
-                raise LabError.of("run.too-large", NO_MATCH, _HINT_KEY, **params)
-    return b"".join(chunks)
+        if file.seek(limit + 1) > limit:
+            params = {"path": path, "limit": limit >> 20}
+            raise LabError.of("run.too-large", NO_MATCH, _HINT_KEY, **params)
+        file.seek(0)
+        while chunk := file.read(1 << 20) + file.readline():
+            yield from chunk.decode("utf-8", "replace").splitlines()
 
 
 def _version(lines: Sequence[str]) -> int:
@@ -246,12 +253,12 @@ def summaries(console: Console) -> tuple[list[RecordingSummary], dict[str, Text]
     errors_by_name: dict[str, Text] = {}
     for path in saved_paths():
         try:
-            rows.append(_summary(load(path), str(path)))
+            rows.append(_summary(load(path, parse_condensed), str(path)))
         except LabError as error:
             errors_by_name[run_id(path)] = error.message
     for name in lab_names():
         try:
-            recording = current_recording(open_lab(name, console))
+            recording = current_recording(open_lab(name, console), parse_condensed)
         except LabError as error:
             errors_by_name[name] = error.message
             continue
@@ -260,17 +267,12 @@ def summaries(console: Console) -> tuple[list[RecordingSummary], dict[str, Text]
     return rows, errors_by_name
 
 
-def current_recording(lab: OpenLab, parser: Parser | None = None) -> Recording:
+def current_recording(lab: OpenLab, parser: Parse = parse) -> Recording:
     """Return the recording so far of a lab that still exists."""
     lab.detector.check()
-    lines = all_events(lab.runtime)
-    if earlier_path := _earlier_archive(lab):
-        known_ids = {record.id for record in parse("", lines).records}
-        saved_records = load(earlier_path).records
-        lines += [encode(r) for r in saved_records if r.id not in known_ids]
-    recording = (parser.parse if parser else parse)(lab.topology.lab, lines)
-    if observed := lab.detector.complete(recording.records):
-        recording = parse(recording.name, [*lines, *map(encode, observed)])
+    recording = parser(lab.topology.lab, chain(*_streams(lab)))
+    if lab.detector.complete(recording.records):
+        recording = parser(lab.topology.lab, chain(*_streams(lab)))
     topology = lab.topology
     if not topology.dynamic:  # else it began with other members
         recording = recording._replace(
@@ -279,8 +281,19 @@ def current_recording(lab: OpenLab, parser: Parser | None = None) -> Recording:
     return recording
 
 
+def _streams(lab: OpenLab) -> list[Iterable[str]]:
+    """Return the lab's event streams; its own also has what no other file holds."""
+    others = lab.detector.unstored.copy()
+    if earlier_path := _earlier_archive(lab):
+        known = parse("", chain(*event_streams(lab.runtime)))
+        known_ids = {record.id for record in known.records}
+        others += [r for r in load(earlier_path).records if r.id not in known_ids]
+    own, *streams = event_streams(lab.runtime)
+    return [chain(own, map(encode, others)), *streams]
+
+
 def follow(
-    lab: OpenLab, hooks: "Hooks", *, brief: bool
+    lab: OpenLab, hooks: "Hooks", *, brief: bool, parser: Parse = parse
 ) -> tuple[Recording, "EventMonitor"]:
     """Return the recording so far, and a monitor of all later events."""
     from labctl.lab.event_streams import StartPoint
@@ -288,7 +301,7 @@ def follow(
 
     tails = lab.tails()
     lab_tail = lab.own_tail()
-    recording = current_recording(lab)
+    recording = current_recording(lab, parser)
     cluster = Timeline(recording).at(len(recording.records))
     start = StartPoint(
         tails,
@@ -304,17 +317,17 @@ def _summary(recording: Recording, file: str) -> RecordingSummary:
     first = recording.records[0].at_ms
     last = recording.records[-1].at_ms
     nodes = len(recording.voters) + len(recording.observers)
-    events = len(recording.records)
+    events = len(recording.records) + recording.left_out
     return RecordingSummary(
         recording.name, not file, first, last - first, nodes, events, file
     )
 
 
-def _load_by_id(name: str) -> Recording:
+def _path_by_id(name: str) -> Path:
     paths = [path for path in saved_paths() if run_id(path).startswith(name)]
     if len(paths) > 1:
         ids = tuple(map(run_id, paths))
         raise LabError.of("run.several", USAGE, _HINT_KEY, name=name, ids=ids)
     if not paths:
         raise LabError.of("run.none", NO_MATCH, _HINT_KEY, name=name)
-    return load(paths[0])
+    return paths[0]

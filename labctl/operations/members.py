@@ -64,7 +64,7 @@ def add(lab: OpenLab, args: Sequence[str], *, observer: bool) -> None:
         sid
         for sid in joining
         if sid in new_sids
-        or (lab.condition(sid) == DOWN and not lab.runtime.history(sid))
+        or (lab.condition(sid) == DOWN and not any(lab.runtime.history(sid)))
     ]
     _configure_new_nodes(lab, target, interim_roles, new_sids)
     lab.set_topology(with_roles(target, interim_roles, lab.folder))

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from contextlib import nullcontext
 
 from labctl.console.line import Line
-from labctl.events.recording import Parser
+from labctl.events.recording import parse_condensed
 from labctl.i18n.text import Text
 from labctl.lab import runs
 from labctl.lab.open_lab import OpenLab
@@ -18,14 +18,13 @@ _REFRESH_S = 1.0
 def watch_status(lab: OpenLab, targets: Sequence[str], *, full_screen: bool) -> None:
     """Show the status every second, until Ctrl-C or the end of the lab."""
     console = lab.console
-    parser = Parser()
-    seen = 0
+    seen = None
     lines: list[tuple[int, Line]] = []
     with console.out.screen() if full_screen else nullcontext():
         while not console.gone and (lab.folder / "lab.json").exists():
-            recording = runs.find("", lab.topology.lab, console, parser)
-            if len(recording.records) != seen:
-                seen = len(recording.records)
+            recording = runs.find("", lab.topology.lab, console, parse_condensed)
+            if recording.records and recording != seen:
+                seen = recording
                 lines = narrated_lines(recording, console, TimeRange())
                 console.origin_ms = recording.records[0].at_ms
             with console.out:  # one write for each frame

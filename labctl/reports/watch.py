@@ -10,6 +10,7 @@ from labctl.console.console import Console
 from labctl.console.glyphs import GLYPHS
 from labctl.console.line import STORY, WIRE, Line
 from labctl.events.cluster_state import ClusterState
+from labctl.events.recording import parse_condensed
 from labctl.events.topics import topic_of
 from labctl.i18n.text import Text
 from labctl.lab.conclusion import print_verdict, quorum_repair
@@ -37,7 +38,9 @@ class Watch:
         brief = lab.console.level == STORY and not topics
         self.summary = Summary(self._print_row)
         self.last_line_s = 0.0
-        _, self.monitor = follow(lab, Hooks(self._show), brief=brief)
+        _, self.monitor = follow(
+            lab, Hooks(self._show), brief=brief, parser=parse_condensed
+        )
         self.header = ""
         self.verdict = self.printed_verdict = self._verdict_lines()
         self.verdict_since_s = 0.0

@@ -6,9 +6,9 @@ do is in `config/capabilities.py`, and the duties that all share are in `servers
 """
 
 from abc import ABC, abstractmethod
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from pathlib import Path
-from typing import TYPE_CHECKING, Literal, NamedTuple, Protocol
+from typing import IO, TYPE_CHECKING, Literal, NamedTuple, Protocol
 
 from labctl.config.topology import Topology
 from labctl.errors import LabError
@@ -113,7 +113,7 @@ class Runtime(ABC):
         """Follow the node's events from now on, across restarts."""
 
     @abstractmethod
-    def history(self, sid: int) -> list[str]:
+    def history(self, sid: int) -> Iterable[str]:
         """Return the lines of all events that the node has written so far."""
 
     @abstractmethod
@@ -137,8 +137,8 @@ class Runtime(ABC):
         """Return the configuration and myid that the node's server reads."""
 
     @abstractmethod
-    def txn_logs(self, sid: int) -> list[bytes]:
-        """Return the node's transaction log files as they are now, in order."""
+    def open_txn_logs(self, sid: int) -> Iterable[IO[bytes]]:
+        """Yield the node's transaction log files in order, each open until the next."""
 
 
 def wait_until(done: Callable[[], bool], limit_s: float, poll_s: float = 0.1) -> bool:

@@ -1,5 +1,7 @@
-"""Follow a growing file, as `tail -F` does."""
+"""Reads files that grow, without holding them in memory."""
 
+from collections.abc import Iterator
+from contextlib import suppress
 from io import BufferedReader
 from pathlib import Path
 from typing import IO
@@ -7,8 +9,6 @@ from typing import IO
 from node.system.sharing import LOCKS_FILES
 
 _CHUNK_BYTES = 1 << 20
-_LOG_HEADER_BYTES = 16
-_RECORD_HEAD_BYTES = 12
 
 
 class FileTail:
@@ -63,24 +63,22 @@ def last_lines(path: Path, count: int) -> tuple[list[str], int]:
     return lines[-count:] if count else [], offset
 
 
-def log_files(folder: Path) -> list[bytes]:
-    """Return the transaction logs in a folder, in the order of their names."""
-    logs = []
+def saved_lines(path: Path) -> Iterator[str]:
+    """Return the lines that a file has now, to be read later; none if it is missing."""
+    return _lines_up_to(path, path.stat().st_size if path.exists() else 0)
+
+
+def _lines_up_to(path: Path, size: int) -> Iterator[str]:
+    with suppress(FileNotFoundError), path.open("rb") as file:
+        for line in file:
+            if size <= 0:
+                return
+            size -= len(line)
+            yield line.rstrip(b"\r\n").decode("utf-8", "replace")
+
+
+def log_files(folder: Path) -> Iterator[IO[bytes]]:
+    """Open the transaction logs in a folder in turn, in the order of their names."""
     for path in sorted(folder.glob("log.*")):
         with path.open("rb") as file:
-            logs.append(written_part(file))
-    return logs
-
-
-def written_part(log: IO[bytes]) -> bytes:
-    """Read a transaction log up to its padding, which is 64 MB of zeros by default.
-
-    After the file's header, a record is a checksum, a length, the entry and one byte.
-    """
-    parts = [log.read(_LOG_HEADER_BYTES)]
-    while head := log.read(_RECORD_HEAD_BYTES):
-        length = int.from_bytes(head[-4:], signed=True)
-        if length <= 0:
-            break
-        parts += [head, log.read(length + 1)]
-    return b"".join(parts)
+            yield file

@@ -4,11 +4,11 @@ import re
 import shutil
 from collections.abc import Iterable, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import IO, TYPE_CHECKING
 
 from labctl.errors import CONFLICT, LabError
 from labctl.runtimes.base import LineTail, Runtime
-from labctl.runtimes.files import FileTail, last_lines, log_files
+from labctl.runtimes.files import FileTail, last_lines, log_files, saved_lines
 from labctl.system.atomic import write_atomically
 from labctl.system.layout import SERVER_DATA
 from labctl.system.lock import lock_holder
@@ -76,10 +76,9 @@ class LocalFiles(Runtime):
         """Follow events.jsonl from its end."""
         return FileTail(self.node_folder(sid) / "events.jsonl")
 
-    def history(self, sid: int) -> list[str]:
-        """Read the whole of events.jsonl."""
-        path = self.node_folder(sid) / "events.jsonl"
-        return path.read_text(encoding="utf-8").splitlines() if path.exists() else []
+    def history(self, sid: int) -> Iterable[str]:
+        """Read events.jsonl."""
+        return saved_lines(self.node_folder(sid) / "events.jsonl")
 
     def log(self, sid: int, *, last: int) -> tuple[list[str], LineTail]:
         """Return the end of node.log, and follow it."""
@@ -87,8 +86,8 @@ class LocalFiles(Runtime):
         lines, offset = last_lines(path, last)
         return lines, FileTail(path, at=offset)
 
-    def txn_logs(self, sid: int) -> list[bytes]:
-        """Read the log files below the folder that zoo.cfg names."""
+    def open_txn_logs(self, sid: int) -> Iterable[IO[bytes]]:
+        """Open the log files below the folder that zoo.cfg names."""
         try:
             _, logs = self._data_folders(sid)
         except LabError:

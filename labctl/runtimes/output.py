@@ -3,13 +3,14 @@
 import queue
 import threading
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from functools import partial
 from pathlib import Path
 from typing import NamedTuple, Protocol
 
 from labctl.runtimes.base import LineTail
+from labctl.runtimes.files import saved_lines
 from labctl.system.atomic import append_lines
 
 _CHECK_INTERVAL_S = 0.2  # asking for the present run costs milliseconds
@@ -41,7 +42,7 @@ class EventSource(Protocol):
     def follow(self, sid: int) -> LineTail:
         """Follow the node's events from now on, across restarts."""
 
-    def history(self, sid: int) -> list[str]:
+    def history(self, sid: int) -> Iterable[str]:
         """Return all events that the node has written so far."""
 
     def collect(self, sid: int) -> None:
@@ -168,12 +169,7 @@ def lines_of(output: bytes) -> list[str]:
     return [line.decode("utf-8", "replace") for line in output.splitlines()]
 
 
-def append_text(path: Path, lines: list[str]) -> None:
+def append_text(path: Path, lines: Iterable[str]) -> None:
     """Append lines to a saved output."""
     path.parent.mkdir(parents=True, exist_ok=True)
     append_lines(path, "".join(f"{line}\n" for line in lines).encode())
-
-
-def saved_lines(path: Path) -> list[str]:
-    """Return the lines of a saved output; none if the file is missing."""
-    return lines_of(path.read_bytes()) if path.exists() else []

@@ -1,18 +1,17 @@
 """Accesses the output and files of nodes in Docker, Swarm or Kubernetes containers."""
 
-import io
 import shlex
 import tarfile
 from abc import abstractmethod
-from collections.abc import Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
+from typing import IO, cast
 
 from labctl.config.config_files import CONTAINER_CONFIG, CONTAINER_MYID
 from labctl.config.server_files import ServerFiles, read_server_files
 from labctl.runtimes.base import LineTail, Runtime
 from labctl.runtimes.engine_clock import EngineClock
 from labctl.runtimes.exits import EXIT_REFUSED
-from labctl.runtimes.files import written_part
 from labctl.runtimes.output import EventSource, NodeOutput, OutputTail, append_text
 
 # Prints an archive of a folder's transaction logs, without their sparse regions.
@@ -42,7 +41,7 @@ class RemoteRuntime(Runtime):
         self.clock.synchronize()
         return self.event_source(sid).follow(sid)
 
-    def history(self, sid: int) -> list[str]:
+    def history(self, sid: int) -> Iterable[str]:
         """Return all events that the node has written so far."""
         return self.event_source(sid).history(sid)
 
@@ -89,9 +88,9 @@ def wipe_command(patterns: Sequence[str]) -> list[str]:
     return ["sh", "-c", rf"find /data/version-2 -type f \( {tests} \) -print -delete"]
 
 
-def logs_in(archive: bytes) -> list[bytes]:
-    """Return the transaction logs in a tar archive, in the order of their names."""
-    with tarfile.open(fileobj=io.BytesIO(archive)) as tar:
-        names = sorted(name for name in tar.getnames() if Path(name).match("log.*"))
-        files = map(tar.extractfile, names)
-        return [written_part(file) for file in files if file is not None]
+def logs_in(archive: IO[bytes]) -> Iterator[IO[bytes]]:
+    """Open the transaction logs in a tar stream; `ls` and the engine sort by name."""
+    with tarfile.open(fileobj=archive, mode="r|") as tar:
+        for entry in tar:
+            if entry.isfile() and Path(entry.name).match("log.*"):
+                yield cast("IO[bytes]", tar.extractfile(entry))

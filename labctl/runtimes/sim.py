@@ -83,8 +83,8 @@ class SimRuntime(LocalFiles, SimCapabilities):
             return _node_run(virtual_clock.machine.servers.get(sid))
         return NodeRun(*read_cached_status(self.folder).runs.get(str(sid), [DOWN]))
 
-    def history(self, sid: int) -> list[str]:
-        """Read the whole of events.jsonl, which a trial keeps only in memory."""
+    def history(self, sid: int) -> Iterable[str]:
+        """Read events.jsonl, which a trial keeps only in memory."""
         virtual_clock = current_virtual()
         if virtual_clock and not virtual_clock.machine.writes_logs:
             return [encode(record) for record in virtual_clock.machine.events[sid]]

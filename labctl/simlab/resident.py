@@ -63,7 +63,7 @@ class ResidentLabs:
 
     def timeline(self, lab: str, console: Console) -> Timeline:
         """Return a lab's timeline, reusing the prefix shared with the cached one."""
-        recording = runs.find("", lab, console, self.parser)
+        recording = runs.find("", lab, console, self.parser.parse)
         self._timeline = Timeline(recording, self._timeline)
         return self._timeline
 

@@ -37,8 +37,8 @@ from labctl.errors import (
     EndlessSimulation,
     LabError,
 )
+from labctl.events.lines import in_time_order
 from labctl.events.recorder import FILE
-from labctl.events.recording import parse
 from labctl.i18n.text import Text
 from labctl.lab import runs
 from labctl.narration.guarantees import record_verdicts
@@ -450,7 +450,7 @@ class Simulation:
         params = {
             "number": index + 1,
             "verb": shlex.join(script.commands[index].args),
-            "id": runs.run_id(runs.archive(parse(self.folder.name, lines))),
+            "id": runs.run_id(runs.archive(self.folder.name, in_time_order(lines))),
         }
         console.remark(Text("sim.differs", params))
 

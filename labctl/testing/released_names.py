@@ -11,6 +11,7 @@ from labctl.runtimes import servers
 from labctl.runtimes.base import Runtime, Signal
 from labctl.runtimes.java.streams import has_run_java
 
+_LOG_HEADER_BYTES = 16
 _SIGNALS: dict[str, Signal] = {
     "terminate": "TERM",
     "kill": "KILL",
@@ -51,6 +52,7 @@ def add_released_names(runtime: Runtime) -> None:
     members: dict[str, object] = {
         **_DEFAULTS,
         **{function.__name__: partial(function, runtime) for function in _FUNCTIONS},
+        "txn_logs": partial(_txn_logs, runtime),
         "run": runtime.process_state,
         "check_removable": partial(servers.check_command, runtime, "down"),
         "owns_servers": isinstance(runtime, Provisioning),
@@ -62,3 +64,10 @@ def add_released_names(runtime: Runtime) -> None:
     for name, member in members.items():
         if not hasattr(runtime, name):
             setattr(runtime, name, member)
+    vars(runtime)["history"] = lambda sid: list(type(runtime).history(runtime, sid))
+
+
+def _txn_logs(runtime: Runtime, sid: int) -> list[bytes]:
+    """Return each log file without its padding; its header ends with zeros too."""
+    logs = runtime.open_txn_logs(sid)
+    return [log.read(_LOG_HEADER_BYTES) + log.read().rstrip(b"\0") for log in logs]

@@ -8,9 +8,10 @@ import posixpath
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from functools import partial
+from itertools import dropwhile
 from math import inf
 from pathlib import Path
-from typing import Any, cast
+from typing import IO, Any, cast
 
 from docker.models.containers import Container
 
@@ -250,14 +251,15 @@ class ComposeRuntime(RemoteRuntime, ComposeCapabilities):
         """Return the file in the node's data directory."""
         return self._events
 
-    def history(self, sid: int) -> list[str]:
+    def history(self, sid: int) -> Iterable[str]:
         """Return the node's events, without those of earlier labs on its volume."""
-        lines = super().history(sid)
         opened_ms = min([r.at_ms for r in read_events(self.folder, "LabOpened")] or [0])
-        for index, line in enumerate(self.to_local_time(lines)):
-            if (record := decode_line(line)) and record.at_ms >= opened_ms:
-                return lines[index:]
-        return []
+
+        def is_earlier(line: str) -> bool:
+            record = decode_line(self.to_local_time([line])[0])
+            return record is None or record.at_ms < opened_ms
+
+        return dropwhile(is_earlier, super().history(sid))
 
     def exchange(
         self,
@@ -391,7 +393,7 @@ class ComposeRuntime(RemoteRuntime, ComposeCapabilities):
         names = [service.name, service.host]
         return endpoints.guessed_endpoint(container, network, names, peers)
 
-    def txn_logs(self, sid: int) -> list[bytes]:
+    def open_txn_logs(self, sid: int) -> Iterable[IO[bytes]]:
         """Fetch the log files from the container, running or not."""
         return control.txn_logs(self._container(sid), self.services[sid].log_folder)
 

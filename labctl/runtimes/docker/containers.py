@@ -7,11 +7,11 @@ environment.
 """
 
 import os
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from pathlib import Path
-from typing import Any
+from typing import IO, Any
 
 from docker.models.containers import Container
 
@@ -206,7 +206,7 @@ class DockerRuntime(EngineRuntime, DockerCapabilities):
             container, self.node_folder(sid), is_connected=is_connected
         )
 
-    def txn_logs(self, sid: int) -> list[bytes]:
+    def open_txn_logs(self, sid: int) -> Iterable[IO[bytes]]:
         """Fetch the log files from the container, running or not."""
         return control.txn_logs(self._container(sid), "/data/version-2")
 

@@ -3,10 +3,12 @@
 import posixpath
 import re
 import shlex
+from collections.abc import Iterable
 from functools import partial
+from io import BytesIO
 from ipaddress import IPv4Address
 from pathlib import Path
-from typing import Any
+from typing import IO, Any
 
 from docker.models.containers import Container
 
@@ -16,7 +18,7 @@ from labctl.errors import LabError
 from labctl.runtimes.base import DOWN, PAUSED, UP, NodeRun, Signal
 from labctl.runtimes.docker import freezing
 from labctl.runtimes.docker.engine import call, find
-from labctl.runtimes.docker.event_copy import read_file
+from labctl.runtimes.docker.event_copy import download, file_chunks
 from labctl.runtimes.docker.image import SOURCE_LABEL
 from labctl.runtimes.docker.impairment import has_limits
 from labctl.runtimes.owner import BOOT
@@ -102,7 +104,8 @@ def server_files(container: Container, config_path: str) -> ServerFiles:
 
 def read_text(container: Container, path: str) -> str:
     """Return the text of a configuration file in a container; "" if there is none."""
-    return readable_text(read_file(container, absolute_path(container, path)))
+    chunks = file_chunks(container, absolute_path(container, path))
+    return readable_text(b"".join(chunks))
 
 
 def absolute_path(container: Container, path: str) -> str:
@@ -113,17 +116,16 @@ def absolute_path(container: Container, path: str) -> str:
     return posixpath.normpath(posixpath.join(start, path))
 
 
-def txn_logs(container: Container | None, folder: str) -> list[bytes]:
+def txn_logs(container: Container | None, folder: str) -> Iterable[IO[bytes]]:
     """Fetch the transaction logs from a folder of a container, running or not."""
     if container is None:
         return []
-    archive = _sparse_archive(container, folder)
-    if archive is None:  # the engine can always copy them, but with their padding
-        archive = find(lambda: b"".join(container.get_archive(folder)[0]))
+    # The engine can always copy them, but with their padding.
+    archive = _sparse_archive(container, folder) or download(container, folder)
     return [] if archive is None else logs_in(archive)
 
 
-def _sparse_archive(container: Any, folder: str) -> bytes | None:
+def _sparse_archive(container: Any, folder: str) -> BytesIO | None:
     """Pack the logs inside a running container; None unless GNU tar succeeds there."""
     # Under a limit, tar would compete with the server for the little that it has.
     if container.status != "running" or has_limits(container.client, container):
@@ -133,4 +135,4 @@ def _sparse_archive(container: Any, folder: str) -> bytes | None:
         exit_code, output = call(container.exec_run, command, stderr=False)
     except LabError:  # it has just exited
         return None
-    return bytes(output) if exit_code == 0 else None
+    return BytesIO(output) if exit_code == 0 else None

@@ -1,6 +1,6 @@
 """The event source for nodes that write their events to a file in their container."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from functools import cached_property, partial
 
 from docker import DockerClient
@@ -13,7 +13,7 @@ from labctl.runtimes.base import UP, LineTail, Runtime
 from labctl.runtimes.docker import freezing
 from labctl.runtimes.docker.event_copy import CopyingTail, EventCopy
 from labctl.runtimes.docker.holding import Holds
-from labctl.runtimes.output import saved_lines
+from labctl.runtimes.files import saved_lines
 
 
 class CopiedEvents:
@@ -53,7 +53,7 @@ class CopiedEvents:
             self._copy(sid).path, await_release, is_running, from_node, from_engine
         )
 
-    def history(self, sid: int) -> list[str]:
+    def history(self, sid: int) -> Iterable[str]:
         """Return all events that the node has written so far."""
         self.collect(sid)
         return saved_lines(self._copy(sid).path)

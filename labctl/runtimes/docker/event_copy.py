@@ -5,15 +5,16 @@ answers serves it through its AdminServer; otherwise the engine reads it, which 
 slower. Several commands may copy at once: they write the same bytes to the same place.
 """
 
-import io
 import os
 import tarfile
 import threading
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from http import HTTPStatus
+from itertools import chain
 from pathlib import Path
+from typing import IO, cast
 
 import h11
 from docker import DockerClient
@@ -29,12 +30,13 @@ from labctl.runtimes.files import FileTail, last_lines
 
 _TIMEOUT_S = 2.0  # a node holds a request for one second
 _LONG_RESPONSE_BYTES = 256 << 10  # more may follow
+_CHUNK_BYTES = 64 << 10  # of an archive from the engine
 _RETRY_S = 0.01
 _DOWN_POLL_S = 0.1
 _ENGINE_POLL_S = 0.5
 
-# Returns the node's file from an offset on; the second argument is its known size.
-Fetch = Callable[[int, int], bytes]
+# Yields the node's file from an offset on; the second argument is its known size.
+Fetch = Callable[[int, int], Iterator[bytes]]
 
 
 class EventCopy:
@@ -44,27 +46,34 @@ class EventCopy:
         self.path = path
         self.shift = 0  # bytes of the copy that came from an earlier volume
 
-    def update(self, fetch: Fetch, fetch_all: Callable[[], bytes]) -> None:
+    def update(self, fetch: Fetch) -> None:
         """Append the node's new events. One line is fetched again, as a check."""
         lines, end = last_lines(self.path, 1)
         overlap = "".join(f"{line}\n" for line in lines).encode()
         size = end - self.shift
-        data = fetch(max(0, size - len(overlap)), size)
-        if data.startswith(overlap):
-            self._write(end, data.removeprefix(overlap))
-        elif content := fetch_all():  # the volume was replaced
+        chunks = fetch(max(0, size - len(overlap)), size)
+        head = b""
+        while len(head) < len(overlap) and (chunk := next(chunks, b"")):
+            head += chunk
+        if head.startswith(overlap):
+            self._write(end, chain([head.removeprefix(overlap)], chunks))
+        elif content := b"".join(fetch(0, 0)):  # the volume was replaced
             known = set(self.path.read_bytes()[:end].splitlines(keepends=True))
             remote = content.splitlines(keepends=True)
             new = b"".join(line for line in remote if line not in known)
-            self._write(end, new)
+            self._write(end, [new])
             self.shift = end + len(new) - len(content)
 
-    def _write(self, position: int, data: bytes) -> None:
-        if whole_lines := data[: data.rfind(b"\n") + 1]:
-            flags = os.O_WRONLY | os.O_CREAT | getattr(os, "O_BINARY", 0)
-            with os.fdopen(os.open(self.path, flags, 0o666), "wb") as file:
-                file.seek(position)
-                file.write(whole_lines)
+    def _write(self, position: int, chunks: Iterable[bytes]) -> None:
+        flags = os.O_WRONLY | os.O_CREAT | getattr(os, "O_BINARY", 0)
+        data = b""
+        for chunk in chunks:
+            data += chunk
+            if size := data.rfind(b"\n") + 1:  # only whole lines
+                with os.fdopen(os.open(self.path, flags, 0o666), "wb") as file:
+                    file.seek(position)
+                    position += file.write(data[:size])
+                data = data[size:]
 
     def from_node(
         self, node: Node, token: str, exchange: Exchange, *, wait: bool = False
@@ -81,15 +90,16 @@ class EventCopy:
                 raise ConnectionError  # a Java server, or an earlier release
             return body
 
-        def fetch(start: int, size: int) -> bytes:
-            parts = [request(start, size if wait else 0)]
-            while len(parts[-1]) > _LONG_RESPONSE_BYTES:
-                start += len(parts[-1])
-                parts.append(request(start, 0))
-            return b"".join(parts)
+        def fetch(start: int, size: int) -> Iterator[bytes]:
+            part = request(start, size if wait else 0)
+            yield part
+            while len(part) > _LONG_RESPONSE_BYTES:
+                start += len(part)
+                part = request(start, 0)
+                yield part
 
         try:
-            self.update(fetch, lambda: fetch(0, 0))
+            self.update(fetch)
         except ConnectionError as error:
             if isinstance(error.__cause__, TimeoutError):
                 freezing.suspect(self.path.parent)
@@ -106,18 +116,35 @@ class EventCopy:
         header = response.headers.get("X-Docker-Container-Path-Stat")
         _, end = last_lines(self.path, 0)
         if header and decode_json_header(header)["size"] != end - self.shift:
-            content = read_file(container, path)
-            self.update(lambda start, _size: content[start:], lambda: content)
+            self.update(lambda start, _size: file_chunks(container, path, start))
 
 
-def read_file(container: Container, path: str) -> bytes:
-    """Return a file of a container; empty if either is gone."""
-    archive = find(lambda: b"".join(container.get_archive(path)[0]))
-    if archive is None:
-        return b""
-    with tarfile.open(fileobj=io.BytesIO(archive)) as tar:
-        file = tar.extractfile(tar.getmembers()[0])
-        return file.read() if file else b""
+def file_chunks(container: Container, path: str, start: int = 0) -> Iterator[bytes]:
+    """Yield a file of a container from an offset on; nothing if either is gone."""
+    if archive := download(container, path):
+        with tarfile.open(fileobj=archive, mode="r|") as tar:
+            entry = next(iter(tar))
+            if entry.isfile() and (file := tar.extractfile(entry)):
+                while chunk := file.read(_CHUNK_BYTES):
+                    if start < len(chunk):
+                        yield chunk[start:]
+                    start = max(0, start - len(chunk))
+
+
+def download(container: Container, path: str) -> IO[bytes] | None:
+    """Return a tar archive of a container's path, to read once; None if it is gone."""
+    found = find(container.get_archive, path, _CHUNK_BYTES)
+    return cast("IO[bytes]", _Chunks(found[0])) if found else None
+
+
+class _Chunks:
+    """As much of a file as `tarfile` needs for a stream: reads of any size."""
+
+    def __init__(self, chunks: Iterable[bytes]) -> None:
+        self.chunks = iter(chunks)
+
+    def read(self, _size: int) -> bytes:
+        return call(lambda: next(self.chunks, b""))
 
 
 class CopyingTail:

@@ -10,11 +10,12 @@ import json
 import os
 import time
 from base64 import b64decode
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import closing, suppress
+from io import BytesIO
 from itertools import cycle
 from pathlib import Path
-from typing import Any
+from typing import IO, Any
 
 from docker import DockerClient
 from docker.models.containers import Container
@@ -242,14 +243,14 @@ class SwarmRuntime(EngineRuntime, SwarmCapabilities):
             wipe_command(patterns), self._data_mount(sid)
         )
 
-    def txn_logs(self, sid: int) -> list[bytes]:
+    def open_txn_logs(self, sid: int) -> Iterable[IO[bytes]]:
         """Fetch the log files from the node's container, or from its host's volume."""
         if container := self._container(sid):
             return control.txn_logs(container, "/data/version-2")
         command = ["sh", "-c", f"{TAR_LOGS_SCRIPT} | base64"]
         with suppress(HostSilent, LogUnavailable):
             if self._task(sid) and (lines := self._read_on_volume(sid, command)):
-                return logs_in(b64decode("".join(lines)))
+                return logs_in(BytesIO(b64decode("".join(lines))))
         return []
 
     def last_output(self, sid: int) -> str:

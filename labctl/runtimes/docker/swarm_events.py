@@ -1,6 +1,6 @@
 """The event source for a swarm's nodes, whose volumes may be on other hosts."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 
 from docker import DockerClient
@@ -40,15 +40,15 @@ class ServiceEvents(CopiedEvents):
             self._copy_from_volume(sid, run.boot)
 
     def _copy_from_volume(self, sid: int, boot: str) -> None:
-        def fetch(start: int, _size: int) -> bytes:
+        def fetch(start: int, _size: int) -> Iterator[bytes]:
             command = ["tail", "-c", f"+{start + 1}", VOLUME_EVENTS]
             lines = self.read_on_volume(sid, command)
-            return "".join(f"{line}\n" for line in lines).encode()
+            yield "".join(f"{line}\n" for line in lines).encode()
 
         marker = self.runtime.node_folder(sid) / _COLLECTED_FILE
         if marker.exists() and marker.read_text("utf-8") == boot:
             return
         with suppress(LabError):  # then the node's next run serves them
-            self._copy(sid).update(fetch, lambda: fetch(0, 0))
+            self._copy(sid).update(fetch)
         with suppress(OSError):
             write_atomically(marker, boot.encode())

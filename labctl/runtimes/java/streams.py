@@ -1,14 +1,17 @@
 """A node's event stream: published by our server, or parsed from Java's log."""
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
 from functools import partial
+from itertools import chain
 
 from labctl.config.capabilities import Containers, VirtualTime, has
 from labctl.config.server_config import ServerConfig
 from labctl.config.starts import read_starts
+from labctl.events.lines import batches
 from labctl.events.recorder import FILE
 from labctl.events.signatures import signed_by
 from labctl.runtimes.base import LineTail, Runtime
+from labctl.runtimes.files import saved_lines
 from labctl.runtimes.servers import to_local_time
 
 _LOG_LINES_MAX = 10**7  # lines
@@ -52,26 +55,33 @@ def has_run_java(runtime: Runtime, sid: int) -> bool:
     return sid in runtime.topology.java or (runtime.node_folder(sid) / "java").exists()
 
 
-def all_events(runtime: Runtime) -> list[str]:
-    """Return the lines of the lab's own events and of all its nodes."""
-    path = runtime.folder / FILE
-    lines = path.read_text(encoding="utf-8").splitlines() if path.exists() else []
+def event_streams(runtime: Runtime) -> list[Iterable[str]]:
+    """Return the lines of the lab's own events so far, and then its nodes' streams."""
+    streams: list[Iterable[str]] = [saved_lines(runtime.folder / FILE)]
     for sid in (*runtime.topology.sids, *runtime.topology.left):
-        lines += history(runtime, sid)
-    return lines
+        streams += _published(runtime, sid), _translated(runtime, sid)
+    return streams
 
 
-def history(runtime: Runtime, sid: int) -> list[str]:
+def history(runtime: Runtime, sid: int) -> Iterator[str]:
     """Return all events of a node so far, also those that a Java log shows."""
-    events = signed_by(sid, runtime.history(sid))
-    if has_run_java(runtime, sid):
-        lines, tail = runtime.log(sid, last=_LOG_LINES_MAX)
-        tail.close()
-        old_log_path = runtime.node_folder(sid) / "node.log"  # of replaced containers
-        if has(runtime.name, Containers) and old_log_path.exists():
-            lines[:0] = old_log_path.read_text("utf-8", "replace").splitlines()
-        events += _translator(runtime, sid)(lines)
-    return to_local_time(runtime, events)
+    return chain(_published(runtime, sid), _translated(runtime, sid))
+
+
+def _published(runtime: Runtime, sid: int) -> Iterator[str]:
+    signed = (signed_by(sid, batch) for batch in batches(runtime.history(sid)))
+    return chain.from_iterable(to_local_time(runtime, batch) for batch in signed)
+
+
+def _translated(runtime: Runtime, sid: int) -> list[str]:
+    if not has_run_java(runtime, sid):
+        return []
+    lines, tail = runtime.log(sid, last=_LOG_LINES_MAX)
+    tail.close()
+    old_log_path = runtime.node_folder(sid) / "node.log"  # of replaced containers
+    if has(runtime.name, Containers) and old_log_path.exists():
+        lines[:0] = old_log_path.read_text("utf-8", "replace").splitlines()
+    return to_local_time(runtime, _translator(runtime, sid)(lines))
 
 
 def _translator(runtime: Runtime, sid: int) -> Callable[[Iterable[str]], list[str]]:

@@ -9,10 +9,12 @@ its output, until the node starts again.
 import os
 import secrets
 import time
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager, contextmanager, nullcontext
 from functools import partial
+from io import BytesIO
 from pathlib import Path
+from typing import IO
 
 from labctl.config import config_files
 from labctl.config.capabilities import (
@@ -215,12 +217,13 @@ class KubernetesRuntime(RemoteRuntime, KubernetesCapabilities):
         _, tail = super().log(sid, last=0)
         return self.output.lines(sid, events=False)[-last:] if last else [], tail
 
-    def txn_logs(self, sid: int) -> list[bytes]:
+    def open_txn_logs(self, sid: int) -> Iterable[IO[bytes]]:
         """Fetch the node's transaction logs, skipping their sparse regions."""
         if self.process_state(sid).is_host_silent:
             return []
         with self._pod_with_disk(sid) as pod:
-            return logs_in(self.cluster.run(pod, ["sh", "-c", TAR_LOGS_SCRIPT]))
+            archive = self.cluster.run(pod, ["sh", "-c", TAR_LOGS_SCRIPT])
+        return logs_in(BytesIO(archive))
 
     def last_output(self, sid: int) -> str:
         """Return the pod's last log line, or else why Kubernetes stopped it."""

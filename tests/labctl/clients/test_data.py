@@ -1,7 +1,10 @@
 """Parsing client commands and checking histories, without a server."""
 
 import json
+import struct
+from io import BytesIO
 from pathlib import Path
+from zlib import adler32
 
 import pytest
 
@@ -176,7 +179,20 @@ def test_malformed_history_file_is_rejected(tmp_path: Path):
 
 
 def test_torn_log_files_yield_no_entries():
-    assert entries_in([b"ZKLG" + bytes(12) + bytes(100), b"short"]) == {}
+    files = [b"ZKLG" + bytes(12) + bytes(100), b"short"]
+    assert entries_in(map(BytesIO, files)) == {}
+
+
+def test_log_is_read_up_to_its_padding_and_only_its_newest_entries_are_held():
+    entries = {z: HEADER.pack(SESSION, 0, z, 0, 1) + bytes(100) for z in range(1, 100)}
+    records = (struct.pack(">qi", adler32(e), len(e)) + e for e in entries.values())
+    written = b"ZKLG" + bytes(12) + b"B".join(records) + b"B"
+    file = BytesIO(written + bytes(1000))
+    assert entries_in([file]) == entries
+    assert file.tell() == len(written) + 12  # one checksum and length of zeros
+    held = entries_in([BytesIO(written)], newest=2)
+    assert len(held) <= 20
+    assert (held[98], held[99]) == (entries[98], entries[99])
 
 
 @pytest.mark.parametrize(

@@ -13,7 +13,7 @@ from labctl.events.cluster_state import ClusterState, NodeState, initial_state
 from labctl.events.findings import Backoff, Unexplained
 from labctl.events.lab_events import FaultSet, network_fault
 from labctl.events.quorum import Quorum
-from labctl.events.recording import CondensingParser, parse
+from labctl.events.recording import parse, parse_condensed
 from labctl.events.verdict import decide
 from labctl.execution import sandbox
 from labctl.execution.context import Caller
@@ -277,7 +277,7 @@ def test_condensed_recording_ends_in_the_same_state(box):
     records = sorted(box.records(), key=lambda record: record.node)
     lines = [encode(record) for record in records]
     whole = Timeline(parse("", lines))
-    condensed = Timeline(CondensingParser().parse("", lines))
+    condensed = Timeline(parse_condensed("", lines))
 
     def write_count(timeline):
         return sum("Txns" in type(r.event).__name__ for r in timeline.recording.records)

@@ -1,8 +1,8 @@
 """A node's output is read identically from a container and a pod."""
 
-import struct
 import time
 from datetime import UTC, datetime
+from io import BytesIO
 from queue import SimpleQueue
 from types import SimpleNamespace
 
@@ -93,15 +93,9 @@ def test_events_outlive_a_replaced_container(runtime, replace, monkeypatch):
 
 @pytest.mark.parametrize("folder", ["", "version-2/"])
 def test_only_transaction_logs_are_taken_from_an_archive(folder):
-    files = {folder + name: name.encode() for name in ("log.2", "snapshot.0", "log.1")}
-    assert logs_in(pack(files)) == [b"log.1", b"log.2"]
-
-
-def test_transaction_log_is_read_without_its_padding():
-    entry = bytes(100)  # zeros within a record do not end the log
-    record = struct.pack(">qi", 1, len(entry)) + entry + b"B"
-    written = b"ZKLG" + bytes(12) + 2 * record
-    assert logs_in(pack({"log.1": written + bytes(1000)})) == [written]
+    files = {folder + name: name.encode() for name in ("log.1", "log.2", "snapshot.0")}
+    logs = logs_in(BytesIO(pack(files)))
+    assert [log.read() for log in logs] == [b"log.1", b"log.2"]
 
 
 def test_an_archived_log_keeps_unicode_line_separators(runtime, tmp_path, monkeypatch):

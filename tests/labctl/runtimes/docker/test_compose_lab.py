@@ -127,7 +127,7 @@ def docker(monkeypatch, tmp_path):
     monkeypatch.setattr("labctl.lab.open_lab.default_runtime", lambda: "docker")
     monkeypatch.setattr(engine, "endpoint", lambda: "unix:///fake")
     monkeypatch.setattr(engine, "address", lambda: "127.0.0.1")
-    monkeypatch.setattr(control, "read_file", lambda *_: b"")
+    monkeypatch.setattr(control, "file_chunks", lambda *_: [])
     for module in (engine, compose):
         monkeypatch.setattr(module, "connect", lambda *_: fake)
         monkeypatch.setattr(module, "clock_ms", lambda _: clock.now_ms())

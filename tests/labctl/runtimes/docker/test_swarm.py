@@ -169,10 +169,10 @@ def test_reading_a_log_ends_when_the_swarm_notices_that_its_host_is_cut_off(runt
 def test_last_events_of_a_stopped_node_are_fetched_once_and_kept(runtime):
     runtime.client.n2.tasks()[1]["Status"]["State"] = "complete"
     runtime.client.logs["t99"] = frame(b'{"seq":1}\n')
-    assert runtime.history(2) == runtime.history(2) == ['{"seq":1}']
+    assert [*runtime.history(2)] == [*runtime.history(2)] == ['{"seq":1}']
     assert len(runtime.client.helpers) == 1
     runtime.client.cut_worker()
-    assert runtime.history(2) == ['{"seq":1}']
+    assert [*runtime.history(2)] == ['{"seq":1}']
 
 
 def test_node_on_a_silent_worker_is_down_without_an_exit_code(runtime):

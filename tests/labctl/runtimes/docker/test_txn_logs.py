@@ -30,5 +30,6 @@ def test_engine_copies_the_folder_only_if_tar_cannot(
     container.client = Mock(name="client", info=lambda: {"MemTotal": 1 << 30})
     container.exec_run.return_value = (tar_exit_code, b"" if tar_exit_code else archive)
     container.get_archive.return_value = ([archive], {})
-    assert control.txn_logs(container, "/data/version-2") == [LOG]
+    logs = control.txn_logs(container, "/data/version-2")
+    assert [log.read(len(LOG)) for log in logs] == [LOG]
     assert [name for name, _, _ in container.method_calls] == requests

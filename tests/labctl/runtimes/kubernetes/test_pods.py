@@ -122,7 +122,7 @@ def test_node_on_a_silent_host_is_down_and_keeps_its_history(kube):
     runtime = kube.open()
     run = runtime.process_state(2)
     assert (run.condition, run.host, run.is_host_silent) == (DOWN, "a", True)
-    assert (runtime.history(2), runtime.txn_logs(2)) == ([EVENT], [])
+    assert (runtime.history(2), [*runtime.open_txn_logs(2)]) == ([EVENT], [])
     runtime.send_signal(2, "KILL")
     with pytest.raises(HostSilent):
         servers.start(runtime, 2)

@@ -1,0 +1,89 @@
+"""Works on event lines as they are read, without turning each into a record.
+
+Nearly all lines of a lab that has run for long are about writes, and there are too many
+of them to decode, or to hold in memory.
+"""
+
+import json
+import re
+from collections import defaultdict
+from collections.abc import Iterable, Iterator
+from heapq import merge
+from itertools import groupby, islice
+from operator import itemgetter
+
+from node.events import TxnsCommitted, TxnsLogged, TxnsProposed, decode, encode
+from node.zxid import epoch_of
+
+_BATCH_LINES = 10_000  # held at a time
+_RECENT_LINES = 30  # of a batch of writes, these stay as they are
+_STEP = '"event":"ReplicationCodeStep"'
+_RANGE_PATTERN = re.compile(r'"first":(\d{1,20}),"last":(\d{1,20}),"txns":(\d{1,20})')
+_STEP_PATTERN = re.compile(r'("action":"\w+"),"first":\d+,"last":\d+(.*)')
+
+
+def batches(lines: Iterable[str]) -> Iterator[list[str]]:
+    """Yield the lines in lists that are small enough to hold."""
+    rest = iter(lines)
+    while batch := list(islice(rest, _BATCH_LINES)):
+        yield batch
+
+
+def in_time_order(own: Iterable[str], *streams: Iterable[str]) -> Iterator[str]:
+    """Merge the lab's own lines, which may be backdated, with its nodes' streams."""
+    at_ms = itemgetter(0)
+    merged = merge(sorted(_timed(own), key=at_ms), *map(_timed, streams), key=at_ms)
+    return (line for _, line in merged)
+
+
+def _timed(lines: Iterable[str]) -> Iterator[tuple[float, str]]:
+    for line in lines:
+        try:
+            at_ms = float(json.loads(line)["at_ms"])
+        except (ValueError, KeyError, TypeError):  # a failed write has left part of one
+            continue
+        yield at_ms, line
+
+
+def condense(lines: Iterable[str]) -> Iterator[str]:
+    """Merge each long run of writes into a few lines that lead to the same state."""
+    for is_write, run in groupby(lines, key=_is_about_writes):
+        if not is_write:
+            yield from run
+            continue
+        for batch in batches(run):
+            if len(batch) > 2 * _RECENT_LINES:
+                batch[:-_RECENT_LINES] = _merge_writes(batch[:-_RECENT_LINES])
+            yield from batch
+
+
+def _is_about_writes(line: str) -> bool:
+    return '"event":"Txns' in line or _STEP in line
+
+
+def _merge_writes(lines: list[str]) -> Iterator[str]:
+    by_node = defaultdict(list)
+    for line in lines:
+        by_node[line.partition('"node":')[2].partition(",")[0]].append(line)
+    for own in by_node.values():
+        for kind in (TxnsProposed, TxnsLogged, TxnsCommitted):
+            marker = f'"event":"{kind.__name__}"'
+            yield from _merge_ranges(kind, [line for line in own if marker in line])
+        yield from _latest_steps(line for line in own if _STEP in line)
+
+
+def _merge_ranges(kind: type, lines: list[str]) -> list[str]:
+    """Return one line for all, unless their zxids have a gap or change their epoch."""
+    ranges = _RANGE_PATTERN.findall("".join(lines))
+    if not ranges or (latest := decode(lines[-1])) is None:
+        return lines
+    first, last = int(ranges[0][0]), int(ranges[-1][1])
+    txns = sum(int(txns) for _, _, txns in ranges)
+    if txns != last - first + 1 or epoch_of(first) != epoch_of(last):
+        return lines
+    return [encode(latest._replace(event=kind(first, last, txns)))]
+
+
+def _latest_steps(lines: Iterable[str]) -> Iterable[str]:
+    """Return the last of those steps of a student's Zab that differ only in zxids."""
+    return {tuple(_STEP_PATTERN.findall(line)): line for line in lines}.values()
