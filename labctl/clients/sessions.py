@@ -104,7 +104,7 @@ class SessionList(Result):
     def document(self, console: Console) -> Json:
         """Return the sessions as JSON."""
         rows = [{**s._asdict(), "isolated": self.is_isolated(s)} for s in self.sessions]
-        return {"sessions": rows}
+        return {"sessions": rows, "known": self.is_known}
 
 
 @dataclass
