@@ -6,8 +6,8 @@ of them to decode, or to hold in memory.
 
 import json
 import re
-from collections import defaultdict
 from collections.abc import Iterable, Iterator
+from contextlib import suppress
 from heapq import merge
 from itertools import groupby, islice
 from operator import itemgetter
@@ -18,7 +18,7 @@ from node.zxid import epoch_of
 _BATCH_LINES = 10_000  # held at a time
 _RECENT_LINES = 30  # of a batch of writes, these stay as they are
 _STEP = '"event":"ReplicationCodeStep"'
-_RANGE_PATTERN = re.compile(r'"first":(\d{1,20}),"last":(\d{1,20}),"txns":(\d{1,20})')
+_NODE_PATTERN = re.compile(r'"node":\d+,|$')
 _STEP_PATTERN = re.compile(r'("action":"\w+"),"first":\d+,"last":\d+(.*)')
 
 
@@ -62,26 +62,28 @@ def _is_about_writes(line: str) -> bool:
 
 
 def _merge_writes(lines: list[str]) -> Iterator[str]:
-    by_node = defaultdict(list)
-    for line in lines:
-        by_node[line.partition('"node":')[2].partition(",")[0]].append(line)
-    for own in by_node.values():
+    while lines:  # a saved recording mixes the nodes
+        node = _NODE_PATTERN.findall(lines[0])[0]
+        own = [line for line in lines if node in line]
+        lines = [line for line in lines if node not in line]
         for kind in (TxnsProposed, TxnsLogged, TxnsCommitted):
-            marker = f'"event":"{kind.__name__}"'
-            yield from _merge_ranges(kind, [line for line in own if marker in line])
-        yield from _latest_steps(line for line in own if _STEP in line)
+            name = f'"event":"{kind.__name__}"'
+            yield from _merge_ranges(kind, [line for line in own if name in line])
+        yield from _latest_steps([line for line in own if _STEP in line])
 
 
 def _merge_ranges(kind: type, lines: list[str]) -> list[str]:
     """Return one line for all, unless their zxids have a gap or change their epoch."""
-    ranges = _RANGE_PATTERN.findall("".join(lines))
-    if not ranges or (latest := decode(lines[-1])) is None:
-        return lines
-    first, last = int(ranges[0][0]), int(ranges[-1][1])
-    txns = sum(int(txns) for _, _, txns in ranges)
-    if txns != last - first + 1 or epoch_of(first) != epoch_of(last):
-        return lines
-    return [encode(latest._replace(event=kind(first, last, txns)))]
+    if lines and (head := decode(lines[0])) and (tail := decode(lines[-1])):
+        with suppress(ValueError, TypeError, AttributeError):  # a damaged line
+            first, last = head.event.first, tail.event.last
+            txns = last - first + 1
+            # A leader skips no zxid. The other lines end with their count, as in `:3}`.
+            counts = (int(line[line.rfind(":") + 1 : -1]) for line in lines)
+            is_whole = kind is TxnsProposed or sum(counts) == txns
+            if is_whole and epoch_of(first) == epoch_of(last):
+                return [encode(tail._replace(event=kind(first, last, txns)))]
+    return lines
 
 
 def _latest_steps(lines: Iterable[str]) -> Iterable[str]:
