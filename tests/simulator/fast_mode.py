@@ -315,6 +315,7 @@ class FastHost(Host):
         else:
             return
         members = read_ensemble(members_for_restart(known, server_spec(self.sid)))
+        self.config_disk.replace(self.config.path, b"")  # zoo.cfg is written anew
         self.config_files.save(members, self.config.next_ensemble or members)
 
     def _read_members(self) -> None:
