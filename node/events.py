@@ -482,6 +482,7 @@ class LeadershipLost(NamedTuple):
     """The leader steps down."""
 
     # no-quorum | no-epoch-quorum | no-newleader-quorum | no-epoch-left | never-served
+    # | outvoted
     why: str
     synced: tuple[int, ...]
     need: int

@@ -81,6 +81,8 @@ class Peer:
         self.observer_master_attempts = 0
         # Of our last two roles: the epoch, if we lost its leader within half a tick.
         self.early_losses = (0, 0)
+        # Whom each voter backs; kept only after a term in which too few reported to us.
+        self.later_votes: dict[int, int] | None = None
         self.election = election.Election(member.membership, member.election_timeouts)
         self.new_leader: Callable[..., Leader] = Leader
         self.new_learner: Callable[..., Learner] = Learner
@@ -115,7 +117,8 @@ class Peer:
             case election.VoteReceived() if self._reports_newer_config(event):
                 return self._adopt_newer_config(event, now_ms)
             case election.VoteReceived():
-                return self._pass_to_election(event)
+                effects = self._pass_to_election(event)
+                return effects + self._step_down_if_outvoted(event, now_ms)
             case TimerFired(name) if self.election.has_timer(name):
                 return self._pass_to_election(event)
             case TimerFired("read-only"):
@@ -167,6 +170,23 @@ class Peer:
             else:
                 effects.append(effect)
         return effects
+
+    def _step_down_if_outvoted(
+        self, received: election.VoteReceived, now_ms: int
+    ) -> list[Effect]:
+        """End a second futile term in a row early, once a quorum backs another server.
+
+        Otherwise two leaders could wait for followers in turn forever, each of them
+        absent from the election that the other wins.
+        """
+        role, votes = self.role, self.later_votes
+        if votes is None or not isinstance(role, Leader) or role.epoch:
+            return []
+        rival = votes[received.sender] = received.notification.leader
+        backers = [sid for sid, candidate in votes.items() if candidate == rival]
+        if rival == self.member.sid or not role.quorum.agrees(backers):
+            return []
+        return self._apply_transitions(role.step_down("outvoted"), now_ms)
 
     def _pass_to_role(
         self, role: Leader | Learner, event: on.Event, now_ms: int
@@ -345,6 +365,7 @@ class Peer:
         leader's history.  If another server wins, it truncates our log as needed.
         """
         role, self.role = self.role, None
+        self.later_votes = {} if why == "no-epoch-quorum" else None
         epoch = role.epoch if isinstance(role, Learner) and not role.half_ticks else 0
         self.early_losses = (self.early_losses[1], epoch)
         effects: list[Effect] = [do.CloseLinks()]

@@ -25,7 +25,7 @@ from labctl.runtimes.base import DOWN, UP
 from labctl.system import clock
 from node import events
 
-_UNESTABLISHED = ("no-epoch-quorum", "no-epoch-acks", "no-newleader-quorum")
+_UNESTABLISHED = ("no-epoch-quorum", "outvoted", "no-epoch-acks", "no-newleader-quorum")
 
 
 def print_detections(lab: OpenLab, monitor: EventMonitor) -> None:

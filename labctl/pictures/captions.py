@@ -137,7 +137,7 @@ def _server_caption(state: ClusterState, sid: int, event: object) -> Caption | N
         case events.LeadershipLost(why="no-quorum"):
             return caption("resigned", node=sid)
         case events.LeadershipLost(
-            why="no-epoch-quorum" | "no-epoch-acks" | "no-newleader-quorum"
+            why="no-epoch-quorum" | "outvoted" | "no-epoch-acks" | "no-newleader-quorum"
         ):
             return caption("resigned", "unestablished", node=sid)
         case events.ConfigActivated() if _is_leading(state, sid):

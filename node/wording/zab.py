@@ -218,6 +218,7 @@ _STEP_DOWN_MESSAGES: Mapping[str, str] = {
     "no-epoch-acks": "Timeout while waiting for epoch to be acked by quorum",
     "never-served": "lab.serve was not called within initLimit",
     "restored": "Another tree was restored",
+    "outvoted": "Quit leading due to voter changed mind.",
     "no-epoch-left": "There is no newer epoch to propose",
     "no-newleader-quorum": (
         "Waiting for a quorum of followers, only synced with sids: {}"

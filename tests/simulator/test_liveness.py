@@ -6,13 +6,14 @@ import pytest
 
 from node.broadcast.leader import Leader
 from node.election import machine
+from node.events import LeadershipLost
 from simulator.checkers.violation import Violation
 from simulator.core import FutileWinners, draw_core, is_core
 from simulator.faults import Faults, PlannedFault
 from simulator.host import server_spec
 from simulator.world import Scenario
 from tests.node.test_membership import ensemble
-from tests.simulator.fast_mode import GROUPS, FastWorld, run_schedule
+from tests.simulator.fast_mode import GROUPS, FastWorld, Listener, run_schedule
 from tests.support.seeds import fresh_seeds
 
 
@@ -68,6 +69,25 @@ def test_endless_winner_is_excused_only_without_a_majority(cuts, is_excused):
         excused.add(winners.poll(frozenset((1, 2, 3))))
     assert len(winners.won_rounds[4]) > 3
     assert (world.hosts[4] in excused) is is_excused
+
+
+def test_two_leaders_without_followers_do_not_take_turns_forever():
+    """n1 and n2 elect each of them, but follow neither: they miss each other's vote."""
+    reasons = []
+
+    def on_record(record):
+        if isinstance(record.event, LeadershipLost):
+            reasons.append(record.event.why)
+
+    world = FastWorld(0, Scenario(4, 0, 100), Listener(on_record, lambda *_: None))
+    n1, n2, n3, n4 = world.hosts.values()
+    world.network.cut_links(both_ways(2, 1))
+    world.boot(n1, n2, n3)
+    world.run(700)
+    world.boot(n4)
+    world.run(20_000)
+    assert reasons[:2] == ["no-epoch-quorum"] * 2
+    assert world.leader() is not None
 
 
 def test_endless_exchange_of_votes_is_detected(monkeypatch):

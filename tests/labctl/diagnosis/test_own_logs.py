@@ -52,6 +52,7 @@ REASONS = {
         "no-epoch-quorum",
         "no-newleader-quorum",
         "no-epoch-left",
+        "outvoted",
     ],
     events.NodeStopped: ["SIGTERM", "disk: [Errno 28] No space left on device"],
     events.PortUnavailable: [
