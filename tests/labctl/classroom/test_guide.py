@@ -89,7 +89,7 @@ def predictions(sandbox):
 
 def right_source(track):
     if track in ("rules", "server-replication"):
-        return "\n".join(CORRECT_RULES.values()) if track == "rules" else ZAB
+        return CORRECT_RULES["reference"] if track == "rules" else ZAB
     pattern = f"recipes/right/{track}-*"
     if track == "server-election":
         pattern = "elections/right/by-the-book.txt"
