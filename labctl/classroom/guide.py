@@ -115,7 +115,8 @@ class Guide:
         if marks.is_done(step) and not has_questions:
             return self._finish_step()
         obstacle = student.obstacle_of(active, marks, records, console)
-        if is_open or step.is_goal or (obstacle and obstacle.is_on_track):
+        is_on_track = is_open or step.is_goal or (obstacle and obstacle.is_on_track)
+        if is_on_track or all(mark.passed is None for mark in marks.of(step.id)):
             feedback.show_situation(active, step, marks.variables, console)
         else:
             student.review(active, marks, records, console)
@@ -185,7 +186,8 @@ class Guide:
         from labctl.classroom.attempts.retry import rebuild_step
 
         feedback.show_cause(active, obstacle, self.console)
-        self.console.note(Text("ex.guide.retry.free"))
+        if not obstacle.left_with:  # that cause has said so
+            self.console.note(Text("ex.guide.retry.free"))
         key = "ex.retry.sure" if active.lab_is_up else "ex.guide.retry"
         question = Text(key, {"name": active.lab})
         if not self._ask(question, default=not active.lab_is_up):

@@ -59,6 +59,7 @@ def ls(console: Console) -> None:
     following = progress.next_exercise()
     show_count(progress, console)
     _show_table(progress.exercises, progress, following, console)
+    console.note(Text("ex.ls.optional"))
     if console.is_verbose:
         _show_variants(progress.exercises, console)
     _show_levels(progress, console)
@@ -129,10 +130,8 @@ def _standing(
         return Mark.GOOD, points
     if active:
         return Mark.PENDING, Text("ex.ls.begun")
-    duration = duration_of(exercise)
-    if exercise.id in OPTIONAL:
-        duration = Text("ex.ls.optional", {"duration": duration})
-    return Mark.NONE, Styled(duration, NOTE)
+    footnote = " *" if exercise.id in OPTIONAL else ""
+    return Mark.NONE, Styled([duration_of(exercise), footnote], NOTE)
 
 
 def _settled_points(active: Attempt, console: Console) -> tuple[float, float]:

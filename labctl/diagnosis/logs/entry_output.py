@@ -32,8 +32,8 @@ class _Row(NamedTuple):
     sentence: str
     role: str
 
-    def cells(self) -> dict[str, Content]:
-        head: Content = [Styled(self.time, NOTE), self.writer]
+    def cells(self, *, has_times: bool) -> dict[str, Content]:
+        head: Content = [Styled(self.time if has_times else "", NOTE), self.writer]
         return {"head": head, "sentence": Styled(self.sentence, self.role)}
 
 
@@ -42,7 +42,9 @@ def print_entries(console: Console, entries: Sequence[LogEntry]) -> None:
     rows = _rows(console, entries)
     while batch := list(islice(rows, _BATCH_LINES)):
         if console.out.is_terminal:
-            console.table([row.cells() for row in batch], headings=False)
+            has_times = any(row.time.strip() for row in batch)
+            cells = [row.cells(has_times=has_times) for row in batch]
+            console.table(cells, headings=False)
         else:  # the same layout, fast enough for a million lines
             lines = (f"  {row.time}{row.writer}  {row.sentence}" for row in batch)
             console.raw("\n".join(lines))

@@ -149,7 +149,7 @@ def outcome_of(mark):
     return mark["id"], mark["passed"], mark["score"], mark.get("predicted")
 
 
-@pytest.mark.long(in_full=["write-rules", "broken-ensemble", "two-crowns"])
+@pytest.mark.long(in_full=["read-latest", "broken-ensemble", "two-crowns"])
 @pytest.mark.full(in_system=["first-quorum", "read-the-log", "two-of-three"])
 @pytest.mark.parametrize("name", [*EXERCISES, *level_ids()])
 def test_guide_and_single_commands_earn_the_same_marks(name, tmp_path, monkeypatch):
