@@ -199,12 +199,14 @@ class Guide:
 
     def _finish_step(self) -> bool:
         """Show the marks; then go on to the next step, or write the submission."""
+        from labctl.classroom.attempts.handing_in import submit  # it loads the grader
+
         console = self.console
         with attempt.locked("ex"):
             active, step, marks, records = attempt.current_state(console)
             student.review(active, marks, records, console)
             if attempt.is_complete(active):
-                student.submit(None, console)
+                submit(None, console)
                 return True
         number = active.exercise.steps.index(step) + 2
         if not self._ask(Text("ex.guide.next", {"number": number}), default=True):

@@ -2,18 +2,13 @@
 
 import difflib
 from collections.abc import Sequence
-from contextlib import suppress
-from pathlib import Path
 
 from labctl.classroom import listing
 from labctl.classroom.attempts import (
     attempt,
-    earlier_work,
     guidance,
     ownership,
-    partners,
     prompts,
-    submission,
 )
 from labctl.classroom.attempts.attempt import Attempt, StartOptions
 from labctl.classroom.attempts.checklist import (
@@ -78,7 +73,6 @@ from labctl.i18n.quoting import lab_option
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import open_lab
 from labctl.lab.runs import current_recording
-from labctl.system.outputs import refuse_overwriting_input
 from node.events import Record
 
 
@@ -119,7 +113,9 @@ def begin(
     """
     options = options._replace(name=attempt.exercise_name(options.name))
     if options.again:
-        earlier_work.keep_attempt(library.find(options.name).id, console)
+        from labctl.classroom.attempts.earlier_work import keep_attempt
+
+        keep_attempt(library.find(options.name).id, console)
     active, is_new = attempt.begin(options)
     _note_if_outdated(active, console)
     if options.student and active.student != DEFAULT_STUDENT:
@@ -504,64 +500,6 @@ def solve(console: Console, *, sure: bool) -> None:
     lines = [for_lab(active.exercise, command, active.lab) for command in solution]
     print_commands(console, "ex.solve", lines)
     _show_explanation(step, marks, console)
-
-
-def submit(
-    destination: Path | None,
-    console: Console,
-    student: str = "",
-    partner_names: Sequence[str] | None = None,
-) -> int:
-    """Write the attempt to a submission file; by default its partners stay the same."""
-    active = attempt.current()
-    exercise = active.exercise
-    refuse_overwriting_input(destination, library.source_files(exercise))
-    names = partners.parse_partners(partner_names or (), student or active.student)
-    attempt.set_student(active, student)
-    if partner_names is not None:
-        partners.remember_partners(active, names)
-    _, records = settled_marks(active, console)
-    name = submission.file_name(exercise.id, active.student)
-    path = destination or Path(name)
-    if path.is_dir():
-        path = earlier_work.unused_path(path / name, active)
-    content, marks = _verified_submission(active, records, console.page_lang)
-    earlier_work.keep_submission(path, active, marks, console)
-    submission.save(path, content)
-    with suppress(OSError):  # at worst, the guide writes the file once more
-        attempt.set_submitted(active)
-    console.result(theme.Mark.GOOD, Text("ex.submitted", {"path": path}))
-    show_total(marks, console)
-    if names := partners.partners_of(active):
-        console.field("partners", Text("ex.partners", {"names": names}))
-    if active.student == DEFAULT_STUDENT:
-        console.warning(Text("ex.unnamed"))
-    if not marks.is_done(exercise.steps[-1]):
-        console.warning(Text("ex.unfinished"))
-    return DONE
-
-
-def _verified_submission(
-    active: Attempt, records: list[Record], lang: str
-) -> tuple[bytes, Marks]:
-    """Return the submission file's content, and the marks that the teacher will see."""
-    from labctl.classroom.grader.grading import verify  # only `ex submit` needs it
-
-    exercise = active.exercise
-    try:
-        content = submission.pack(earlier_work.submission_of(active, records, lang))
-    except submission.Refused as refused:
-        raise LabError(refused.why, Text("ex.submit.hint"), CONFLICT) from None
-    try:
-        return content, verify(content, exercise)
-    except submission.Refused as refused:
-        raise LabError.of(
-            "ex.submit.invalid",
-            CONFLICT,
-            why=refused.why,
-            folder=active.folder,
-            id=active.name,
-        ) from None
 
 
 def _select_question(active: Attempt, step: Step, name: str) -> Question:

@@ -215,9 +215,9 @@ def ex_submit(
     partner: Annotated[list[str] | None, typer.Option(metavar="NAME")] = None,
 ) -> int:
     """Write the attempt to a file that can be graded."""
-    from labctl.classroom import student
+    from labctl.classroom.attempts.handing_in import submit
 
-    return student.submit(file, ctx.console, student_name, partner)
+    return submit(file, ctx.console, student_name, partner)
 
 
 @command(

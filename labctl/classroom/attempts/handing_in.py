@@ -1,0 +1,76 @@
+"""`ex submit`: writes the attempt to a file, once the grader has accepted it."""
+
+from collections.abc import Sequence
+from contextlib import suppress
+from pathlib import Path
+
+from labctl.classroom.attempts import attempt, earlier_work, partners, submission
+from labctl.classroom.attempts.attempt import Attempt
+from labctl.classroom.attempts.checklist import show_total
+from labctl.classroom.attempts.earned import settled_marks
+from labctl.classroom.exercises import library
+from labctl.classroom.exercises.exercise import DEFAULT_STUDENT
+from labctl.classroom.grader.grading import verify
+from labctl.classroom.scoring.marking import Marks
+from labctl.console import theme
+from labctl.console.console import Console
+from labctl.errors import CONFLICT, DONE, LabError
+from labctl.i18n.text import Text
+from labctl.system.outputs import refuse_overwriting_input
+from node.events import Record
+
+
+def submit(
+    destination: Path | None,
+    console: Console,
+    student: str = "",
+    partner_names: Sequence[str] | None = None,
+) -> int:
+    """Write the attempt to a submission file; by default its partners stay the same."""
+    active = attempt.current()
+    exercise = active.exercise
+    refuse_overwriting_input(destination, library.source_files(exercise))
+    names = partners.parse_partners(partner_names or (), student or active.student)
+    attempt.set_student(active, student)
+    if partner_names is not None:
+        partners.remember_partners(active, names)
+    _, records = settled_marks(active, console)
+    name = submission.file_name(exercise.id, active.student)
+    path = destination or Path(name)
+    if path.is_dir():
+        path = earlier_work.unused_path(path / name, active)
+    content, marks = _verified_submission(active, records, console.page_lang)
+    earlier_work.keep_submission(path, active, marks, console)
+    submission.save(path, content)
+    with suppress(OSError):  # at worst, the guide writes the file once more
+        attempt.set_submitted(active)
+    console.result(theme.Mark.GOOD, Text("ex.submitted", {"path": path}))
+    show_total(marks, console)
+    if names := partners.partners_of(active):
+        console.field("partners", Text("ex.partners", {"names": names}))
+    if active.student == DEFAULT_STUDENT:
+        console.warning(Text("ex.unnamed"))
+    if not marks.is_done(exercise.steps[-1]):
+        console.warning(Text("ex.unfinished"))
+    return DONE
+
+
+def _verified_submission(
+    active: Attempt, records: list[Record], lang: str
+) -> tuple[bytes, Marks]:
+    """Return the submission file's content, and the marks that the teacher will see."""
+    exercise = active.exercise
+    try:
+        content = submission.pack(earlier_work.submission_of(active, records, lang))
+    except submission.Refused as refused:
+        raise LabError(refused.why, Text("ex.submit.hint"), CONFLICT) from None
+    try:
+        return content, verify(content, exercise)
+    except submission.Refused as refused:
+        raise LabError.of(
+            "ex.submit.invalid",
+            CONFLICT,
+            why=refused.why,
+            folder=active.folder,
+            id=active.name,
+        ) from None
