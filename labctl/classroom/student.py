@@ -63,7 +63,6 @@ from labctl.classroom.levels import terminal as levels
 from labctl.classroom.scoring import answers
 from labctl.classroom.scoring.mark import Mark
 from labctl.classroom.scoring.marking import Marks, split
-from labctl.classroom.scoring.moments import numbers
 from labctl.classroom.scoring.verdicts import is_action
 from labctl.console import theme
 from labctl.console.console import Console
@@ -528,6 +527,8 @@ def server_ids(step: Step, records: Sequence[Record]) -> tuple[int, ...]:
 
 def _event_numbers(active: Attempt, console: Console) -> dict[str, int]:
     """Return the event numbers that `labctl why --event` accepts."""
+    from labctl.classroom.scoring.moments import numbers  # it loads the pictures
+
     if not active.lab_is_up or is_paused(active.journal):
         return {}
     return numbers(current_recording(open_lab(active.lab, console)).records)

@@ -1,7 +1,7 @@
 """Prints scored items as a checklist, with the reasons and the evidence for each."""
 
 from collections.abc import Iterator, Mapping, Sequence
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from labctl.classroom.attempts.feedback import print_text
 from labctl.classroom.exercises.exercise import (
@@ -11,15 +11,16 @@ from labctl.classroom.exercises.exercise import (
 from labctl.classroom.journal import LogChange, LogRead, RunJudged
 from labctl.classroom.scoring.mark import Mark
 from labctl.classroom.scoring.marking import ON_TIME, Marks, replay_states
-from labctl.classroom.scoring.moments import Moment
 from labctl.console import theme
 from labctl.console.console import Console
 from labctl.console.content import Styled
 from labctl.events.cluster_state import ClusterState
 from labctl.i18n.markup import COMMAND
 from labctl.i18n.text import CATALOG, Text, text_or_literal
-from labctl.narration.narrator.narrate import narrate
 from node.events import Record
+
+if TYPE_CHECKING:  # an open step needs neither the pictures nor the narrator
+    from labctl.classroom.scoring.moments import Moment
 
 SYMBOLS = {True: "✓", False: "✗", None: "·"}
 _LOG_STATES = ("looking", "following", "leading", "observing")
@@ -39,7 +40,7 @@ def show_marks(
     marks: Marks,
     evidence: Mapping[str, Evidence],
     console: Console,
-    moments: Mapping[str, Moment] | None = None,
+    moments: Mapping[str, "Moment"] | None = None,
 ) -> None:
     """Print a checklist of scored items, with the reasons for those that lost."""
     console.gap()
@@ -81,7 +82,7 @@ def _show_reasons(
         console.field("rule", mark.rule.render(console.lang, variables).strip())
 
 
-def _show_moment(moment: Moment, console: Console) -> None:
+def _show_moment(moment: "Moment", console: Console) -> None:
     if moment.no_match and console.is_verbose:
         console.print(Text("moment.never", {"event": moment.name}))
     console.field("picture", Styled(moment.command, COMMAND))
@@ -166,6 +167,8 @@ def described(ids: Sequence[str], evidence: Mapping[str, Evidence]) -> list[Evid
 
 
 def _describe_event(cluster: ClusterState, record: Record, console: Console) -> str:
+    from labctl.narration.narrator.narrate import narrate
+
     event = record.event
     if isinstance(event, LogChange):
         return console.text(_describe_log_change(event))
