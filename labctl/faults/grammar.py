@@ -8,6 +8,10 @@ from labctl.errors import NO_MATCH, USAGE, LabError
 from labctl.events.fault_kinds import Delay
 from labctl.system.durations import duration_error, parse_duration_ms
 
+MESSAGE_TYPES = (
+    "NOTIFICATION FOLLOWERINFO OBSERVERINFO LEADERINFO ACKEPOCH DIFF TRUNC SNAP"
+    " NEWLEADER UPTODATE PROPOSAL ACK COMMIT INFORM PING REVALIDATE SYNC REQUEST"
+).split()
 Link = tuple[int, int]  # sender, receiver
 
 
@@ -78,3 +82,12 @@ def links_between(parts: Sequence[Sequence[int]]) -> tuple[Link, ...]:
         for b in sids
         if a != b and not any(a in part and b in part for part in parts)
     )
+
+
+def parse_message_type(argument: str) -> str:
+    """Validate a message type and return its name; `fle` means NOTIFICATION."""
+    name = "NOTIFICATION" if argument.lower() in ("fle", "vote") else argument.upper()
+    if name not in MESSAGE_TYPES:
+        params = {"word": argument, "known": " ".join(MESSAGE_TYPES)}
+        raise LabError.of("message.unknown", USAGE, "message.hint", **params)
+    return name

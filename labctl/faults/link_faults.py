@@ -49,11 +49,6 @@ from labctl.lab.open_lab import OpenLab
 from labctl.lab.status import candidates, verdict
 from labctl.runtimes.base import DOWN, UP
 
-MESSAGE_TYPES = (
-    "NOTIFICATION FOLLOWERINFO OBSERVERINFO LEADERINFO ACKEPOCH DIFF TRUNC SNAP"
-    " NEWLEADER UPTODATE PROPOSAL ACK COMMIT INFORM PING REVALIDATE SYNC REQUEST"
-).split()
-
 _TCP_RETRY_MAX_S = 120.0  # the longer a real cut lasts, the later TCP retransmits
 
 
@@ -93,7 +88,7 @@ def unplug_nodes(lab: OpenLab, targets: Sequence[str], for_ms: int) -> None:
 def lose(lab: OpenLab, link: str, kind: str, times: int, *, for_ms: int) -> None:
     """Drop individual messages, which real TCP would never do."""
     links = grammar.parse_links(link, _selectable_nodes(lab))
-    kind = parse_message_type(kind)
+    kind = grammar.parse_message_type(kind)
     spec = LinkFaultSpec(Lose(kind, times), links, for_ms)
     params = {"links": _format_arrows(links), "type": kind, "times": times}
     lab.console.warning(Text("model.fifo.broken"))
@@ -105,7 +100,7 @@ def lose(lab: OpenLab, link: str, kind: str, times: int, *, for_ms: int) -> None
 def hold_messages(lab: OpenLab, link: str, kind: str, for_ms: int) -> None:
     """Hold messages back in order, and explain what to expect."""
     links = grammar.parse_links(link, _selectable_nodes(lab))
-    kind = parse_message_type(kind) if kind else ""
+    kind = grammar.parse_message_type(kind) if kind else ""
     spec = LinkFaultSpec(Hold(kind), links, for_ms)
     params: dict[str, object] = {"links": _format_arrows(links), "type": kind}
     params["limit"] = f"{lab.sync_limit_s:g}"
@@ -167,15 +162,6 @@ def _client_faults(lab: OpenLab, target: str, active: Sequence[Fault]) -> list[s
         for fault in active
         if isinstance(fault.what, ClientFault) and session in ("", fault.what.client)
     ]
-
-
-def parse_message_type(argument: str) -> str:
-    """Validate a message type and return its name; `fle` means NOTIFICATION."""
-    name = "NOTIFICATION" if argument.lower() in ("fle", "vote") else argument.upper()
-    if name not in MESSAGE_TYPES:
-        params = {"word": argument, "known": " ".join(MESSAGE_TYPES)}
-        raise LabError.of("message.unknown", USAGE, "message.hint", **params)
-    return name
 
 
 def _selectable_nodes(lab: OpenLab) -> list[SelectableNode]:

@@ -14,8 +14,7 @@ from labctl.events.lab_events import LabOpened
 from labctl.execution.params import Param
 from labctl.execution.parser import Invocation
 from labctl.faults.client_targets import is_client_target
-from labctl.faults.grammar import parse_delay
-from labctl.faults.link_faults import parse_message_type
+from labctl.faults.grammar import parse_delay, parse_message_type
 from labctl.system.durations import parse_duration_ms
 
 Options = Mapping[str, object]  # by parameter name, without those at their defaults

@@ -11,7 +11,7 @@ from dataclasses import fields
 from random import Random
 
 from labctl.events import fault_kinds as kinds
-from labctl.faults.link_faults import MESSAGE_TYPES
+from labctl.faults.grammar import MESSAGE_TYPES
 from tests.labctl.events.test_fault_kinds import declared_kinds
 
 # Only containers can carry out the others.
