@@ -66,7 +66,7 @@ steps:
     explain:
       en: |
         Once n{majority} had started, {majority} of the {size} servers were running, which is a majority.
-        They elected the one with the highest id. The later servers found a leader and followed it.
+        They elected the one with the highest id. Any later server found a leader and followed it.
       zh: |
         n{majority} 启动后，{size} 台中已有 {majority} 台在运行，正好过半，于是选出了其中编号最大的一台。
         之后启动的服务器发现已有 leader，就直接跟随它。

@@ -5,6 +5,7 @@ so there is nothing to save at a prompt, and no lock is held while the student t
 """
 
 import os
+from pathlib import Path
 
 from labctl.classroom import listing, student
 from labctl.classroom.attempts import attempt, feedback, guidance, ownership, prompts
@@ -13,8 +14,7 @@ from labctl.classroom.attempts.obstacles import Obstacle
 from labctl.classroom.attempts.ownership import Perform
 from labctl.classroom.attempts.student_name import remember_name, was_name_asked
 from labctl.classroom.exercises import library
-from labctl.classroom.exercises.course import CHAPTER_OF
-from labctl.classroom.exercises.exercise import DEFAULT_STUDENT, Exercise, Step
+from labctl.classroom.exercises.exercise import DEFAULT_STUDENT, Step
 from labctl.classroom.levels.terminal import needs_set_up
 from labctl.console.console import Console
 from labctl.console.content import Content
@@ -37,6 +37,7 @@ class Guide:
 
     def run(self) -> int:
         """Go on until the student has commands to run, declines, or interrupts."""
+        self.console.hidden_keys |= {"ex.sum.so-far"}  # a result line has the points
         try:
             while self._do_next():
                 pass
@@ -57,21 +58,27 @@ class Guide:
 
     def _offer_exercise(self, last: Attempt | None) -> bool:
         """Offer the course's next exercise; a level leads to the next level."""
+        from labctl.classroom.exercises import reading  # it loads the glossary
+
         console = self.console
         progress = listing.read_progress(console)
-        listing.show_count(progress, console)
         exercise = progress.next_exercise(last.exercise.id if last else "")
         level = progress.next_level()
-        deletes_lab = False
-        if level and (exercise is None or (last and last.exercise.puzzle)):
+        is_level = bool(level and (exercise is None or (last and last.exercise.puzzle)))
+        listing.show_count(progress, console, levels=is_level)
+        if is_level:
             exercise = library.find(level)
-            deletes_lab = (lab_folder(self.lab) / "lab.json").exists()
         elif exercise is None:
             console.result(Mark.GOOD, Text("ex.ls.all-finished"))
             return False
         elif not self.has_shown_step:  # else the last marks must stay in view
             listing.show_nearby(progress, exercise, console)
-        question: list[Content] = [_start_question(exercise)]
+        if page := reading.page_of(exercise, console.lang):
+            console.note(
+                Text("ex.guide.chapter", {"id": exercise.public_name, "page": page})
+            )
+        question: list[Content] = [Text("ex.guide.start", {"id": exercise.public_name})]
+        deletes_lab = is_level and (lab_folder(self.lab) / "lab.json").exists()
         if deletes_lab:
             question += " ", Text("ex.guide.replaces", {"name": self.lab})
         if not self._ask(question, default=not deletes_lab):
@@ -115,15 +122,16 @@ class Guide:
         if marks.is_done(step) and not has_questions:
             return self._finish_step()
         obstacle = student.obstacle_of(active, marks, records, console)
-        is_on_track = is_open or step.is_goal or (obstacle and obstacle.is_on_track)
-        if is_on_track or all(mark.passed is None for mark in marks.of(step.id)):
-            feedback.show_situation(active, step, marks.variables, console)
-        else:
-            student.review(active, marks, records, console)
-        if step.is_exhibit:
+        if step.is_exhibit:  # first, since it fills the screen
             from labctl.classroom.attempts.exhibit import print_exhibit  # it simulates
 
             print_exhibit(active, step, marks.variables, console)
+        has_gone_wrong = obstacle and step.needs_lab and not obstacle.is_on_track
+        has_verdicts = any(mark.passed is not None for mark in marks.of(step.id))
+        if has_gone_wrong and has_verdicts and not (is_open or step.is_goal):
+            student.review(active, marks, records, console)
+        else:
+            feedback.show_situation(active, step, marks.variables, console)
         if (is_open or step.is_goal) and not self._ask_predictions(step):
             return True
         return marks.is_done(step) or self._give_task(step, obstacle)
@@ -207,6 +215,7 @@ class Guide:
             student.review(active, marks, records, console)
             if attempt.is_complete(active):
                 submit(None, console)
+                console.note(Text("ex.guide.folder", {"folder": Path.cwd()}))
                 return True
         number = active.exercise.steps.index(step) + 2
         if not self._ask(Text("ex.guide.next", {"number": number}), default=True):
@@ -232,9 +241,3 @@ def _is_still_current(active: Attempt) -> bool:
     if now is None or now.began_ms != active.began_ms:
         return False
     return attempt.step_of(now).id == attempt.step_of(active).id
-
-
-def _start_question(exercise: Exercise) -> Text:
-    chapter = CHAPTER_OF.get(exercise.id)
-    key = "ex.guide.start.chapter" if chapter else "ex.guide.start"
-    return Text(key, {"id": exercise.public_name, "chapter": chapter})

@@ -1,5 +1,6 @@
 """`ex ls`: the course's exercises with the student's progress, and what comes next."""
 
+import math
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from typing import NamedTuple
@@ -7,7 +8,7 @@ from typing import NamedTuple
 from labctl.classroom.attempts import attempt
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.earned import settled_marks
-from labctl.classroom.attempts.feedback import GUIDE_COMMAND, duration_of
+from labctl.classroom.attempts.feedback import duration_of
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.course import CHAPTER_OF, OPTIONAL, next_exercise
 from labctl.classroom.exercises.exercise import Exercise
@@ -66,15 +67,15 @@ def ls(console: Console) -> None:
     console.suggest(recommendation(progress, console), *level_offers(progress))
 
 
-def show_count(progress: Progress, console: Console) -> None:
-    """Print how many exercises are finished, with a bar."""
-    count = sum(exercise.id in progress.finished for exercise in progress.exercises)
-    total = len(progress.exercises)
-    filled = -(-_BAR_CELLS * count // total)
+def show_count(progress: Progress, console: Console, *, levels: bool = False) -> None:
+    """Print how many exercises, or levels, are finished, with a bar."""
+    names = level_ids() if levels else [item.id for item in progress.exercises]
+    count = len(progress.finished.intersection(names))
+    filled = math.ceil(_BAR_CELLS * count / len(names))
     bar: Content = [Styled("━" * filled, GOOD), "─" * (_BAR_CELLS - filled), "  "]
-    counts = Text("ex.ls.count", {"finished": count, "all": total})
-    shown_bar = "" if console.plain else Styled(bar, NOTE)
-    console.heading([Text("ex.ls.head"), "  ", shown_bar, counts])
+    title = Text("level.head" if levels else "ex.ls.head")
+    counts = Text("ex.ls.count", {"finished": count, "all": len(names)})
+    console.heading([title, "  ", "" if console.plain else Styled(bar, NOTE), counts])
 
 
 def show_nearby(progress: Progress, following: Exercise, console: Console) -> None:
@@ -163,7 +164,7 @@ def _show_levels(progress: Progress, console: Console) -> None:
             for name in (group.levels if console.is_verbose else unsolved[:1])
         ]
         total = len(group.levels)
-        count = Text("level.solved", {"solved": total - len(unsolved), "all": total})
+        count = f"{total - len(unsolved)}/{total}"
         title = group.title.render(console.lang, {})
         rows.append({"group": title, "count": Styled(count, NOTE), "levels": names})
     console.table(rows, headings=False)
@@ -180,7 +181,7 @@ def recommendation(progress: Progress, console: Console, after: str = "") -> Tex
     if exercise.id in progress.attempts:
         return Text("ex.ls.next.unfinished", params)
     if console.is_interactive and not progress.attempts:
-        return Text("ex.ls.next.guide", {"command": GUIDE_COMMAND})
+        return Text("ex.ls.next.guide")
     if chapter := CHAPTER_OF.get(exercise.id):
         is_same = chapter == CHAPTER_OF.get(after)
         key = "ex.ls.next.same-chapter" if is_same else "ex.ls.next.chapter"

@@ -141,6 +141,10 @@ def start(
         console.note(Text("ex.resumed", {"student": active.student}))
     elif not options.student and active.student != DEFAULT_STUDENT:
         console.note(Text("ex.same-name", {"student": active.student}))
+    if console.is_interactive and is_new and active.exercise.steps[0].questions:
+        show_title(active.exercise, console)  # the name may yet change the questions
+        suggest_onward("labctl ex predict", "begin", console)
+        return
     if attempt.can_reseed(active) and library.has_cases(active.name):
         console.note(Text("ex.common"))
     if not is_new:
@@ -182,7 +186,11 @@ def show_remaining(
     obstacle = obstacle_of(active, marks, records, console) if is_begun else None
     if obstacle is None or step.is_goal:
         show_task(active, step, marks, console)
-    elif obstacle.is_only_incomplete or step.track:
+    elif step.track:
+        if not guidance.is_untouched(active, records):
+            show_cause(active, obstacle, console)
+        show_commands(active, marks, repair_commands(active, obstacle), console)
+    elif obstacle.is_only_incomplete:
         show_commands(active, marks, repair_commands(active, obstacle), console)
     else:
         show_obstacle(active, obstacle, console)

@@ -55,13 +55,21 @@ def play(
     play(answer, base_port, ctx.console)
 
 
+def _upgrade_if_simulated(ctx: Context) -> None:
+    from labctl.runtimes.sim_script import simulated
+
+    if simulated(ctx.folder):
+        from labctl.execution.simulated import try_upgrade_lab
+
+        try_upgrade_lab(ctx)
+
+
 def ex_guide(ctx: Context) -> int:
     """Do whatever comes next in the exercises."""
     from labctl.classroom.guide import Guide
     from labctl.commands.attempts import run_silently
-    from labctl.execution.simulated import try_upgrade_lab
 
-    try_upgrade_lab(ctx)
+    _upgrade_if_simulated(ctx)
     return Guide(ctx.lab, ctx.console, partial(run_silently, ctx)).run()
 
 
@@ -88,10 +96,9 @@ def ex_show(
 ) -> None:
     """Show an exercise, or the current step."""
     from labctl.classroom import student
-    from labctl.execution.simulated import try_upgrade_lab
 
     if not name:  # the step's commands depend on the lab
-        try_upgrade_lab(ctx)
+        _upgrade_if_simulated(ctx)
     student.show(name, variant, ctx.console)
 
 

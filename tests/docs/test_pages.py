@@ -122,8 +122,8 @@ REQUIRED_LINES = {
     "docs/course/why-correct.md": [
         "created /plan",
         "NO_NODE: there is no /plan",
-        "n1 answered in 7 ms.\nThe write's serial number (zxid) is 0x200000002",
-        "n4 answered in 7 ms.\nThe write's serial number (zxid) is 0x200000002",
+        "n1 answered in 7 ms.\nIts serial number (zxid) is 0x200000002",
+        "n4 answered in 7 ms.\nIts serial number (zxid) is 0x200000002",
         "n3 accepted 2 after 3",
         "n4 FOLLOWING 0x200000003 /: a c zookeeper",
         "n5 LEADING 0x200000003 /: a b c zookeeper",

@@ -209,7 +209,8 @@ def begin(options: StartOptions) -> tuple[Attempt, bool]:
     attempt = _read(folder)
     if options.variant not in ("", attempt.exercise.variant):
         raise _conflict_error(attempt)
-    if (options.student or options.seed is not None) and can_reseed(attempt):
+    has_name = options.student or remembered_name(classroom())
+    if (has_name or options.seed is not None) and can_reseed(attempt):
         options = options._replace(variant=attempt.exercise.variant)
         return _create(options, folder, attempt.origin), True
     if options.seed not in (None, attempt.origin.seed):

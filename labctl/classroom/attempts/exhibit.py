@@ -32,7 +32,8 @@ from labctl.classroom.exercises.exercise import (
 from labctl.classroom.journal import LogChange, LogRead, RunJudged
 from labctl.classroom.scoring.marking import replay_states
 from labctl.console.console import Console
-from labctl.console.theme import Mark
+from labctl.console.content import Content, Styled
+from labctl.console.theme import NOTE, Mark
 from labctl.diagnosis.logs.report import LineFilter, LogReport, read_files
 from labctl.errors import NO_MATCH, LabError
 from labctl.events.lab_events import (
@@ -70,8 +71,11 @@ def print_exhibit(
     for path in log_files(active.exercise, step, variables):
         console.heading(path.name)
         lines = decode_text(path.read_bytes()).splitlines()
-        for number, line in enumerate(lines, start=1):
-            console.raw(f"{number:>4} {line}")
+        rows: list[dict[str, Content]] = [
+            {"number": Styled(f"{number:>2}", NOTE), "line": line}
+            for number, line in enumerate(lines, start=1)
+        ]
+        console.table(rows, headings=False)
     if step.simulated:
         parts = simulated(step.simulated[variables["bug"]], active.seed)
         path = active.folder / "run.jsonl.gz"

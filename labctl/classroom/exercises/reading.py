@@ -2,8 +2,10 @@
 
 import re
 from functools import cache
+from pathlib import Path
 from typing import NamedTuple
 
+from labctl.classroom.exercises.course import CHAPTER_OF
 from labctl.classroom.exercises.exercise import Exercise
 from labctl.glossary.explain import find_term, is_term
 from labctl.i18n.text import ENGLISH
@@ -71,6 +73,14 @@ def sections_for(exercise: Exercise, lang: str) -> list[Section]:
     return []
 
 
+def page_of(exercise: Exercise, lang: str) -> str:
+    """Return the page of the chapter that prepares for an exercise; "" if none does."""
+    number = CHAPTER_OF.get(exercise.id)
+    if not number or not _COURSE_DIR.is_dir():
+        return ""
+    return _page(number, lang).relative_to(SHIPPED).as_posix()
+
+
 def section(number: int, english_heading: str, lang: str) -> Section:
     """Return a section in this language; both have their headings in the same order."""
     position = _headings(number, ENGLISH).index(english_heading)
@@ -81,8 +91,11 @@ def section(number: int, english_heading: str, lang: str) -> Section:
 @cache
 def _headings(number: int, lang: str) -> list[str]:
     """Return a chapter's title, and then the headings of its sections."""
-    page = min(_COURSE_DIR.glob(f"{number:02}-*.md"))
-    if lang != ENGLISH:
-        page = page.with_suffix(f".{lang}.md")
-    prose = re.sub(r"(?ms)^```.*?^```", "", page.read_text(encoding="utf-8"))
+    page = _page(number, lang).read_text(encoding="utf-8")
+    prose = re.sub(r"(?ms)^```.*?^```", "", page)
     return re.findall(r"(?m)^##? (.+)$", prose)
+
+
+def _page(number: int, lang: str) -> Path:
+    page = min(_COURSE_DIR.glob(f"{number:02}-*.md"))
+    return page if lang == ENGLISH else page.with_suffix(f".{lang}.md")

@@ -205,6 +205,13 @@ def test_an_exercise_begun_without_a_name_still_gets_the_students_case(sandbox):
     assert current(sandbox).origin.personal
 
 
+def test_a_name_reaches_an_exercise_that_was_opened_before_it_was_given(sandbox):
+    run(sandbox, "ex start disk-loss", "ex start start-order")
+    typed(sandbox, "Bo", CTRL_C, code=INTERRUPTED)
+    run(sandbox, "ex start disk-loss")
+    assert (current(sandbox).student, current(sandbox).origin.personal) == ("Bo", True)
+
+
 @pytest.mark.parametrize("line", ["ex", "ex predict"])
 def test_a_mistyped_answer_or_a_pasted_command_is_asked_again(sandbox, line):
     run(sandbox, "ex start kill-leader --student Ada")
