@@ -151,6 +151,10 @@ class Checker:
     def _check_new_leader(self, host: CheckedServer, epoch: int) -> None:
         leader = self.leaders.setdefault(epoch, host.sid)
         self.epoch_starts[epoch] = host.server.peer.history.committed_zxid
+        voters = self.spec.voters
+        saved_by = sorted(s for s in voters if (s, epoch) in self.spec.saved_epochs)
+        if self.spec.lacks_quorum(saved_by, voters):
+            raise Violation(f"n{host.sid} serves, epoch {epoch} is only on {saved_by}")
         if leader != host.sid:
             raise Violation(f"Leadership: n{leader} and n{host.sid} in epoch {epoch}")
 

@@ -1,0 +1,65 @@
+"""Each check of the disks finds a wrong step without waiting for a lost write."""
+
+import pytest
+
+from node.broadcast import effects as do
+from node.broadcast.agreement import Agreement
+from node.broadcast.leader import Leader
+from node.broadcast.learner import Learner
+from node.broadcast.learner_config import LearnerConfig
+from node.storage.store import Store
+from tests.simulator.fast_mode import run_schedule
+
+SEEDS_MAX = 20  # it ends with the first that finds it
+
+
+def without(kind):
+    return lambda effects: [e for e in effects if not isinstance(e, kind)]
+
+
+def first(kind):
+    return lambda effects: sorted(effects, key=lambda e: not isinstance(e, kind))
+
+
+def first_violation():
+    runs = (
+        run_schedule(seed, churning=True, reconfiguring=True)
+        for seed in range(SEEDS_MAX)
+    )
+    return next((run.broken for run in runs if run.broken), "")
+
+
+@pytest.mark.parametrize(
+    ("owner", "method", "change", "message"),
+    [
+        (Learner, "_accept_epoch", first(do.Send), "sends ACKEPOCH for epoch"),
+        (Learner, "_log", first(do.Send), "acknowledges"),
+        (Learner, "_log", without(do.Configure), "under the members"),
+        (Learner, "_accept_history", first(do.Send), "acknowledges"),
+        (LearnerConfig, "accept", without(do.Configure), "under the members"),
+        (Agreement, "propose", first(do.OwnAck), "is committed, and on the disks of"),
+        (Leader, "_propose_epoch", first(do.Send), "sends LEADERINFO for epoch"),
+    ],
+)
+def test_effects_in_a_wrong_order_are_found(
+    owner, method, change, message, monkeypatch
+):
+    original = getattr(owner, method)
+    monkeypatch.setattr(owner, method, lambda *args: change(original(*args)))
+    assert message in first_violation()
+
+
+def test_epoch_without_a_quorum_of_promises_is_found(monkeypatch):
+    original = Leader._start_synchronization
+
+    def count_all_who_reported(self):
+        self.epoch_acked |= {learner.sid for learner in self.learners.values()}
+        return original(self)
+
+    monkeypatch.setattr(Leader, "_start_synchronization", count_all_who_reported)
+    assert "with the promises of" in first_violation()
+
+
+def test_truncation_that_misses_the_disk_is_found(monkeypatch):
+    monkeypatch.setattr(Store, "_discard_after", lambda *_: None)
+    assert "disk" in first_violation()
