@@ -13,12 +13,7 @@ from labctl.errors import CONFLICT, DONE, USAGE, LabError
 from labctl.execution.context import Context, lab_name
 from labctl.execution.declaration import Access, command
 from labctl.execution.params import Traits
-from labctl.system.home import (
-    default_runtime,
-    has_started_exercise,
-    lab_folder,
-    lab_names,
-)
+from labctl.system.home import default_runtime, has_started_exercise
 
 if TYPE_CHECKING:
     from labctl.config.topology import LabSpec
@@ -318,11 +313,7 @@ def ls(
 ) -> Result:
     """List the labs on this machine."""
     from labctl.reports.labs import list_labs
-    from labctl.runtimes.sim_script import needs_upgrade
 
-    for name in lab_names():
-        if needs_upgrade(lab_folder(name)):  # that may give it another leader
-            ctx.run_nested(["status", "--lab", name], ctx.caller._replace(mute=True))
     return list_labs(ctx.console, include_orphans=everything)
 
 

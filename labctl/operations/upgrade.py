@@ -79,7 +79,7 @@ def _restart(lab: OpenLab, simulation: Simulation, script: Script) -> None:
     """Run the script's restart; the notice comes first, or a kill could lose it."""
     _, release, *running = script.commands[-1].args
     key = "sim.upgraded" if running else "sim.upgraded.stopped"
-    lab.console.remark(Text(key, {"name": lab.folder.name, "release": release}))
+    lab.console.remark(Text(key, {"release": release}))
     simulation.perform(script, (), lambda: DONE, lab.console)
     for sid in lab.nodes(DOWN, among=map(int, running)):
         params = {"sid": sid, "lab": lab.suffix}

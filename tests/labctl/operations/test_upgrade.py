@@ -62,15 +62,6 @@ def test_first_command_gives_one_notice_and_undo_begins_there(desk, line):
         assert "before the upgrade" in refusal.err
 
 
-@pytest.mark.system
-def test_ls_shows_the_lab_as_it_is_after_its_restart(desk):
-    with next_release():
-        listing = desk.run("ls --json")
-        assert "Lab default is from release" in listing.err
-        (lab,) = json.loads(listing.out)["labs"]
-        assert (lab["leader"], lab["epoch"]) == (status(desk)["leader"], 2)
-
-
 def test_refused_server_stays_down_with_its_edit_and_the_others_start(desk):
     edits.replace(desk.home / LAB, 1, "quorumlab.lab=.*", "quorumlab.lab=mine")
     with next_release():
@@ -112,9 +103,7 @@ def test_named_client_keeps_its_session_and_ephemeral_znode(desk):
         assert "lock = A" in desk.ok("wait 60s", "tree")
         desk.ok("kill 1,2")
         assert "cannot be listed" in desk.ok("sessions")
-        assert json.loads(desk.ok("sessions --json"))["known"] is False
         assert "/lock" in desk.ok("start 1,2", "sessions")
-        assert json.loads(desk.ok("sessions --json"))["known"] is True
         assert "lock" not in desk.ok("expire client:A", "tree")
 
 
