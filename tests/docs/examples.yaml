@@ -85,11 +85,8 @@ simulated:
   labctl ex ls*: {after: []}
   labctl ex start *: {after: []}
   labctl ex present *: {after: []}
-  labctl ex predict: {after: [ex start first-quorum], add: ["2"]}
   labctl ex predict *: {after: [ex start first-quorum]}
   labctl ex claim 1: {after: [ex start next-leader], exit: 1}  # it is possible
-  labctl ex look: {after: [ex start bug-counting]}
-  labctl ex reveal: {after: [ex start bug-counting, ex predict majority]}
   labctl ex retry: {after: [ex start first-quorum, ex predict 2, up], add: [--yes]}
   labctl ex *: {after: [ex start first-quorum, ex predict 2, up]}
   labctl why --run FILE *: {with: {FILE: submissions/a.sub.gz}, after: &handed_in
