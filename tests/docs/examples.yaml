@@ -159,7 +159,7 @@ groups:
   # Commands for developers need no test.
   developer: [make check, make fix, "make test*", "make docs*", make pictures,
     make mutants, make code-mutants, make windows, make macos, "make bench*", "make .venv/*", .ci/run,
-    ".venv/bin/python -m pytest *"]
+    ".venv/bin/python -m pytest *", "python -m tests.simulator.replay *"]
 
 # The test that runs the Python blocks of each page.
 python:

@@ -238,7 +238,8 @@ def test_work_on_the_common_version_fails_a_case_with_other_servers(name):
 
 def test_prediction_earns_nothing_on_a_lab_of_the_wrong_size():
     with Sandbox() as sandbox:
-        assert "4 empty servers" in sandbox.run("ex start first-quorum --student Ana").out
+        start = sandbox.run("ex start first-quorum --student Ana")
+        assert "4 empty servers" in start.out
         sandbox.run("ex predict 2")
         sandbox.run("up")
         feedback = sandbox.run("ex check").out
