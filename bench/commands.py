@@ -1,6 +1,7 @@
 """`make bench SUITE=commands`: times `up`, `status`, `kill 2` and `down`.
 
 On simulated servers it times `code check` of the right rules, and 20 runs of `sim`.
+In an exercise on Docker it times `ex ls` and the open step, beside `status`.
 With `--against FOLDER`, a checkout of another version runs the same commands in each
 round, and the ratio is the median of the rounds' ratios.
 
@@ -22,7 +23,7 @@ from statistics import median
 from labctl.config.topology import free_base_port
 
 ROOT = Path(__file__).parents[1]
-RUNTIMES = ("process", "docker", "sim")
+RUNTIMES = ("process", "docker", "sim", "exercise")
 
 
 def seconds_of(checkout: Path, home: str, *args: str) -> float:
@@ -39,7 +40,7 @@ def seconds_of(checkout: Path, home: str, *args: str) -> float:
 
 
 def time_commands(checkout: Path, runtime: str) -> dict[str, float]:
-    """Return the seconds of four commands in a new lab, or of the two searches."""
+    """Return the seconds of some commands in a new lab, or of the two searches."""
     with tempfile.TemporaryDirectory() as home:
         run = partial(seconds_of, checkout, home)
         if runtime == "sim":
@@ -50,6 +51,12 @@ def time_commands(checkout: Path, runtime: str) -> dict[str, float]:
         lab = ("--lab", "bench")
         port = str(free_base_port())
         try:
+            if runtime == "exercise":
+                run("ex", "start", "kill-leader", *lab)
+                run("ex", "predict", "5")
+                run("up", "--nodes=5", "--runtime=docker", "--base-port", port, *lab)
+                lines = ("status --lab bench", "ex ls", "ex show")
+                return {line.split(" --")[0]: run(*line.split()) for line in lines}
             up_s = run("up", "--runtime", runtime, "--base-port", port, *lab)
             status_s = run("status", *lab)
             kill_s = run("kill", "2", *lab)
