@@ -207,7 +207,7 @@ async def run_command(
                     )
                     raise
 
-    limit_s = timeouts_for(lab, [nodes[client.endpoint], *sids]).answer_s
+    limit_s = timeouts_for(lab, [nodes.get(client.endpoint, 0), *sids]).answer_s
     return await with_timeout(
         retry_until_answered(), sorted(sids), limit_s, writes=command.writes
     )

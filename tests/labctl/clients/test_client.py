@@ -4,6 +4,7 @@ import asyncio
 import contextlib
 import struct
 from collections.abc import AsyncIterator
+from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
 
@@ -70,6 +71,7 @@ class FakeEnsemble:
     def lab(self) -> Any:
         nodes = [SimpleNamespace(client=p, sid=n) for n, p in enumerate(self.ports, 1)]
         return SimpleNamespace(
+            folder=Path(__file__).parent,  # holds no faults
             topology=SimpleNamespace(nodes=nodes),
             recorder=SimpleNamespace(record=self.recorded_events.append),
             condition=lambda sid: DOWN if sid in self.ended else UP,

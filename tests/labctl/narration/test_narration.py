@@ -195,7 +195,7 @@ def test_every_catalog_text_is_used() -> None:
     literals = set(code.split('"'))
     unused = []
     for key in set(CATALOG) - options - bug_keys - narrated_keys():
-        names = {key, key.removesuffix(".hint")}  # f"{key}.hint"
+        names = {key, re.sub(r"\.(hint|free)$", "", key)}  # f"{key}.hint"
         names |= {name.replace("docker-run.", "compose.") for name in names}  # key_for
         if not (names & literals or key.startswith(key_prefixes)):
             unused.append(key)

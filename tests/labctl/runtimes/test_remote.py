@@ -83,7 +83,7 @@ def test_saved_logs_have_the_log_and_the_events(runtime, tmp_path):
 
 @pytest.mark.parametrize("replace", [servers.start, servers.configure])
 def test_events_outlive_a_replaced_container(runtime, replace, monkeypatch):
-    def new_container(_sid):
+    def new_container(_sid, _members=""):
         monkeypatch.setitem(globals(), "EVENT_LINES", [b'{"seq":2}\n'])
 
     runtime.start = runtime.configure = new_container
