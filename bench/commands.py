@@ -1,7 +1,7 @@
 """`make bench SUITE=commands`: times `up`, `status`, `kill 2` and `down`.
 
 On simulated servers it times `code check` of the right rules, and 20 runs of `sim`.
-In an exercise on Docker it times `ex ls` and the open step, beside `status`.
+In an exercise on Docker it times `status`, `ex ls`, and a step before and after `up`.
 With `--against FOLDER`, a checkout of another version runs the same commands in each
 round, and the ratio is the median of the rounds' ratios.
 
@@ -53,10 +53,13 @@ def time_commands(checkout: Path, runtime: str) -> dict[str, float]:
         try:
             if runtime == "exercise":
                 run("ex", "start", "kill-leader", *lab)
-                run("ex", "predict", "5")
-                run("up", "--nodes=5", "--runtime=docker", "--base-port", port, *lab)
-                lines = ("status --lab bench", "ex ls", "ex show")
-                return {line.split(" --")[0]: run(*line.split()) for line in lines}
+                times = {"new step": run("ex", "show")}
+                run("ex", "predict", "3")
+                run("up", "--runtime", "docker", "--base-port", port, *lab)
+                times["status"] = run("status", *lab)
+                times["ex ls"] = run("ex", "ls")
+                times["open step"] = run("ex", "show")
+                return times
             up_s = run("up", "--runtime", runtime, "--base-port", port, *lab)
             status_s = run("status", *lab)
             kill_s = run("kill", "2", *lab)
