@@ -5,8 +5,7 @@ from contextlib import nullcontext
 
 import pytest
 
-from labctl.classroom import student
-from labctl.classroom.attempts import attempt, earlier_work, earned
+from labctl.classroom.attempts import attempt, earlier_work, earned, handing_in
 from tests.labctl.classroom.points_search import (
     PointsLost,
     Student,
@@ -36,7 +35,7 @@ def test_random_commands_lose_no_point_silently(desk, seed):
 @pytest.mark.parametrize(
     ("module", "name", "bug", "lines"),
     [
-        (student, "settled_marks", attempt.marks, "kill 1; {submit}; undo"),
+        (handing_in, "settled_marks", attempt.marks, "kill 1; {submit}; undo"),
         (earned, "reporting_loss", lambda *_: nullcontext(), "{submit}; undo"),
         (earlier_work, "keep_submission", lambda *_: None, "{submit}; ex retry --yes"),
     ],
