@@ -34,7 +34,7 @@ def test_log_exercise_shows_the_raw_log_and_then_explains_it(
 ) -> None:
     begin_attempt("read-the-log")
     exhibit.show_exhibit(Console("en"))
-    assert "  16 [QuorumPeer[myid=2]" in capsys.readouterr().out
+    assert "  16  [QuorumPeer[myid=2]" in capsys.readouterr().out
     assert not journal_events(LogRead)
     exhibit.reveal_exhibit(Console("en"))
     assert "▲ LEADING" in capsys.readouterr().out
