@@ -88,7 +88,7 @@ class LinkFaults:
     def __init__(
         self,
         lab: str,
-        sids: Iterable[int],
+        my_id: int,
         publish: Callable[[Note], object] = lambda _note: None,
         rng: random.Random | None = None,
     ) -> None:
@@ -96,17 +96,13 @@ class LinkFaults:
         self.publish = publish
         self.rng = rng or random.Random()
         self.enabled = bool(lab)
-        self.sids = frozenset(sids)
+        self.my_id = my_id
         self.active: ActiveFaults[LinkFault] = ActiveFaults(
             "link faults", FAULTS_MAX, self.clear
         )
         self.transports: dict[FaultyTransport, None] = {}  # oldest first
         self._faults_changed = asyncio.Event()
         self._id_counter = itertools.count(1)
-
-    def allow_peers(self, sids: Iterable[int]) -> None:
-        """Allow faults towards these servers, after a reconfig changed the members."""
-        self.sids = frozenset(sids)
 
     def wrap(self, transport: Transport, split: SplitMessages) -> Transport:
         """Return the transport to write to; in a lab, it applies link faults."""
@@ -234,7 +230,8 @@ class LinkFaults:
         to = fields.get("to")
         if action not in ACTIONS:
             raise CommandRefused(f"action {action!r} is none of {', '.join(ACTIONS)}")
-        if type(to) is not int or to not in self.sids:
+        # The peer need not be a member: this server may have missed a reconfig.
+        if type(to) is not int or to < 0 or to == self.my_id:
             raise CommandRefused(f"there is no other server {to!r}")
         from_type = fields.get("from_type") or ""
         if from_type and from_type not in MESSAGE_TYPES:

@@ -107,8 +107,7 @@ class Node:
         self.store = system.open_store(config, self, faults)
         self.server = Server(config, self)
         self.service = self.server.service
-        peers = set(config.servers) - {config.my_id}
-        self.link_faults = LinkFaults(lab, peers, self.publish, system.rng)
+        self.link_faults = LinkFaults(lab, config.my_id, self.publish, system.rng)
         self.stepping = StepController(
             self.link_faults, self.timers, self.publish, system.wall_s
         )
@@ -307,7 +306,7 @@ class Node:
             self.publish(note(NodeStopped(f"disk: {error}", EXIT_DISK)))
             self.events.flush()
             self.log.close(LOG_CLOSE_TIMEOUT_S)
-            self.system.print_error(f"{self.config.where('dataDir')}: disk: {error}")
+            self.system.print_error(f"cannot write to the disk: {error}")
         finally:  # whatever cannot be written on a full disk, the process ends
             self.system.exit(EXIT_DISK)
 
@@ -441,8 +440,6 @@ class Node:
             self.store.run_before_next_write(save, on_saved)
         else:
             run_now(save, on_saved)
-        members = committed.members | last_seen.members
-        self.link_faults.allow_peers(members - {self.config.my_id})
         self.election_port.configure(committed, last_seen)
         self.quorum_port.configure(committed, last_seen)
         self.config = apply_reconfig(self.config, committed)

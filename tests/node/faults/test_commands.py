@@ -42,7 +42,7 @@ class FakeCommands:
 
 class Owner:
     def __init__(self, lab: str) -> None:
-        self.faults = LinkFaults(lab, {2, 3})
+        self.faults = LinkFaults(lab, 1)
         self.fault_commands: dict[str, CommandHandler] = {}
         if lab:
             self.fault_commands["link-faults"] = self.faults
@@ -100,8 +100,8 @@ def test_fault_list_is_initially_empty(method: str):
 
 
 def test_invalid_fault_command_gets_a_one_line_400():
-    status, body, faults = send_request("POST", b'{"to": 9, "action": "cut"}')
-    assert (status, body) == (400, b"there is no other server 9\n")
+    status, body, faults = send_request("POST", b'{"to": 1, "action": "cut"}')
+    assert (status, body) == (400, b"there is no other server 1\n")
     assert faults.list_active() == []
 
 
@@ -187,7 +187,7 @@ def test_origin_header_is_forbidden_even_with_the_lab_token() -> None:
 
 def test_faults_are_restored_after_a_restart() -> None:
     async def boot() -> list[str]:
-        faults = LinkFaults("lab", {2, 3})
+        faults = LinkFaults("lab", 1)
         text = '{"link-faults": [{"to": 2, "action": "cut", "id": "f1>2"}]}'
         restore({"link-faults": faults}, text)
         restore({"link-faults": faults}, "nonsense")

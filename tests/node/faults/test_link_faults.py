@@ -30,7 +30,7 @@ def run_in_event_loop(
 
 def lab() -> tuple[LinkFaults, FakeTransport, Any]:
     """Return a link fault table, a fake transport to server 2, and its wrapper."""
-    faults, wire = LinkFaults("lab", {2, 3}), FakeTransport()
+    faults, wire = LinkFaults("lab", 1), FakeTransport()
     line = faults.wrap(wire, split_packets)
     assert faults.identify_peer(line, 2)
     return faults, wire, line
@@ -45,7 +45,7 @@ def test_snapshot_bytes_after_a_snap_packet_are_not_parsed_as_packets() -> None:
 
 
 def test_connections_are_not_wrapped_outside_a_lab() -> None:
-    faults, wire = LinkFaults("", {2}), FakeTransport()
+    faults, wire = LinkFaults("", 1), FakeTransport()
     wrapped_transport: object = faults.wrap(wire, split_packets)
     assert wrapped_transport is wire
     assert faults.identify_peer(wire, 2)
@@ -188,7 +188,7 @@ def test_when_a_connection_attempt_arrives(
 
 @run_in_event_loop
 async def test_lost_vote_is_not_the_greeting_of_a_new_connection() -> None:
-    faults, wire = LinkFaults("lab", {2}), FakeTransport()
+    faults, wire = LinkFaults("lab", 1), FakeTransport()
     votes = faults.wrap(wire, split_notifications)
     faults.identify_peer(votes, 2)
     faults.handle(b'{"to": 2, "action": "lose", "from_type": "NOTIFICATION"}')
@@ -222,11 +222,11 @@ async def test_incoming_connection_over_a_cut_link_is_ignored_then_closed() -> N
         (b'{"to": 2, "action": "hold", "from_type": "HELLO"}', "HELLO"),
         (b'{"to": 2, "action": "delay"}', "delay_ms"),
         (b'{"to": 2, "action": "cut", "for_ms": -1}', "for_ms"),
-        (b'[{"to": 2, "action": "cut"}, {"to": 9, "action": "cut"}]', "9"),
+        (b'[{"to": 2, "action": "cut"}, {"to": -9, "action": "cut"}]', "-9"),
     ],
 )
 def test_invalid_link_fault_command_changes_nothing(order: bytes, reason: str) -> None:
-    faults = LinkFaults("lab", {2})
+    faults = LinkFaults("lab", 1)
     with pytest.raises(CommandRefused, match=reason):
         faults.handle(order)
     assert faults.list_active() == []
@@ -246,7 +246,7 @@ async def test_lose_fault_drops_one_packet_and_passes_the_rest() -> None:
 @run_in_event_loop
 async def test_clearing_a_fault_id_clears_all_its_links() -> None:
     events: list[Any] = []
-    faults = LinkFaults("lab", {2, 3}, lambda record: events.append(record.event))
+    faults = LinkFaults("lab", 1, lambda record: events.append(record.event))
     order = '{"to": %d, "action": "cut", "id": "f%d>%d"}'
     for fault, receiver in ((1, 2), (1, 3), (2, 3)):
         faults.handle((order % (receiver, fault, receiver)).encode())

@@ -28,7 +28,7 @@ def stepping() -> Iterator[tuple[StepController, SteppedTransport, FakeTransport
         asyncio.events._set_running_loop(loop)
         try:
             node = StepController(
-                LinkFaults("lab", {2, 3}),
+                LinkFaults("lab", 1),
                 Timers(lambda _name: None),
                 lambda _note: None,
             )

@@ -47,7 +47,7 @@ def test_outgoing_connections_to_non_members_are_limited(tmp_path: Path) -> None
     owner, sockets, link = parts
 
     async def dialed_sids() -> set[int]:
-        port = ElectionPort(config, owner, LinkFaults("", ()), sockets)
+        port = ElectionPort(config, owner, LinkFaults("", 1), sockets)
         address = ("10.0.0.1:3888",)
         for sid in range(NON_MEMBERS_MAX):
             port.on_greeting(link, Greeting(sid, address))

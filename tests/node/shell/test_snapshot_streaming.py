@@ -55,7 +55,7 @@ class Server:
 def connected(owner: Any) -> tuple[QuorumPort, Link, StalledTransport]:
     """Return a quorum port and one connected link, numbered 7."""
     port = QuorumPort.__new__(QuorumPort)
-    port.links, port.owner, port.faults = {}, owner, LinkFaults("", ())
+    port.links, port.owner, port.faults = {}, owner, LinkFaults("", 1)
     link, transport = Link(port, 7), StalledTransport()
     link.connection_made(transport)
     return port, link, transport
