@@ -20,7 +20,7 @@ from node.wire.jute import pack
 
 CONFIG_PATH = "/zookeeper/config"  # the znode that lists the members
 LIMIT_S = 30.0
-_RETRY_DELAY_S = 0.1
+_RETRY_DELAY_S = 0.1  # it grows, since each refusal is a transaction in the log
 _TRANSIENT_ERRORS = (  # a retry may succeed
     Err.NEW_CONFIG_NO_QUORUM,
     Err.RECONFIG_IN_PROGRESS,
@@ -60,7 +60,7 @@ async def _reconfigure(
 ) -> Members | None:
     roles = {node.sid: node.role for node in target.nodes}
     err = 0
-    was_tried = False
+    attempts = 0
     unanswered = 0  # requests that may still take effect
     with suppress(TimeoutError, AllServersDown):
         async with asyncio.timeout(LIMIT_S):
@@ -69,9 +69,9 @@ async def _reconfigure(
                     await client.authenticate("digest", f"super:{token(lab.folder)}")
                     current = await _read_config(client)
                     if current.roles == roles:
-                        return current if was_tried else None
+                        return current if attempts else None
                     request = _request(target, current)
-                    was_tried = True
+                    attempts += 1
                     unanswered += 1
                     err = (await client.request_raw(Op.RECONFIG, pack(request))).err
                     unanswered -= 1
@@ -79,7 +79,7 @@ async def _reconfigure(
                     continue
                 if err and err not in _TRANSIENT_ERRORS:
                     break
-                await asyncio.sleep(_RETRY_DELAY_S if err else 0)
+                await asyncio.sleep(_RETRY_DELAY_S * attempts if err else 0)
     if unanswered or not err:
         raise NoReply.of("reconfig.unanswered", TIMED_OUT)
     name = ERROR_NAMES.get(err, str(err))

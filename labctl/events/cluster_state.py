@@ -121,7 +121,9 @@ class ClusterState(NamedTuple):
         rules = [peer.quorum for peer in counters if peer.quorum]
         if rules:
             return most_common(rules)[0]
-        return Quorum(self.voters, self.groups).during(self._proposals())
+        counter = self.peers.get(self.counter or 0)
+        voters = (counter and counter.active_voters) or self.voters
+        return Quorum(voters, self.groups).during(self._proposals())
 
     @property
     def has_proposals(self) -> bool:

@@ -362,7 +362,13 @@ class Ensemble:
 
     def hindered(self, committer: int | None) -> Hindered | None:
         """Return the servers that do not serve, if a fault may be slowing them."""
-        absent = tuple(sid for sid, s in self.running.items() if not s.serving)
+        cuts = [fault for fault in self.hindrances if fault.what.effect.holds_from]
+        absent = tuple(
+            sid
+            for sid, server in self.running.items()
+            if not server.serving
+            and not any((sid, committer) in links_of(cut) for cut in cuts)
+        )
         if not absent or not self.suffice(self.running):
             return None
         suspects = []

@@ -1,6 +1,6 @@
 """Grow and shrink a lab while it runs: `labctl add`, `remove`, `reconfig`.
 
-A new server is started first and follows without a vote; once it has caught up, the
+A new server is started first, without a vote, and catches up if it can. Then the
 ensemble agrees on the new members. A leaving server is stopped after that. The
 ensemble's own config is authoritative, so an interrupted command can be run again.
 """

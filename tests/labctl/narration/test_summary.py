@@ -180,7 +180,7 @@ def test_a_timeout_that_seems_early_says_when_it_began():
 
 def test_an_option_that_the_lab_lacks_is_reported_in_words():
     _, output = outputs("up", "up --base-port 26100 --observers 1")
-    assert "--base-port: asked for 26100, but the lab was created without" in output
+    assert "--base-port: the lab was created without" in output
     assert "--observers: has 0, asked for 1" in output
 
 

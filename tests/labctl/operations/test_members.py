@@ -1,5 +1,7 @@
 """`add` gives no server a member list with which it could elect a second leader."""
 
+import json
+
 import pytest
 
 from labctl.config.server_files import settings_in
@@ -28,6 +30,26 @@ def test_returning_server_does_not_revive_older_members(lab):
     assert lab.nodes(state="LOOKING") == {1, 3}
     said(lab, "heal --all; wait 70s")
     assert lab.nodes(serving=True) == {1, 2, 3, 4, 5}
+
+
+def test_stale_member_stays_cut_off_and_counts_its_own_voters(lab):
+    said(lab, "up --dynamic; kill 1; add 4,5; partition 1,3/2,4,5; remove 3")
+    assert "votes for itself: 1 of 3" in said(lab, "start 1")
+    links = json.loads(lab.run("net --json")[1])["links"]
+    assert {link["state"] for link in links if link["from"] == 1} == {"cut"}
+
+
+def test_refused_reconfig_leaves_few_transactions(lab):
+    said(lab, "up --dynamic; add 4,5; kill 1,3")
+    said(lab, "remove 4", code=TIMED_OUT)
+    assert 1 < said(lab, "log -n 500").count("error") < 30
+
+
+def test_server_behind_a_partition_is_not_blamed_on_a_delay(lab):
+    said(lab, "up; delay *->* 1s")
+    screen = said(lab, "partition 3/1,2")
+    assert "labctl heal f2" in screen
+    assert "Still active: f1 (delay 1000 ms)." not in screen
 
 
 def test_status_and_why_begin_with_two_leaders_that_can_commit(lab, monkeypatch):
