@@ -13,7 +13,7 @@ from labctl.classroom.attempts.feedback import (
 )
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import Puzzle, split_command
-from labctl.classroom.journal import PredictionLocked, StepRetried, events_of
+from labctl.classroom.journal import PredictionLocked, StepRetried, events_of, is_paused
 from labctl.classroom.levels.marks import CLAIM_ID, played_moves
 from labctl.classroom.levels.moves import (
     available_moves,
@@ -88,7 +88,8 @@ def set_up(
 def needs_set_up(active: Attempt) -> bool:
     """Return whether this is an unfinished level whose lab is gone, or incomplete."""
     is_open = bool(active.exercise.puzzle) and not attempt.is_complete(active)
-    return is_open and not (_was_set_up(active) and active.lab_is_up)
+    has_own_lab = active.lab_is_up and not is_paused(active.journal)
+    return is_open and not (_was_set_up(active) and has_own_lab)
 
 
 def is_abandoned(active: Attempt) -> bool:
