@@ -5,6 +5,7 @@ import pytest
 from labctl.errors import TIMED_OUT
 from labctl.execution.sandbox import Sandbox
 from labctl.simlab import simulation
+from node.peer import Peer
 
 DIFF_ACROSS_A_GAP = (
     "def sync_mode(last, history):\n    return 'DIFF' if last else 'SNAP'"
@@ -28,7 +29,8 @@ def small_budget(monkeypatch):
 
 
 @pytest.mark.system
-def test_command_with_a_looping_server_names_it_and_is_undone(tmp_path):
+def test_command_with_a_looping_server_names_it_and_is_undone(tmp_path, monkeypatch):
+    monkeypatch.setattr(Peer, "_pause_before_dialing_ms", lambda *_: 0)  # so it loops
     path = tmp_path / "rules.py"
     path.write_text(DIFF_ACROSS_A_GAP, encoding="utf-8")
     with Sandbox() as sandbox:
