@@ -114,7 +114,7 @@ def test_predictions_are_counted_before_the_answer_is_shown(
     assert "It was" not in before + tally_page + do + story
     assert "It was n2." in reveal_page
     assert "✓ 2" in " ".join(reveal_page.split())
-    assert "it must be there when a majority forms" in " ".join(reveal_page.split())
+    assert "must be running when a majority forms" in " ".join(reveal_page.split())
 
 
 def rows(page: str) -> list[str]:

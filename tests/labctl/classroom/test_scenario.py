@@ -137,7 +137,7 @@ def test_retry_recovers_from_an_earlier_step(student):
     student.type("ex predict 1")
     assert '"kill leader" in step 1 you left' in student.type(start)
     assert '"kill leader" in step 1 you left' in student.type("ex check")
-    assert "第 1 步的“kill leader”" in student.type("ex check --lang zh")
+    assert "在第 1 步执行“kill leader”之后" in student.type("ex check --lang zh")
 
     lines = commands(student.type("ex retry --yes"))
     assert "left the situation" not in student.type(*lines)

@@ -68,6 +68,7 @@ def mistaken_commands(sandbox, student, console, mistake):
     student.predict(console)
     before, current, after = lines[:index], lines[index : index + 1], lines[index + 1 :]
     return {
+        "leftover": [line for line in lines if not line.startswith("labctl down")],
         "copied": copied_commands(sandbox),
         "no-lab": ["labctl down --yes", *lines],
         "down": [f"labctl kill {number}", *lines],
