@@ -153,7 +153,7 @@ RARELY_WRONG_RULES = {
             "'DIFF' if last in history or len(history) > 1"
             " and history[0] >> 32 << 32 < last < history[0] else 'SNAP'",
         ),
-        "never-settles",
+        "cannot-join",
     ),
     "sync-trunc-for-diff": (
         rule_source(SYNC, "'TRUNC' if last > history[0] else 'SNAP'"),
