@@ -34,7 +34,8 @@ def test_broken_ensemble_exercise_is_recoverable_after_mistakes(student, turn, c
     if turn == "leftover":
         student.type("labctl up")
     console = student.type("labctl ex start broken-ensemble")
-    up_command, kill_command = commands(console)
+    *ignored, up_command, kill_command = commands(console)
+    assert ignored == (["labctl down --yes"] if turn == "leftover" else [])
     if turn == "as-is":
         assert "myid" in student.type(up_command)
         assert "edit the line it names" in student.type(kill_command, "labctl ex check")
