@@ -26,6 +26,7 @@ COMMANDS = ("log", "why", "down --yes")
 
 def labctl(checkout: Path, home: Path, line: str) -> tuple[float, float]:
     """Run a checkout's `labctl`; return the seconds, and its peak memory in MB."""
+    assert sys.platform == "linux"  # the unit of `ru_maxrss` differs elsewhere
     began = time.perf_counter()
     process = subprocess.Popen(
         [sys.executable, "-m", "labctl", *line.split()],
