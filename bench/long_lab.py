@@ -26,7 +26,8 @@ COMMANDS = ("log", "why", "down --yes")
 
 def labctl(checkout: Path, home: Path, line: str) -> tuple[float, float]:
     """Run a checkout's `labctl`; return the seconds, and its peak memory in MB."""
-    assert sys.platform == "linux"  # the unit of `ru_maxrss` differs elsewhere
+    if sys.platform != "linux":  # the unit of `ru_maxrss` differs elsewhere
+        sys.exit("bench: this suite needs Linux")
     began = time.perf_counter()
     process = subprocess.Popen(
         [sys.executable, "-m", "labctl", *line.split()],

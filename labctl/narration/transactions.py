@@ -161,6 +161,8 @@ class LogComparison(Result):
         console.table(legend, headings=False)
         if any(row.what.endswith("-session") for row in rows):
             console.note(Text("log.sessions"))
+        if any(row.what == "error" for row in rows):
+            console.note(Text("log.errors"))
         if self.has_earlier:
             params = {"count": len(rows), "more": 10 * len(rows)}
             console.note(Text("transactions.cut", params))

@@ -264,7 +264,8 @@ def _remedies(cluster: ClusterState, only_sid: int | None) -> Iterator[Text]:
         elif not peer.up and only_sid == sid and not cluster.silent_host(sid):
             yield Text("next.start", params)
     verdict = cluster.verdict()
-    for fault in verdict.blamed or verdict.faults:
+    separating = [fault for fault in verdict.faults if fault in verdict.obstacles]
+    for fault in verdict.blamed or separating or verdict.faults:
         yield Text("next.heal", {"fault": fault})
 
 

@@ -83,6 +83,8 @@ def show_next_action(active: Attempt, console: Console) -> None:
         suggest_onward(answer_command(step, questions[0]), "predict", console)
     elif marks.is_done(step):
         suggest_onward(CHECK_COMMAND, "reached" if step.puzzle else "check", console)
+    elif step.puzzle and not active.lab_is_up:
+        suggest_onward("labctl ex retry", "retry", console)
     elif step.puzzle:
         moves = next_action(onward("labctl ex show", console), "moves")
         undo = next_action(f"labctl undo{lab_option(active.lab)}", "undo")

@@ -1,6 +1,7 @@
 """Students who follow a step's words, and not its commands, get fair marks."""
 
 import json
+import re
 
 import pytest
 
@@ -151,6 +152,13 @@ def test_leaving_keeps_the_work_and_silences_the_exercise(box):
     resumed = box.run("ex start kill-leader").out
     assert "This step is finished" in resumed
     assert commands(resumed) == []
+
+
+def test_advice_after_down_sets_the_level_up_again(box):
+    play(box, "next-leader")
+    (advice,) = re.findall(r"labctl ex \w+", box.run("down --yes").out)
+    assert box.run(advice).code == 0
+    assert "leader n2" in box.run("status").out
 
 
 def test_up_leaves_a_level_whose_lab_is_gone(box):

@@ -42,7 +42,9 @@ def test_stale_member_stays_cut_off_and_counts_its_own_voters(lab):
 def test_refused_reconfig_leaves_few_transactions(lab):
     said(lab, "up --dynamic; add 4,5; kill 1,3")
     said(lab, "remove 4", code=TIMED_OUT)
-    assert 1 < said(lab, "log -n 500").count("error") < 30
+    log = said(lab, "log -n 500")
+    assert "An error is a refused write" in log
+    assert 2 < log.count("error") < 30
 
 
 def test_server_behind_a_partition_is_not_blamed_on_a_delay(lab):
@@ -50,6 +52,7 @@ def test_server_behind_a_partition_is_not_blamed_on_a_delay(lab):
     screen = said(lab, "partition 3/1,2")
     assert "labctl heal f2" in screen
     assert "Still active: f1 (delay 1000 ms)." not in screen
+    assert "labctl heal f2" in said(lab, "why")
 
 
 def test_status_and_why_begin_with_two_leaders_that_can_commit(lab, monkeypatch):
