@@ -162,7 +162,7 @@ class LogComparison(Result):
         if any(row.what.endswith("-session") for row in rows):
             console.note(Text("log.sessions"))
         if any(row.what == "error" for row in rows):
-            console.note(Text("log.errors"))
+            console.note(Text("transactions.errors"))
         if self.has_earlier:
             params = {"count": len(rows), "more": 10 * len(rows)}
             console.note(Text("transactions.cut", params))
