@@ -121,8 +121,9 @@ class ClusterState(NamedTuple):
         rules = [peer.quorum for peer in counters if peer.quorum]
         if rules:
             return most_common(rules)[0]
-        counter = self.peers.get(self.counter or 0)
-        voters = (counter and counter.active_voters) or self.voters
+        voters = self.voters
+        if self.counter is not None and self.counter in self.peers:
+            voters = self.peers[self.counter].active_voters or voters
         return Quorum(voters, self.groups).during(self._proposals())
 
     @property

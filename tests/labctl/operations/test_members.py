@@ -6,6 +6,7 @@ import pytest
 
 from labctl.config.server_files import settings_in
 from labctl.errors import TIMED_OUT
+from labctl.events.cluster_state import initial_state, with_peer
 from labctl.operations import members
 from tests.labctl.forecasts.search import simulated_lab
 from tests.labctl.operations.test_own_reports import said
@@ -37,6 +38,12 @@ def test_stale_member_stays_cut_off_and_counts_its_own_voters(lab):
     assert "votes for itself: 1 of 3" in said(lab, "start 1")
     links = json.loads(lab.run("net --json")[1])["links"]
     assert {link["state"] for link in links if link["from"] == 1} == {"cut"}
+
+
+def test_stale_server_0_does_not_set_the_labs_count():
+    cluster = initial_state(range(5), ())
+    cluster = with_peer(cluster, cluster.peers[0]._replace(active_voters=(0, 1, 2)))
+    assert (cluster.voter_count, cluster.seen_by(0).voter_count) == (5, 3)
 
 
 def test_refused_reconfig_leaves_few_transactions(lab):
