@@ -1,4 +1,4 @@
-"""`add` gives no server a member list with which it could elect a second leader."""
+"""Changes of the members, with servers that miss them: never a second leader."""
 
 import json
 
@@ -52,14 +52,6 @@ def test_refused_reconfig_leaves_few_transactions(lab):
     log = said(lab, "log -n 500")
     assert "An error is a refused write" in log
     assert 2 < log.count("error") < 30
-
-
-def test_server_behind_a_partition_is_not_blamed_on_a_delay(lab):
-    said(lab, "up; delay *->* 1s")
-    screen = said(lab, "partition 3/1,2")
-    assert "labctl heal f2" in screen
-    assert "Still active: f1 (delay 1000 ms)." not in screen
-    assert "labctl heal f2" in said(lab, "why")
 
 
 def test_status_and_why_begin_with_two_leaders_that_can_commit(lab, monkeypatch):

@@ -47,6 +47,14 @@ def test_timeout_on_a_slow_link_is_not_credited_to_a_cut_elsewhere(box):
     assert "f1 (delay 4500 ms). Next labctl heal f1" in output
 
 
+def test_server_behind_a_partition_is_not_blamed_on_a_delay(box):
+    run(box, "up;delay *->* 1s")
+    screen = run(box, "partition 3/1,2")
+    assert "labctl heal f2" in screen
+    assert "Still active: f1 (delay 1000 ms)." not in screen
+    assert "labctl heal f2" in run(box, "why")
+
+
 def test_timeout_is_credited_to_a_cut_despite_a_fault_elsewhere(box):
     assert "noticed n" in run(box, "up;delay 2-3 50ms;cut 1-2")
 
