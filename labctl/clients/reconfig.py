@@ -20,7 +20,7 @@ from node.wire.jute import pack
 
 CONFIG_PATH = "/zookeeper/config"  # the znode that lists the members
 LIMIT_S = 30.0
-_RETRY_DELAY_S = 0.1  # it grows, since each refusal is a transaction in the log
+_RETRY_DELAY_S = 0.1  # per attempt so far, since each refusal takes a zxid
 _TRANSIENT_ERRORS = (  # a retry may succeed
     Err.NEW_CONFIG_NO_QUORUM,
     Err.RECONFIG_IN_PROGRESS,

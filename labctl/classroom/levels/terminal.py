@@ -86,7 +86,7 @@ def set_up(
 
 
 def needs_set_up(active: Attempt) -> bool:
-    """Return whether this is an unfinished level whose lab is gone, or incomplete."""
+    """Return whether this is an unfinished level without a complete lab of its own."""
     is_open = bool(active.exercise.puzzle) and not attempt.is_complete(active)
     has_own_lab = active.lab_is_up and not is_paused(active.journal)
     return is_open and not (_was_set_up(active) and has_own_lab)
