@@ -25,7 +25,8 @@ from node.dynamic_files import with_members
 from node.members import ServerSpec
 from node.properties import PropertiesError, decode_settings, parse_properties
 
-IMAGE = f"quorumlab/node:{VERSION}"  # what `labctl up` builds
+# What `labctl up` builds.  Without a host, the name would mean one on Docker Hub.
+IMAGE = f"localhost/quorumlab/node:{VERSION}"
 # Inside every container: the ports, and the files.
 CONTAINER_CLIENT, CONTAINER_ADMIN = 2181, 8080
 CONTAINER_QUORUM, CONTAINER_ELECTION = 2888, 3888

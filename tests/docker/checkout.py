@@ -67,7 +67,7 @@ def with_plugins(folder: Path, *plugins: str) -> dict[str, str]:
 
 def copy_tag(cli):
     """Return the tag of an edited copy's image, which no other test uses."""
-    return f"quorumlab/node:0.0.{cli.base_port}"
+    return f"localhost/quorumlab/node:0.0.{cli.base_port}"
 
 
 def use_edited_copy(cli, folder):

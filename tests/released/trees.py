@@ -32,7 +32,7 @@ RELEASED_COMMITS = (
 # These do not run on typer 0.29, so `make` installs an older one for them.
 _NEED_OLD_TYPER = RELEASED_COMMITS[: RELEASED_COMMITS.index("2b6a516e")]
 _LIBRARIES_DIR = Path(sys.prefix, "released")
-_IMAGE_LINE = b'IMAGE = f"quorumlab/node:'
+_IMAGE_TAG = b"quorumlab/node:{"
 
 # `python -m node` or `labctl` of another tree than the one that runs this test.
 _RUN_MODULE_CODE = (
@@ -57,10 +57,9 @@ def tree(commit: str) -> Path:
     # Releases share an image tag with this tree, and tests run side by side.
     for path in Path(folder.name, "labctl").rglob("*.py"):
         source = path.read_bytes()
-        if _IMAGE_LINE in source:
-            path.write_bytes(
-                source.replace(_IMAGE_LINE, _IMAGE_LINE + f"{commit}-".encode())
-            )
+        if _IMAGE_TAG in source:
+            own_tag = _IMAGE_TAG.replace(b":", f":{commit}-".encode())
+            path.write_bytes(source.replace(_IMAGE_TAG, own_tag))
     return Path(folder.name)
 
 

@@ -20,7 +20,8 @@ from labctl.runtimes.docker.pull import pull_if_missing
 from labctl.runtimes.source import source_digest
 
 SOURCE_LABEL = "quorumlab.source"  # label: the digest of what was built
-OUR_TAG = re.compile(r"quorumlab/node:\d+\.\d+\.\d+")
+# Releases before 0.8 named no host, and Podman adds one to such a name.
+OUR_TAG = re.compile(r"(localhost/|docker\.io/)?quorumlab/node:\d+\.\d+\.\d+")
 _LOCAL_BASE = "quorumlab-base:local"  # made by .ci/docker-base without a registry
 
 
@@ -58,17 +59,12 @@ def ready(
     return _find_built(client, digest) or IMAGE
 
 
-def short_tags(image: Image) -> list[str]:
-    """Return an image's tags as Docker writes them; Podman adds a registry."""
-    return [re.sub(r"^(docker\.io|localhost)/", "", tag) for tag in image.tags]
-
-
 def is_built_by_labctl(image: Image) -> bool:
     """Return whether an image with our label is ours, and not a user's built on it.
 
     One that has lost our tag is known by its last build step, which set the label.
     """
-    if any(map(OUR_TAG.fullmatch, short_tags(image))):
+    if any(map(OUR_TAG.fullmatch, image.tags)):
         return True
     return SOURCE_LABEL in call(image.history)[0]["CreatedBy"]
 

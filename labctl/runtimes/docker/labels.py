@@ -16,7 +16,6 @@ from labctl.runtimes.docker.image import (
     OUR_TAG,
     SOURCE_LABEL,
     is_built_by_labctl,
-    short_tags,
 )
 from labctl.runtimes.docker.local_name import LOCAL_REPOSITORY
 from labctl.runtimes.owner import BOOT, LAB, TOPOLOGY, LabelTest, resource_from_labels
@@ -113,7 +112,7 @@ def old_images(client: DockerClient) -> Iterator[Resource]:
     containers = call(client.containers.list, all=True, sparse=True)
     used_images = {str(container.attrs["ImageID"]) for container in containers}
     for image in call(client.images.list, filters={"label": SOURCE_LABEL}):
-        tags = [t for t in short_tags(image) if not t.startswith(LOCAL_REPOSITORY)]
+        tags = [tag for tag in image.tags if not tag.startswith(LOCAL_REPOSITORY)]
         is_needed = IMAGE in tags or image.id in used_images
         has_user_tag = not all(map(OUR_TAG.fullmatch, tags))
         if not is_needed and not has_user_tag and is_built_by_labctl(image):

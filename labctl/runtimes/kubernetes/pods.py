@@ -291,6 +291,8 @@ class KubernetesRuntime(RemoteRuntime, KubernetesCapabilities):
         # Earlier releases did not store the image.
         earlier_image = container_of(old)["image"] if old else cluster_image()
         container["image"] = self.topology.image or earlier_image
+        if container["image"].startswith("quorumlab/node:"):  # the default before 0.8
+            container["imagePullPolicy"] = "Never"  # on Docker Hub, it is not ours
         if self._avoided_hosts:
             pod["spec"]["affinity"] = manifests.avoiding(self._avoided_hosts)
         # In a namespace of its own the node would be process 1, which no signal ends.

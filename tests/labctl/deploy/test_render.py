@@ -1,11 +1,13 @@
 """`render` output for other tools, parsed as those tools would parse it."""
 
+import re
 from pathlib import Path
 from typing import Any
 
 import kubernetes_validate
 import pytest
 import yaml
+from docker.auth import resolve_repository_name
 
 from labctl.config import config_files
 from labctl.config.topology import LabSpec, plan
@@ -85,6 +87,13 @@ def test_render_prints_the_files_to_the_console(lab: OpenLab, form: str) -> None
         lines = list(show(lab, form))
         assert lines[0].startswith("#")
         assert any("x" in line for line in lines)
+
+
+@pytest.mark.parametrize("form", ["compose", "swarm", "kubernetes"])
+def test_rendered_image_is_not_on_a_public_registry(lab: OpenLab, form: str) -> None:
+    (image,) = re.findall(r"(?m)^[ -]*image: (\S+)", "\n".join(show(lab, form)))
+    registry, _ = resolve_repository_name(image)
+    assert registry == "localhost"
 
 
 @pytest.mark.parametrize("release", ["1.33", "1.37"])

@@ -5,6 +5,7 @@ import time
 from types import SimpleNamespace
 
 import pytest
+from docker.auth import resolve_repository_name
 from urllib3.exceptions import ReadTimeoutError
 
 from labctl.config.topology import LabSpec, from_json, plan, to_json
@@ -84,6 +85,29 @@ def kube(tmp_path, monkeypatch):
 
 def notes(runtime):
     return " ".join(text(note, ENGLISH) for note in runtime.removal_notes())
+
+
+def started_container(kube, image):
+    """Start n1 of a lab that has stored this image."""
+    kube.topology = kube.topology._replace(image=image)
+    kube.open().start(1)
+    (container,) = kube.api.get(cluster.PODS, "quorumlab-x-1")["spec"]["containers"]
+    return container
+
+
+def test_default_image_is_not_on_a_public_registry(kube, monkeypatch):
+    monkeypatch.delenv("LABCTL_IMAGE")
+    registry, _ = resolve_repository_name(started_container(kube, "")["image"])
+    assert registry == "localhost"
+
+
+@pytest.mark.parametrize(
+    ("image", "policy"),
+    [("quorumlab/node:0.7.0", "Never"), ("school.test/quorumlab/node:0.7.0", None)],
+)
+def test_released_lab_pulls_only_an_image_that_the_user_chose(kube, image, policy):
+    container = started_container(kube, image)
+    assert (container["image"], container.get("imagePullPolicy")) == (image, policy)
 
 
 def test_lab_keeps_its_namespace_and_image(kube, monkeypatch):
