@@ -2,6 +2,7 @@
 # require only make and Python 3.11 or newer; .ci/run lists the programs for the others.
 BIN    = .venv/bin
 READY  = .venv/ready
+QUICK  = .venv/test-ready
 DEV    = .venv/dev-ready
 # Four workers suit two cores, because tests of real servers wait half of the time.
 # The quick tests never wait, and each worker has to collect them: they get one per core.
@@ -49,7 +50,7 @@ check-linux check-darwin check-win32: check-%:
 check-frontend:
 	npm run --silent check  # tsc, eslint and the unit tests
 
-test: $(DEV)  ## run the quick tests
+test: $(QUICK)  ## run the quick tests
 	@$(PYTEST) --tier quick $(ARGS)
 
 # `check` has run tests/style.

@@ -20,6 +20,10 @@ if defined TIER (
   set PYTHONUTF8=1
   set RUN=pytest -n 3 --dist loadfile --tier %TIER%
 )
+if "%TIER%"=="quick" (
+  set READY=test-ready
+  set EXTRAS=[test]
+)
 if not defined RUN (
   echo usage: make up, play, down, test, test-system or test-full 1>&2
   exit /b 2

@@ -6,8 +6,6 @@ from contextlib import ExitStack
 
 import pytest
 from docker.models.containers import Container
-from testcontainers.core.container import DockerContainer
-from testcontainers.core.network import Network
 
 from tests.docker import engine
 from tools.harness.kazoos import connected
@@ -26,6 +24,9 @@ class DockerEnsemble:
 
     def __init__(self, image: str, stack: ExitStack):
         """Start three containers, registering their cleanup in `stack`."""
+        from testcontainers.core.container import DockerContainer
+        from testcontainers.core.network import Network
+
         self.network = network = stack.enter_context(Network())
         self.containers = [
             stack.enter_context(

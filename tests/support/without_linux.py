@@ -11,23 +11,22 @@ import os
 import sys
 from collections.abc import Iterator
 from functools import cache
+from importlib.resources import files
 from pathlib import Path
 from types import SimpleNamespace
-
-import mypy
 
 MODULES = (
     "errno fcntl grp os pwd resource select signal socket sys termios time".split()
 )
-TYPESHED_DIR = Path(mypy.__file__).parent / "typeshed" / "stdlib"
 
 
 @cache
 def missing(module: str, system: str) -> frozenset[str]:
     """Return the module's names that exist on Linux but not on `system`."""
-    path = TYPESHED_DIR / f"{module}.pyi"
-    if not path.exists():
-        path = TYPESHED_DIR / module / "__init__.pyi"
+    stubs = files("mypy") / "typeshed" / "stdlib"
+    path = stubs / f"{module}.pyi"
+    if not path.is_file():
+        path = stubs / module / "__init__.pyi"
     body = ast.parse(path.read_text(encoding="utf-8")).body
     linux_names, target_names = (
         set(_names(body, platform)) for platform in ("linux", system)

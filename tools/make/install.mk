@@ -3,18 +3,27 @@ IS_USABLE = import sys, ensurepip; sys.exit(sys.version_info < (3, 11))
 PYTHON ?= $(shell for p in python3 python3.13 python3.12 python3.11 python3.14 python3.15; do \
             $$p -c '$(IS_USABLE)' >/dev/null 2>&1 && { echo $$p; break; }; done)
 
-# READY installs the package; DEV also installs the development tools.
-$(READY): EXTRAS =
-$(DEV):   EXTRAS = [dev]
-$(READY) $(DEV): pyproject.toml
-	@test -n "$(PYTHON)" || { echo "Python 3.11 or newer with venv is needed (Debian: apt install python3-venv)"; exit 1; }
-	@echo "installing into .venv: this can take half a minute"
-	@$(PYTHON) tools/make/install.py '$(EXTRAS)'
-	@test -z '$(EXTRAS)' || $(BIN)/python -m pip install -q --disable-pip-version-check \
-	  --upgrade --no-deps --target .venv/released typer==0.28.0  # for tests/released
-	@test -z '$(EXTRAS)' || $(BIN)/python -m pip install -q --disable-pip-version-check \
-	  --upgrade --no-deps --target .venv/oldest -r tests/e2e/oldest.txt
+# READY installs the package, QUICK adds what the quick tests need, and DEV all tools.
+define install
+@test -n "$(PYTHON)" || { echo "Python 3.11 or newer with venv is needed (Debian: apt install python3-venv)"; exit 1; }
+@echo "installing into .venv: this can take half a minute"
+@$(PYTHON) tools/make/install.py '$1'
+endef
+INSTALL_INTO = $(BIN)/python -m pip install -q --disable-pip-version-check --upgrade --no-deps --target
+
+$(READY): pyproject.toml
+	$(call install,)
+	@touch $@
+
+$(QUICK): pyproject.toml
+	$(call install,[test])
 	@touch $(READY) $@
+
+$(DEV): pyproject.toml
+	$(call install,[dev])
+	@$(INSTALL_INTO) .venv/released typer==0.28.0  # for tests/released
+	@$(INSTALL_INTO) .venv/oldest -r tests/e2e/oldest.txt
+	@touch $(READY) $(QUICK) $@
 
 node_modules/ready: package.json
 	npm install --silent --no-package-lock --no-audit --no-fund --ignore-scripts

@@ -9,7 +9,6 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
-from testcontainers.core.container import DockerContainer
 
 from labctl import Lab
 from labctl.config.config_files import IMAGE
@@ -114,6 +113,8 @@ def test_lab_methods_return_after_the_cluster_settles(runtime: str):
 @pytest.mark.docker
 @pytest.mark.slow
 def test_user_container_reaches_the_servers_by_name():
+    from testcontainers.core.container import DockerContainer
+
     with ZooKeeperLab() as lab:
         container = DockerContainer(IMAGE).with_kwargs(
             network=lab.network, entrypoint=["sleep", "600"]
