@@ -1,5 +1,6 @@
 """Bounding boxes, so that no two labels overlap."""
 
+import math
 from typing import NamedTuple
 from unicodedata import east_asian_width
 
@@ -48,7 +49,7 @@ def _rows(box: Box) -> range:
 
 def width_of(text: str) -> float:
     """Return the maximum width of 12 px text, including padding."""
-    return _PADDING_PX + sum(map(_character_width, text))
+    return _PADDING_PX + math.fsum(map(_character_width, text))  # same on every Python
 
 
 def _character_width(char: str) -> float:

@@ -55,7 +55,7 @@ _STYLE = f"{_colours(0)}@media(prefers-color-scheme:dark){{{_colours(2)}}}{_RULE
 
 def text_width(line: str) -> float:
     """Estimate the width of 13 px text, generously, since readers' fonts differ."""
-    return sum(map(_character_width, line))
+    return math.fsum(map(_character_width, line))  # `sum` changed in Python 3.12
 
 
 def _character_width(char: str) -> float:
