@@ -60,12 +60,18 @@ class LoopScheduler(Scheduler):
     """Runs the callbacks of loops, each of which makes its own the running loop."""
 
     def run(self, until_us: int, done: Callable[[], bool] = lambda: False) -> None:
-        """Run the callbacks that are due, and then restore the running loop."""
+        """Run the callbacks that are due; then restore the caller's loop and task."""
         outer_loop = asyncio._get_running_loop()  # a browser always has one
+        # Since Python 3.14, the loops of a thread share one current task.
+        outer_task = asyncio.current_task(outer_loop) if outer_loop else None
+        if outer_loop and outer_task:
+            asyncio._leave_task(outer_loop, outer_task)
         try:
             super().run(until_us, done)
         finally:
             asyncio._set_running_loop(outer_loop)
+            if outer_loop and outer_task:
+                asyncio._enter_task(outer_loop, outer_task)
 
 
 class Loop:
