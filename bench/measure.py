@@ -160,7 +160,7 @@ def machine(where: Path, sides: Sequence[Side]) -> list[str]:
         ),
         platform.processor(),
     )
-    command = ["stat", "-f", "-c", "%T", str(where)]
+    command = ["findmnt", "-no", "FSTYPE", "-T", str(where)]
     kind = subprocess.check_output(command, text=True).strip()
     return [
         f"{os.cpu_count()} cores, {cpu}; Linux {platform.release()}; data on {kind}",
