@@ -9,6 +9,7 @@ from tempfile import TemporaryDirectory
 
 from tests.released import znodes
 from tests.released.classwork import record_classwork
+from tests.released.csv_headings import record_headings
 from tests.released.documents import COMMANDS_AFTER_DOWN, LIVE_COMMANDS, fields
 from tests.released.json_types import record_types
 from tests.released.old_labs import DIFFERING, make_lab
@@ -69,6 +70,7 @@ def make_entry(commit: str) -> Path:
     content = "".join(f"{name}\n" for name in sorted(names))
     (entry / "surface.txt").write_text(content, encoding="utf-8")
     record_types(commit, _base_port(commit))
+    record_headings(commit)
     return entry
 
 
