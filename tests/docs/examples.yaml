@@ -33,7 +33,6 @@ simulated:
   labctl down --yes --lab sim: {after: [up --lab sim]}
   labctl stop: {add: ["3"]}
   labctl start down: {after: [up, kill 1]}
-  labctl start: {after: [up, kill 1], add: ["1"]}
   labctl add *: {after: [up --dynamic]}
   labctl remove *: {after: [up --dynamic --nodes 4]}
   labctl reconfig *: {after: [up --dynamic --nodes 4]}
