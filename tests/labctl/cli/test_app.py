@@ -19,6 +19,7 @@ from labctl.execution.sandbox import Sandbox
 from labctl.execution.shared_options import SHARED_PARAMS
 from labctl.i18n.catalog import parse_catalog
 from labctl.i18n.text import CATALOG
+from tests.support.imports import imported_modules
 from tools.harness import forked
 from tools.harness.forked import ROOT
 
@@ -280,11 +281,11 @@ SLOW_IMPORTS = {
 @pytest.mark.parametrize(
     ("words", "limit", "forbidden"),
     [
-        (("--help",), 160, ("labctl.lab.open_lab", "h11", "socket", "rich.console")),
-        (("--version",), 160, ("labctl.lab.open_lab", "h11", "socket")),
+        (("--help",), 51, ("labctl.lab.open_lab", "h11", "socket", "rich.console")),
+        (("--version",), 51, ("labctl.lab.open_lab", "h11", "socket")),
         (
             ("ls",),
-            290,
+            180,
             ("node.events", "labctl.events.cluster_state", "http.client", "email"),
         ),
     ],
@@ -292,26 +293,10 @@ SLOW_IMPORTS = {
 def test_command_imports_only_the_modules_it_needs(
     tmp_path: Path, words: tuple[str, ...], limit: int, forbidden: tuple[str, ...]
 ) -> None:
-    program = (
-        "import atexit, sys\n"
-        "before = set(sys.modules)\n"
-        "new = lambda: set(sys.modules) - before\n"
-        "atexit.register(lambda: print(*new(), sep='\\n', file=sys.stderr))\n"
-        "from labctl.__main__ import main\n"
-        "main()\n"
-    )
-    process = subprocess.run(
-        [sys.executable, "-c", program, *words],
-        cwd=ROOT,
-        env={**os.environ, "LABCTL_HOME": str(tmp_path)},
-        capture_output=True,
-        text=True,
-        check=False,
-    )
-    assert process.returncode == 0, process.stderr
-    modules = process.stderr.split()
-    assert set(modules) & {*forbidden, *SLOW_IMPORTS} == set()
-    assert len(modules) <= limit
+    env = {**os.environ, "LABCTL_HOME": str(tmp_path)}
+    modules, added = imported_modules(words, env)
+    assert modules & {*forbidden, *SLOW_IMPORTS} == set()
+    assert added <= limit
 
 
 def test_no_command_needs_pydantic():

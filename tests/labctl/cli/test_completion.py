@@ -1,7 +1,6 @@
 """Tab completion of commands, labs, nodes, faults and terms, in three shells."""
 
 import os
-import subprocess
 import sys
 from pathlib import Path
 
@@ -16,18 +15,10 @@ from labctl.execution.declaration import subcommands
 from labctl.glossary.terms import TERMS
 from tests.e2e import terminal
 from tests.labctl.cli.test_app import SLOW_IMPORTS
+from tests.support.imports import imported_modules
 from tools.harness.forked import ROOT, labctl
 
 SHELLS = ("bash", "zsh", "fish")
-_LIST_MODULES_CODE = (
-    "import atexit, sys\n"
-    "before = set(sys.modules)\n"
-    "new = lambda: set(sys.modules) - before\n"
-    "names = lambda: open(sys.argv[1], 'w').write(' '.join(new()))\n"
-    "atexit.register(names)\n"
-    "from labctl.__main__ import main\n"
-    "main()\n"
-)
 
 
 @pytest.fixture
@@ -156,20 +147,13 @@ def test_completion_never_prints_an_error(shell: str, line: str, home: Path) -> 
     assert "Traceback" not in answer
 
 
-def test_completion_imports_few_modules(home: Path, tmp_path: Path) -> None:
+def test_completion_imports_few_modules(home: Path) -> None:
     """Completion must not parse exercises, contact Docker or import handlers."""
-    modules_path = tmp_path / "modules"
-    for line, limit in (("labctl ", 160), ("labctl ex start ", 165)):
-        subprocess.run(
-            [sys.executable, "-c", _LIST_MODULES_CODE, str(modules_path)],
-            env=completion_environment("bash", line, home),
-            cwd=ROOT,
-            stdout=subprocess.DEVNULL,
-            check=True,
-        )
-        modules = modules_path.read_text().split()
-        assert set(modules) & SLOW_IMPORTS == set()
-        assert len(modules) <= limit, line
+    for line, limit in (("labctl ", 51), ("labctl ex start ", 56)):
+        env = completion_environment("bash", line, home)
+        modules, added = imported_modules((), env)
+        assert modules & SLOW_IMPORTS == set()
+        assert added <= limit, line
 
 
 def test_completion_continues_after_a_comma_or_exclamation_mark() -> None:
