@@ -2,7 +2,6 @@
 
 import glob
 import io
-import os
 import re
 import shlex
 from collections.abc import Sequence
@@ -116,7 +115,10 @@ def complete(box: Sandbox, line: str) -> tuple[str, list[str]]:
     choices = choices or paths(f"{glob.escape(prefix)}*")
     if len(choices) == 1:
         return f"{head}{space}{choices[0]} ", []
-    return head + space + (os.path.commonprefix(choices) or prefix), choices  # noqa: RUF071
+    shared = min(choices, default=prefix)
+    while not all(choice.startswith(shared) for choice in choices):
+        shared = shared[:-1]
+    return head + space + (shared or prefix), choices
 
 
 def paths(pattern: str) -> list[str]:

@@ -230,7 +230,9 @@ def test_terminal_splits_arguments_colours_output_and_completes(tab):
     ]
     assert ["✗", "bold red"] in ask(tab, "do", line="kill 1")["spans"]
     assert ask(tab, "complete", line="labctl ki") == ["labctl kill ", []]
-    assert ask(tab, "complete", line="kill f")[1] == ["follower", "followers"]
+    followers = ["follower", "followers"]
+    assert ask(tab, "complete", line="kill f") == ["kill follower", followers]
+    assert ask(tab, "complete", line="labctl st")[0] == "labctl st"
 
 
 @pytest.mark.system
