@@ -74,7 +74,12 @@ class AdminClient:
 
     def clear(self, sid: int, kind: str, fault: str) -> Any:
         """Remove a fault from this node, or only one link of it, such as `f1>3`."""
-        return self._request(sid, "DELETE", kind, {"clear": fault})
+        try:
+            return self._request(sid, "DELETE", kind, {"clear": fault})
+        except AdminUnheard:
+            if self.is_up(sid):
+                raise
+            return []  # it has just exited, and its faults with it
 
     def listed(self, sid: int, kind: str) -> Any:
         """Return the active faults of one kind."""

@@ -266,6 +266,29 @@ def test_fault_that_cannot_be_rolled_back_is_recorded_as_far_as_it_got(engine):
         assert events(box, lab_events.FaultHealed) == []
 
 
+@pytest.mark.parametrize(
+    ("setup", "line"),
+    [
+        (["cut 1-3"], "heal f1"),
+        (["cut 1-3"], "heal 1-3"),
+        (["cut 1-3", "pause 3"], "heal --all"),
+    ],
+)
+def test_heal_succeeds_if_a_server_exits_meanwhile(engine, monkeypatch, setup, line):
+    exchange = SimRuntime.exchange
+
+    def exit_at_heal(runtime, node, limit_s, request_line, *rest):
+        if (node.sid, request_line[0]) == (3, "DELETE"):
+            runtime.send_signal(3, "KILL")
+        return exchange(runtime, node, limit_s, request_line, *rest)
+
+    with prepared_lab(engine, "up", *setup) as box:
+        monkeypatch.setattr(SimRuntime, "exchange", exit_at_heal)
+        assert box.run(line).code == 0
+        assert (3, "KILL") in engine.signals
+        assert listed(box) == []
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize("failure", ["refused", "outage"])
 @pytest.mark.parametrize(
