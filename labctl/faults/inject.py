@@ -26,7 +26,7 @@ from labctl.lab.fault_sync import (
     reconcile_faults,
 )
 from labctl.lab.open_lab import OpenLab, open_lab
-from labctl.runtimes.base import PAUSED, UP, ImpairmentRefused
+from labctl.runtimes.base import DOWN, PAUSED, UP, ImpairmentRefused
 from labctl.runtimes.together import batches, for_each_node
 from labctl.shipped import python
 from labctl.system import clock
@@ -177,11 +177,17 @@ def set_links(lab: OpenLab, spec: LinkFaultSpec) -> str:
 
 
 def _address_by_id(lab: OpenLab, bodies: BodiesByNode) -> None:
-    """Name each command's peer as the server knows it."""
+    """Name each command's peer as the server knows it.
+
+    A peer that is down with another node's id keeps its number, to spare that node.
+    """
     configs = started_configs(lab.folder, lab.topology.sids)
+    ids = [config.server_id for config in configs.values()]
     for command in chain(*bodies.values()):
         peer = configs.get(command["to"])
-        if peer is not None and peer.own_line is not None:
+        if peer is None or peer.own_line is None:
+            continue
+        if ids.count(peer.server_id) == 1 or lab.condition(command["to"]) != DOWN:
             command["to"] = peer.server_id
 
 

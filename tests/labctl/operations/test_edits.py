@@ -197,6 +197,17 @@ def test_server_with_a_taken_id_exits_and_the_owner_is_not_narrated(box):
     assert not re.search(r"t\+\S+ n3 ", output)
 
 
+def test_cut_to_a_server_that_exited_with_a_taken_id_spares_the_owner(box):
+    edits.set_myid(box.folder, 2, 1)
+    said(box, "restart 2", ASKED_FALSE)
+    assert "leader n3" in said(box, "cut 3-2")
+    said(box, "do --node 1 'create /x 1'")
+
+    edits.set_myid(box.folder, 2, 2)
+    box.run("start 2")
+    assert states(box) == ["FOLLOWING", "LOOKING", "LEADING"]
+
+
 def test_clients_get_the_edited_port_and_the_plan_keeps_its_own(box):
     edits.move_port(box.folder, 1, "clientPort=")
     said(box, "restart 1")
