@@ -45,13 +45,12 @@ from labctl.classroom.scoring import answers
 from labctl.classroom.scoring.matching import UnresolvedVariable
 from labctl.console.console import Console
 from labctl.console.content import Content, Styled
-from labctl.console.line import BRIEF
 from labctl.console.theme import Mark
 from labctl.i18n.quoting import requote
 from labctl.i18n.text import Text
 from labctl.system.atomic import write_atomically
 
-LINES_MAX = 7  # narration lines per page, so that a page fits in 24 rows
+LINES_MAX = 8  # narration lines per page, so that a page fits in 24 rows
 BARS_MAX = 8
 _BAR_CELLS = 36
 _TALLY_ENTRY = re.compile(r"(.+?)[ =:]+(\d{1,4})")
@@ -138,11 +137,10 @@ def _show_page(talk: Talk, page: Page, position: Position, console: Console) -> 
         case "do":
             _show_commands(talk, step, console)
         case "story":
-            lines = [narrated.line for narrated in talk.narration[step.id]]
-            console.origin_ms = lines[0].at_ms
-            console.level = BRIEF
-            for line in lines[page.part * LINES_MAX :][:LINES_MAX]:
-                console.narrate(line)
+            rows = [narrated.row for narrated in talk.narration[step.id]]
+            console.origin_ms = rows[0].at_ms
+            for row in rows[page.part * LINES_MAX :][:LINES_MAX]:
+                console.narrate_row(row.line, row.nodes, len(talk.servers(step.id)))
         case _:
             print_text(console, step.explanation(talk.variables), talk.variables)
             for check in step.checks:

@@ -13,6 +13,7 @@ from labctl.classroom.scoring import answers
 from labctl.classroom.scoring.matching import UnresolvedVariable
 from labctl.events.cluster_state import ClusterState
 from labctl.i18n.text import LANGUAGES, Text, text
+from labctl.narration.row import Row
 
 OTHER = "?"  # the choice for every answer that has no button
 _LINES_MAX = 4  # narration lines per slide
@@ -185,14 +186,16 @@ def _narration_slides(narration: Sequence[NarratedLine]) -> Iterator[Slide]:
             yield Slide("story", body, catalog_html("slides.note.start"))
             continue
         while batch := list(islice(group, _LINES_MAX)):
-            rows = "".join(
-                f"<tr><th>{line.who}</th>"
-                f"<td>{_text_html(line.what)}</td><td>{_text_html(line.why)}</td></tr>"
-                for line, _, _ in batch
-            )
+            rows = "".join(_row_html(narrated.row) for narrated in batch)
             body = f"<code>{escape(title)}</code>{_draw_servers(batch[-1].cluster)}"
             body += f"<table>{rows}</table>"
             yield Slide("story", body, catalog_html("slides.note.story"))
+
+
+def _row_html(row: Row) -> str:
+    names = " ".join(f"n{sid}" for sid in row.nodes)
+    what, why = _text_html(row.line.what), _text_html(row.line.why)
+    return f"<tr><th>{names}</th><td>{what}</td><td>{why}</td></tr>"
 
 
 def _draw_servers(cluster: ClusterState) -> str:

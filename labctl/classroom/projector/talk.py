@@ -2,6 +2,7 @@
 
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
+from math import inf
 from pathlib import Path
 from typing import NamedTuple
 
@@ -13,19 +14,20 @@ from labctl.classroom.exercises.exercise import (
 )
 from labctl.classroom.lint import perform
 from labctl.classroom.scoring.marking import mark, replay_states, split
-from labctl.console.line import BRIEF, Line
 from labctl.errors import LabError
 from labctl.events.cluster_state import ClusterState
-from labctl.events.lab_events import ClientDid, VerbGiven
+from labctl.events.lab_events import ClientDid, LabOpened, NodeEnded, VerbGiven
 from labctl.i18n.text import Text
 from labctl.narration.narrator.narrate import narrate
+from labctl.narration.row import Row
+from labctl.narration.summary import Summary
 from node.events import Record
 
 
 class NarratedLine(NamedTuple):
-    """A narration line, with the cluster state after it and its command."""
+    """A row of narration, with the cluster state after it and its command."""
 
-    line: Line
+    row: Row
     cluster: ClusterState
     command: VerbGiven | None
 
@@ -59,28 +61,45 @@ def prepare_talk(exercise: Exercise, folder: Path | None) -> Talk:
 def _narration_by_step(
     exercise: Exercise, records: Sequence[Record]
 ) -> dict[str, list[NarratedLine]]:
-    lines: dict[str, NarratedLine] = {}
-    command = None
-    last = ""
-    for before, record, cluster in replay_states(records):
-        line = narrate(before, record)
-        if line and isinstance(operation := record.event, ClientDid):
-            description = Text("slides.client", operation._asdict())
-            line = line._replace(what=description, why=_reply(operation), turning=True)
-        if isinstance(record.event, VerbGiven):
-            command = record.event
-            last = ""
-        elif command and command.verb == "down":
-            continue
-        elif line is not None and line.is_shown_at(BRIEF):
-            last = record.id
-            lines[last] = NarratedLine(line, cluster, command)
-        elif last:
-            lines[last] = lines[last]._replace(cluster=cluster)
+    changes = {change[1].id: change for change in replay_states(records)}
     return {
-        step: [lines[record.id] for record in window.records if record.id in lines]
+        step: _narration([changes[record.id] for record in window.records])
         for step, window in split(exercise, records).items()
     }
+
+
+def _narration(
+    changes: Sequence[tuple[ClusterState, Record, ClusterState]],
+) -> list[NarratedLine]:
+    """Return the rows that the commands print, and one for each client's request."""
+    lines: list[NarratedLine] = []
+    rows: list[Row] = []
+    summary = Summary(rows.append)
+    command = None
+
+    def collect(cluster: ClusterState) -> None:
+        lines.extend(NarratedLine(row, cluster, command) for row in rows)
+        rows.clear()
+
+    for before, record, cluster in changes:
+        event = record.event
+        is_new_part = isinstance(event, VerbGiven | ClientDid)
+        summary.advance(inf if is_new_part else record.at_ms)
+        collect(before)
+        if isinstance(event, VerbGiven):
+            command = event
+        elif isinstance(event, LabOpened) or (command and command.verb == "down"):
+            continue
+        elif isinstance(event, ClientDid):
+            request = Text("slides.client", event._asdict())
+            rows.append(Row(record.at_ms, (event.node,), request, _reply(event)))
+        elif line := narrate(before, record):
+            # The row of a kill names the role that the server had.
+            summary.add(line, before if isinstance(event, NodeEnded) else cluster)
+    summary.flush()
+    if changes:
+        collect(changes[-1][2])
+    return lines
 
 
 def _reply(operation: ClientDid) -> Text:

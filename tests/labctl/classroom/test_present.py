@@ -1,6 +1,7 @@
 """`ex present`: pages fit a plain terminal, and position and votes are saved."""
 
 import io
+import re
 from collections.abc import Sequence
 from pathlib import Path
 
@@ -18,6 +19,7 @@ from labctl.classroom.projector.present import (
 )
 from labctl.classroom.projector.slides import part_of
 from labctl.console.console import Console
+from labctl.execution.sandbox import Sandbox
 from labctl.i18n.quoting import requote
 from labctl.i18n.text import LANGUAGES, Text
 from tests.labctl.classroom.handing_in import hand_in, idle_records, solved
@@ -115,6 +117,26 @@ def test_predictions_are_counted_before_the_answer_is_shown(
     assert "It was n2." in reveal_page
     assert "✓ 2" in " ".join(reveal_page.split())
     assert "must be running when a majority forms" in " ".join(reveal_page.split())
+
+
+@pytest.mark.system
+@pytest.mark.parametrize("lang", LANGUAGES)
+def test_slides_have_the_rows_that_the_commands_print(lang, monkeypatch):
+    monkeypatch.setenv("COLUMNS", "200")
+    talk = present.prepare_talk(library.find("even-numbers"), None)
+    slides = part_of(talk).slides
+    cells = [
+        " ".join([names, *re.findall(f'<span lang="{lang}">(.*?)</span>', rest)])
+        for slide in slides
+        if slide.body.startswith("<code>labctl kill 1</code>")
+        for names, rest in re.findall("<tr><th>(.*?)</th>(.*?)</tr>", slide.body)
+    ]
+    with Sandbox(1) as box:
+        box.run("up --nodes 4", mute=True)
+        output = box.run(f"kill 1 --lang {lang}").out
+    printed = [" ".join(row.split()) for row in re.findall(r"t\+\S+(.*)", output)]
+    assert len(printed) == 2
+    assert cells == printed
 
 
 def rows(page: str) -> list[str]:
