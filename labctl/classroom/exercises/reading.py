@@ -1,5 +1,6 @@
 """The sections of the course to reread after an exercise."""
 
+import os
 import re
 from functools import cache
 from pathlib import Path
@@ -74,11 +75,12 @@ def sections_for(exercise: Exercise, lang: str) -> list[Section]:
 
 
 def page_of(exercise: Exercise, lang: str) -> str:
-    """Return the page of the chapter that prepares for an exercise; "" if none does."""
+    """Return the path of the chapter that prepares for an exercise; "" if none does."""
     number = CHAPTER_OF.get(exercise.id)
     if not number or not _COURSE_DIR.is_dir():
         return ""
-    return _page(number, lang).relative_to(SHIPPED).as_posix()
+    page = _page(number, lang)
+    return str(page.relative_to(SHIPPED) if SHIPPED.samefile(os.curdir) else page)
 
 
 def section(number: int, english_heading: str, lang: str) -> Section:

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from labctl.classroom.exercises import library
+from labctl.classroom.exercises import library, reading
 from labctl.classroom.exercises.course import CHAPTER_OF, OPTIONAL, next_exercise
 from labctl.classroom.exercises.names import id_of, public_name
 from labctl.classroom.levels.level_map import level_ids
@@ -153,3 +153,10 @@ def test_notebook_cell_and_github_workflow_give_partial_marks(tmp_path, monkeypa
     names = {}
     exec(setup, names)
     assert 5 < eval(result, names) < 10
+
+
+@pytest.mark.parametrize("folder", [".", "conf"])
+def test_path_of_an_exercises_chapter_opens_from_any_folder(folder, monkeypatch):
+    monkeypatch.chdir(ROOT / folder)
+    page = reading.page_of(library.find("first-quorum"), "en")
+    assert Path(page).samefile(CHAPTERS[2])
