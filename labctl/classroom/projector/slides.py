@@ -1,7 +1,7 @@
 """Builds slides as one HTML file, in both languages and with speaker's notes."""
 
 import re
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from html import escape
 from itertools import groupby, islice, permutations
 from pathlib import Path
@@ -16,7 +16,7 @@ from labctl.i18n.text import LANGUAGES, Text, text
 from labctl.narration.row import Row
 
 OTHER = "?"  # the choice for every answer that has no button
-_LINES_MAX = 4  # narration lines per slide
+_LINES_MAX = 6  # narration lines per slide
 _GLYPHS = {"LEADING": "▲", "FOLLOWING": "●", "OBSERVING": "◇", "DOWN": "✕"}
 
 
@@ -178,18 +178,30 @@ def _bars(poll: Poll, right: Sequence[str]) -> str:
 
 
 def _narration_slides(narration: Sequence[NarratedLine]) -> Iterator[Slide]:
+    commands = [narrated.command for narrated in narration if narrated.command]
     for command, group in groupby(narration, lambda narrated: narrated.command):
         title = " ".join(("labctl", *command.args)) if command else ""
-        if command and command.verb == "up" and command != narration[-1].command:
+        if command and command.verb == "up" and command != commands[-1]:
             servers = _draw_servers(list(group)[-1].cluster)
             body = f"<h1>{catalog_html('slides.start')}</h1>{servers}"
             yield Slide("story", body, catalog_html("slides.note.start"))
             continue
-        while batch := list(islice(group, _LINES_MAX)):
+        for batch in _batches(group):
             rows = "".join(_row_html(narrated.row) for narrated in batch)
             body = f"<code>{escape(title)}</code>{_draw_servers(batch[-1].cluster)}"
             body += f"<table>{rows}</table>"
             yield Slide("story", body, catalog_html("slides.note.story"))
+
+
+def _batches(lines: Iterable[NarratedLine]) -> list[list[NarratedLine]]:
+    """Fill slides with whole moments, so that the picture is not ahead of the rows."""
+    batches: list[list[NarratedLine]] = []
+    for _, moment in groupby(lines, lambda narrated: narrated.cluster):
+        while part := list(islice(moment, _LINES_MAX)):
+            if not batches or len(batches[-1]) + len(part) > _LINES_MAX:
+                batches.append([])
+            batches[-1] += part
+    return batches
 
 
 def _row_html(row: Row) -> str:

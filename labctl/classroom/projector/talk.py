@@ -29,7 +29,7 @@ class NarratedLine(NamedTuple):
 
     row: Row
     cluster: ClusterState
-    command: VerbGiven | None
+    command: VerbGiven | None  # None: a client's request
 
 
 class Talk(NamedTuple):
@@ -92,7 +92,8 @@ def _narration(
             continue
         elif isinstance(event, ClientDid):
             request = Text("slides.client", event._asdict())
-            rows.append(Row(record.at_ms, (event.node,), request, _reply(event)))
+            row = Row(record.at_ms, (event.node,), request, _reply(event))
+            lines.append(NarratedLine(row, cluster, None))
         elif line := narrate(before, record):
             # The row of a kill names the role that the server had.
             summary.add(line, before if isinstance(event, NodeEnded) else cluster)

@@ -139,6 +139,27 @@ def test_slides_have_the_rows_that_the_commands_print(lang, monkeypatch):
     assert cells == printed
 
 
+@pytest.mark.system
+@pytest.mark.parametrize(
+    "name", ["first-quorum", "even-numbers", "split-brain-impossible"]
+)
+def test_picture_of_a_slide_shows_the_states_that_its_rows_have_told(name):
+    told, pictures = {}, 0
+    for slide in part_of(present.prepare_talk(library.find(name), None)).slides:
+        if slide.kind != "story":
+            continue
+        drawn = dict(re.findall(r"(n\d)</b>(\w+)", slide.body))
+        for names, what in re.findall("<th>(.*?)</th><td>(.*?)</td>", slide.body):
+            if state := re.search("[A-Z]+ING|killed", what):
+                told |= dict.fromkeys(names.split(), state[0].replace("killed", "DOWN"))
+        if "<table>" not in slide.body:  # the starting point
+            told = drawn
+        else:
+            assert drawn == dict.fromkeys(drawn, "DOWN") | told, slide.body
+            pictures += 1
+    assert pictures
+
+
 def rows(page: str) -> list[str]:
     return [line for line in page.splitlines() if "█" in line]
 
