@@ -248,10 +248,10 @@ class DurabilityChecker:
             )
 
     def received(self, sid: int, batch: Batch) -> None:
-        """Record what a learner is asked to accept."""
+        """Record what a learner is asked to accept, unless it has left its leader."""
         if batch.type == PacketType.LEADERINFO:
             self.terms[sid] = _Term(epoch_of(batch.zxid), self.synced[sid].accepted)
-        elif batch.type == PacketType.NEWLEADER and batch.data:
+        elif batch.type == PacketType.NEWLEADER and batch.data and sid in self.terms:
             self.terms[sid].members = read_ensemble(batch.data.decode())
 
     def sent(self, sid: int, batch: Batch) -> None:

@@ -8,7 +8,11 @@ from node.broadcast.leader import Leader
 from node.broadcast.learner import Learner
 from node.broadcast.learner_config import LearnerConfig
 from node.storage.store import Store
-from tests.simulator.fast_mode import run_schedule
+from node.wire.notification import PeerState
+from node.wire.quorum import PacketType
+from simulator.host import KILL
+from simulator.world import Scenario
+from tests.simulator.fast_mode import FastWorld, run_schedule
 
 SEEDS_MAX = 20  # it ends with the first that finds it
 
@@ -63,3 +67,26 @@ def test_epoch_without_a_quorum_of_promises_is_found(monkeypatch):
 def test_truncation_that_misses_the_disk_is_found(monkeypatch):
     monkeypatch.setattr(Store, "_discard_after", lambda *_: None)
     assert "disk" in first_violation()
+
+
+def test_newleader_is_ignored_by_a_server_that_has_left_its_leader(monkeypatch):
+    """It can arrive in one read with a TRUNC that the server cannot carry out."""
+    world = FastWorld(1, Scenario(5, 0, 100, reconfiguring=True))  # three voters
+    check, offers = world.checker.durability.received, []
+
+    def record(sid, batch):
+        if batch.type == PacketType.NEWLEADER:
+            offers.append(batch)
+        check(sid, batch)
+
+    monkeypatch.setattr(world.checker.durability, "received", record)
+    follower, leader = world.hosts[1], world.hosts[2]
+    world.boot(follower, leader)
+    world.run(3000)
+    leader.die(KILL)
+    world.run(3000)
+    assert offers[0].data
+
+    world.checker.received(follower, do.UPSTREAM, offers[0])
+    follower.server.received(do.UPSTREAM, offers[0])
+    assert follower.server.peer.state == PeerState.LOOKING
