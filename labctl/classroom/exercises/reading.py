@@ -65,7 +65,7 @@ def terms_of(exercise: Exercise) -> list[str]:
 
 def sections_for(exercise: Exercise, lang: str) -> list[Section]:
     """Return a bundled exercise's own section, or else those of its concepts."""
-    if not _COURSE_DIR.is_dir():  # the lab in a browser has no pages
+    if not _has_chapters():
         return []
     for names in ({exercise.id}, set(terms_of(exercise))):
         rows = [row for row in SECTIONS if not names.isdisjoint(row[2].split())]
@@ -77,7 +77,7 @@ def sections_for(exercise: Exercise, lang: str) -> list[Section]:
 def page_of(exercise: Exercise, lang: str) -> str:
     """Return the path of the chapter that prepares for an exercise; "" if none does."""
     number = CHAPTER_OF.get(exercise.id)
-    if not number or not _COURSE_DIR.is_dir():
+    if not number or not _has_chapters():
         return ""
     page = _page(number, lang)
     return str(page.relative_to(SHIPPED) if SHIPPED.samefile(os.curdir) else page)
@@ -96,6 +96,11 @@ def _headings(number: int, lang: str) -> list[str]:
     page = _page(number, lang).read_text(encoding="utf-8")
     prose = re.sub(r"(?ms)^```.*?^```", "", page)
     return re.findall(r"(?m)^##? (.+)$", prose)
+
+
+def _has_chapters() -> bool:
+    """Return False in a browser, whose lab has only the page of questions."""
+    return any(_COURSE_DIR.glob("[0-9]*.md"))
 
 
 def _page(number: int, lang: str) -> Path:

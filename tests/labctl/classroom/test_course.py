@@ -160,3 +160,11 @@ def test_path_of_an_exercises_chapter_opens_from_any_folder(folder, monkeypatch)
     monkeypatch.chdir(ROOT / folder)
     page = reading.page_of(library.find("first-quorum"), "en")
     assert Path(page).samefile(CHAPTERS[2])
+
+
+def test_lab_without_chapters_names_none(tmp_path, monkeypatch):
+    (tmp_path / "questions.md").touch()  # as in a browser
+    monkeypatch.setattr(reading, "_COURSE_DIR", tmp_path)
+    exercise = library.find("first-quorum")
+    assert reading.page_of(exercise, "en") == ""
+    assert reading.sections_for(exercise, "en") == []
