@@ -94,7 +94,7 @@ def play_story(reader: Reader, index: int) -> None:
     is_dare = len(STORIES[index].question.choices) == 1
     choice = correct_choice if index % 2 or is_dare else int(correct_choice == 0)
     # A choice may lie where "Next story" was; two quick taps there are a double tap.
-    reader.click("header .logo")
+    reader.click("#telling h2")
     reader.click(".choice", choice)
     reader.click("#last")
     (verdict,) = reader.texts("#telling .verdict")
