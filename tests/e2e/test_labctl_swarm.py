@@ -49,7 +49,7 @@ def assert_config_is_that_of_the_service(cli, lab):
     assert config.startswith(f"# quorumlab-{lab}-1:/conf/zoo.cfg\n")
     assert "tickTime=2000" in config.splitlines()
     mentions = [line for line in config.splitlines() if "snapCount" in line]
-    assert mentions == ["#   + snapCount=500"], "the service has not been given it yet"
+    assert mentions == ["# + snapCount=500"], "the service has not been given it yet"
 
 
 @pytest.mark.usefixtures("swarm")
