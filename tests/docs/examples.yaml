@@ -126,6 +126,7 @@ groups:
   site_written: ["labctl site *"]
   shell: ["source .venv/bin/activate", ". .venv/bin/activate", "export LABCTL_RUNTIME=*",
     make up, make play, make down, labctl --install-completion]
+  language: ["export LABCTL_LANG=*"]
   fish: [source .venv/bin/activate.fish]
   powershell_path: ["$env:Path *"]
   powershell_variable: ["$env:*"]

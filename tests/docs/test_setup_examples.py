@@ -39,6 +39,11 @@ def test_documented_setup_command_succeeds_and_labctl_still_runs(line, user):
     assert "labctl 0." in run(["bash", "-c", script], ROOT, user, input_text="3\n\n\n")
 
 
+def test_documented_variable_selects_chinese(user):
+    (line,) = documented_lines("language")
+    assert "达到法定人数" in run(["bash", "-c", f"{line} && labctl up"], ROOT, user)
+
+
 def test_fish_finds_labctl_after_activation(user):
     (line,) = documented_lines("fish")
     script = f"set PATH /usr/bin /bin; {line}; and labctl version"
