@@ -7,8 +7,8 @@ from contextlib import suppress
 from labctl.errors import LabError
 from labctl.execution.parser import Invocation, tokenize
 
-# A gap, a list, an arrow, a mark, Chinese: there a command ends in any text.
-_COMMAND_END_PATTERN = re.compile(r" {2,}| · |→|`|\n|[^\x00-\x7f±…]|$")
+# A command ends at a gap, a mark, or anything but ASCII, unless that is in quotes.
+_COMMAND_PATTERN = re.compile(r'(?:"[^"`\n]*"|(?!  | · |[`\n])[\x00-\x7f±…])*')
 _WORD_PATTERN = re.compile(r"""(?:"[^"]*"|'[^']*'|[^\s"'])+""")
 # Words that follow "labctl" when it is the subject of a sentence.
 _NOT_A_COMMAND_PATTERN = re.compile(
@@ -26,7 +26,7 @@ _ARGUMENT_WORDS = frozenset(
 def suggested_commands(text: str) -> Iterator[str]:
     """Yield the commands in a text, without the prose that follows each."""
     for match in re.finditer(r"(?<![\w/.~-])labctl +(?=\S)", text):
-        rest = _COMMAND_END_PATTERN.split(text[match.end() :], maxsplit=1)[0]
+        rest = _COMMAND_PATTERN.match(text, match.end())[0]
         if rest and not _NOT_A_COMMAND_PATTERN.match(rest):
             yield f"labctl {_command_part(rest)}"
 

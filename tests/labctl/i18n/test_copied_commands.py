@@ -144,7 +144,6 @@ def words_of(command: str) -> list[str]:
     return [quoted or unquoted for quoted, unquoted in _WORD_PATTERN.findall(command)]
 
 
-@pytest.mark.slow
 def test_suggested_commands_use_only_known_commands_and_options() -> None:
     problems = []
     for location, command in all_suggestions():
@@ -194,7 +193,6 @@ def test_next_step_suggestions_contain_no_placeholders() -> None:
     ]
 
 
-@pytest.mark.system
 def test_suggested_commands_include_the_lab_option() -> None:
     problems = [
         (location, command)
