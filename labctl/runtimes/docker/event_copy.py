@@ -110,6 +110,8 @@ class EventCopy:
         self, client: DockerClient, container: Container, path: str
     ) -> None:
         """Update the copy from a container that mounts the volume, running or not."""
+        if container.status == "removing":  # a read mounts what the engine is deleting
+            return
         url = f"{client.api.base_url}/containers/{container.id}/archive"
         query = {"path": path}
         response = call(client.api.head, url, params=query, timeout=client.api.timeout)
