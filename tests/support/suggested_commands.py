@@ -7,8 +7,10 @@ from contextlib import suppress
 from labctl.errors import LabError
 from labctl.execution.parser import Invocation, tokenize
 
-# A command ends at a gap, a mark, or anything but ASCII, unless that is in quotes.
-_COMMAND_PATTERN = re.compile(r'(?:"[^"`\n]*"|(?!  | · |[`\n])[\x00-\x7f±…])*')
+_QUOTED = r'"[^"`\n]*"'  # in any language
+_PLAIN_CHAR = r"[\x00-\x7f±…]"
+_SEPARATOR = r"  | · |`|\n"
+_COMMAND_PATTERN = re.compile(f"(?:{_QUOTED}|(?!{_SEPARATOR}){_PLAIN_CHAR})*")
 _WORD_PATTERN = re.compile(r"""(?:"[^"]*"|'[^']*'|[^\s"'])+""")
 # Words that follow "labctl" when it is the subject of a sentence.
 _NOT_A_COMMAND_PATTERN = re.compile(
