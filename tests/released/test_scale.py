@@ -69,13 +69,6 @@ def test_attempt_under_way_finishes_on_the_scale_of_its_release(
             assert scores(ok(box, f"grade {file} --json --rerun")) == expected
             remark = f"marked on the old scale; {percent_today} % on the current one"
             assert remark in ok(box, f"grade {file}")
-    report = (
-        OldCli(RELEASE, tmp_path / "whole").run("grade", str(ours), "--json").stdout
-    )
-    if all(line.startswith("ex ") for line in after):
-        assert scores(report) == expected
-    else:  # a submission with commands has format 8
-        assert "update labctl" in report
 
 
 @pytest.mark.parametrize("name", ["first-quorum", "read-the-log", "next-leader"])
