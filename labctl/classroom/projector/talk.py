@@ -12,7 +12,7 @@ from labctl.classroom.exercises.exercise import (
     Variables,
     seed_of,
 )
-from labctl.classroom.lint import perform
+from labctl.classroom.lint.lint import perform
 from labctl.classroom.scoring.marking import mark, replay_states, split
 from labctl.errors import LabError
 from labctl.events.cluster_state import ClusterState

@@ -5,12 +5,12 @@ from pathlib import Path
 
 import pytest
 
-from labctl.classroom import lint
 from labctl.classroom.attempts import obstacles
-from labctl.classroom.careless.search import can_search, search
 from labctl.classroom.exercises import library, template
 from labctl.classroom.exercises.folders import ids, versions
 from labctl.classroom.exercises.load import load
+from labctl.classroom.lint import lint
+from labctl.classroom.lint.careless.search import can_search, search
 from labctl.console.console import Console
 from labctl.execution.sandbox import Sandbox
 

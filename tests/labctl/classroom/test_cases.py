@@ -14,7 +14,7 @@ from labctl.classroom.exercises.load import load
 from labctl.classroom.exercises.origin import Origin
 from labctl.classroom.grader.grading import grade
 from labctl.classroom.journal import PredictionLocked
-from labctl.classroom.lint import lint, perform
+from labctl.classroom.lint.lint import lint, perform
 from labctl.classroom.scoring.marking import mark
 from labctl.classroom.scoring.predictions import predicted
 from labctl.console.console import Console

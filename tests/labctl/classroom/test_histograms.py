@@ -5,7 +5,7 @@ import pytest
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.load import load
 from labctl.classroom.grader.grading import Graded
-from labctl.classroom.lint import perform
+from labctl.classroom.lint.lint import perform
 from labctl.classroom.reports import page
 from labctl.classroom.reports.histograms import histograms
 from labctl.classroom.scoring.marking import mark

@@ -5,7 +5,7 @@ import re
 import pytest
 
 from labctl.classroom.exercises import library
-from labctl.classroom.lint import perform
+from labctl.classroom.lint.lint import perform
 from labctl.classroom.scoring.marking import mark
 from labctl.classroom.scoring.moments import moments
 from labctl.classroom.scoring.predictions import mispredicted, predicted

@@ -9,8 +9,8 @@ from labctl.classroom.exercises.folders import versions
 from labctl.classroom.exercises.load import load
 from labctl.classroom.levels.board import Board
 from labctl.classroom.levels.level_map import level_ids
-from labctl.classroom.levels.lint import IMPOSSIBLE_DEPTH, level_problems, reaches_goal
 from labctl.classroom.levels.solver import solve
+from labctl.classroom.lint.levels import IMPOSSIBLE_DEPTH, level_problems, reaches_goal
 from labctl.execution.sandbox import Sandbox
 from labctl.site.levels import Game
 

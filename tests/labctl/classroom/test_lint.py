@@ -7,7 +7,7 @@ import pytest
 
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.folders import versions
-from labctl.classroom.lint import lint
+from labctl.classroom.lint.lint import lint
 from labctl.execution.sandbox import Sandbox
 from labctl.i18n.text import LANGUAGES, text
 

@@ -7,7 +7,7 @@ from labctl.classroom.exercises import folders, library, template
 from labctl.classroom.exercises.load import load
 from labctl.classroom.exercises.validation import validate_file
 from labctl.classroom.grader.grading import grade
-from labctl.classroom.lint import lint
+from labctl.classroom.lint.lint import lint
 from labctl.console.console import Console
 from labctl.errors import LabError
 from labctl.i18n.text import text

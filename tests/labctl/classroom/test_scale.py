@@ -11,8 +11,8 @@ from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import split_commands
 from labctl.classroom.exercises.scale import on_current_scale
 from labctl.classroom.grader import rerun
-from labctl.classroom.lint import perform
-from labctl.classroom.paster import paster_marks
+from labctl.classroom.lint.lint import perform
+from labctl.classroom.lint.paster import paster_marks
 from labctl.classroom.scoring.marking import PREDICTION, mark
 from labctl.classroom.scoring.predictions import predicted, wrong_answer
 from labctl.execution.sandbox import Sandbox

@@ -6,11 +6,11 @@ import pytest
 
 from labctl.classroom.attempts import attempt
 from labctl.classroom.attempts.scripted_lab import ScriptedLab
-from labctl.classroom.careless.search import search
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import FIRST_COMPARISON, fill
 from labctl.classroom.exercises.load import load
 from labctl.classroom.journal import StepBegan, events_of
+from labctl.classroom.lint.careless.search import search
 from labctl.classroom.scoring import scenario
 from labctl.classroom.scoring.marking import mark
 from labctl.execution.sandbox import Sandbox

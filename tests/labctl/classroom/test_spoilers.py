@@ -10,7 +10,7 @@ from labctl.classroom.exercises.folders import ids, versions
 from labctl.classroom.exercises.load import load_cases
 from labctl.classroom.exercises.names import id_of, public_name
 from labctl.classroom.grades import points
-from labctl.classroom.lint import perform
+from labctl.classroom.lint.lint import perform
 from labctl.classroom.lms.columns import named_columns
 from labctl.classroom.lms.roster import read_roster
 from labctl.classroom.scoring.marking import mark

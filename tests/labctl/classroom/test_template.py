@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from labctl.classroom.exercises.template import new
-from labctl.classroom.lint import lint
+from labctl.classroom.lint.lint import lint
 from labctl.console.console import Console
 from labctl.errors import CONFLICT, USAGE, LabError
 

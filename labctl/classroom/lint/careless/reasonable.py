@@ -7,8 +7,8 @@ every command of a step. One way is to read after each command.
 import shlex
 from collections.abc import Iterator, Sequence
 
-from labctl.classroom.careless.mutations import Line, Mutant
-from labctl.classroom.careless.runs import Reference
+from labctl.classroom.lint.careless.mutations import Line, Mutant
+from labctl.classroom.lint.careless.runs import Reference
 from labctl.config.selectors import SelectableNode, select
 from labctl.errors import LabError
 from labctl.events.cluster_state import ClusterState

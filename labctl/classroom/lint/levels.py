@@ -9,7 +9,7 @@ from labctl.classroom.journal import PredictionLocked
 from labctl.classroom.levels.board import Moves
 from labctl.classroom.levels.simulate import play, record_play
 from labctl.classroom.levels.solver import Progress, Search, solve
-from labctl.classroom.lint_warnings import Doubt, Note
+from labctl.classroom.lint.notes import Doubt, Note
 from labctl.classroom.scoring.level_marks import CLAIM_ID
 from labctl.classroom.scoring.marking import mark
 from labctl.errors import LabError

@@ -9,17 +9,6 @@ from collections.abc import Callable, Container, Iterator, Sequence
 from itertools import chain
 from typing import NamedTuple
 
-from labctl.classroom.careless import truth
-from labctl.classroom.careless.mutations import Mutant, mutants_at
-from labctl.classroom.careless.reasonable import reasonable_mutants
-from labctl.classroom.careless.runs import (
-    SEED,
-    Reference,
-    Run,
-    play_mutants,
-    play_reference,
-    reference_of,
-)
 from labctl.classroom.exercises import answers
 from labctl.classroom.exercises.exercise import (
     Bilingual,
@@ -29,6 +18,17 @@ from labctl.classroom.exercises.exercise import (
     Variables,
 )
 from labctl.classroom.exercises.matching import UnresolvedVariable
+from labctl.classroom.lint.careless import truth
+from labctl.classroom.lint.careless.mutations import Mutant, mutants_at
+from labctl.classroom.lint.careless.reasonable import reasonable_mutants
+from labctl.classroom.lint.careless.runs import (
+    SEED,
+    Reference,
+    Run,
+    play_mutants,
+    play_reference,
+    reference_of,
+)
 from labctl.classroom.scoring.marking import Marks, mark
 from labctl.classroom.scoring.predictions import predicted
 from labctl.classroom.solutions import Performance

@@ -6,8 +6,8 @@ neither the patterns of a check nor the scenario, since those are what is on tri
 
 from collections.abc import Sequence
 
-from labctl.classroom.careless.runs import Reference, Run
 from labctl.classroom.journal import StepBegan, events_of
+from labctl.classroom.lint.careless.runs import Reference, Run
 from labctl.events.lab_events import LAB_EVENTS, ClientDid, NodeEnded
 from node.events import LeaderEstablished, Record, SyncPlanned
 

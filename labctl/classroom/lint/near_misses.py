@@ -12,7 +12,7 @@ from labctl.classroom.exercises.matching import (
     resolved,
     value_matches,
 )
-from labctl.classroom.lint_warnings import Note
+from labctl.classroom.lint.notes import Note
 from labctl.classroom.scoring.marking import Marks, split
 from labctl.i18n.text import Text
 from node.events import Record

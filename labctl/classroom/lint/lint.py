@@ -13,8 +13,6 @@ from typing import NamedTuple
 
 from labctl.assignments.track import Progress, no_progress
 from labctl.classroom.attempts.scripted_lab import ScriptedLab, ScriptedProcessLab
-from labctl.classroom.careless.runs import SEED
-from labctl.classroom.careless.search import Finding, can_search, search
 from labctl.classroom.exercises import answers, library
 from labctl.classroom.exercises.exercise import LEVEL_SEED, Exercise, placeholders_in
 from labctl.classroom.exercises.folders import current_versions, version_of
@@ -22,10 +20,12 @@ from labctl.classroom.exercises.load import load, load_cases
 from labctl.classroom.exercises.matching import UnresolvedVariable
 from labctl.classroom.exercises.validation import validate_file
 from labctl.classroom.journal import StepBegan
-from labctl.classroom.levels.lint import level_problems, search_level, solution_records
-from labctl.classroom.lint_warnings import Doubt, Note
-from labctl.classroom.near_misses import near_misses
-from labctl.classroom.paster import paster_marks
+from labctl.classroom.lint.careless.runs import SEED
+from labctl.classroom.lint.careless.search import Finding, can_search, search
+from labctl.classroom.lint.levels import level_problems, search_level, solution_records
+from labctl.classroom.lint.near_misses import near_misses
+from labctl.classroom.lint.notes import Doubt, Note
+from labctl.classroom.lint.paster import paster_marks
 from labctl.classroom.scoring.marking import Marks, mark, replay_states
 from labctl.classroom.scoring.predictions import predicted
 from labctl.classroom.solutions import (

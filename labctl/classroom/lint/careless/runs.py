@@ -8,9 +8,9 @@ from typing import NamedTuple, TypeVar
 
 from labctl.classroom.attempts.obstacles import Obstacle, find_obstacle
 from labctl.classroom.attempts.scripted_lab import ScriptedLab
-from labctl.classroom.careless.mutations import Line, Mutant
 from labctl.classroom.exercises.exercise import Exercise, Variables
 from labctl.classroom.journal import StepBegan
+from labctl.classroom.lint.careless.mutations import Line, Mutant
 from labctl.classroom.scoring.marking import mark, replay_states, split
 from labctl.classroom.solutions import Performance, perform_solution
 from labctl.errors import LabError

@@ -1,0 +1,1 @@
+"""`ex lint`: checks that an exercise can be solved and is marked as its file says."""
