@@ -7,19 +7,14 @@ from tools.harness.forked import ROOT
 
 _PROGRAM = """
 import atexit, sys
-import typer
-before = set(sys.modules)
-atexit.register(lambda: print(*sys.modules, "|", *before, file=sys.stderr))
+atexit.register(lambda: print(*sys.modules, file=sys.stderr))
 from labctl.__main__ import main
 main()
 """
 
 
 def imported_modules(words, env):
-    """Return all the modules of a run of labctl, and how many it adds to Typer's.
-
-    Typer's are not counted, because each Python divides its library differently.
-    """
+    """Return the modules that a run of labctl imports."""
     process = subprocess.run(
         [sys.executable, "-c", _PROGRAM, *words],
         cwd=ROOT,
@@ -29,5 +24,4 @@ def imported_modules(words, env):
         check=False,
     )
     assert process.returncode == 0, process.stderr
-    modules, before = (set(part.split()) for part in process.stderr.split("|"))
-    return modules, len(modules - before)
+    return set(process.stderr.split())

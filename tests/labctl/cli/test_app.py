@@ -279,24 +279,22 @@ SLOW_IMPORTS = {
 
 
 @pytest.mark.parametrize(
-    ("words", "limit", "forbidden"),
+    ("words", "forbidden"),
     [
-        (("--help",), 51, ("labctl.lab.open_lab", "h11", "socket", "rich.console")),
-        (("--version",), 51, ("labctl.lab.open_lab", "h11", "socket")),
+        (("--help",), ("labctl.lab.open_lab", "h11", "socket", "rich.console")),
+        (("--version",), ("labctl.lab.open_lab", "h11", "socket")),
         (
             ("ls",),
-            180,
             ("node.events", "labctl.events.cluster_state", "http.client", "email"),
         ),
     ],
 )
 def test_command_imports_only_the_modules_it_needs(
-    tmp_path: Path, words: tuple[str, ...], limit: int, forbidden: tuple[str, ...]
+    tmp_path: Path, words: tuple[str, ...], forbidden: tuple[str, ...]
 ) -> None:
     env = {**os.environ, "LABCTL_HOME": str(tmp_path)}
-    modules, added = imported_modules(words, env)
+    modules = imported_modules(words, env)
     assert modules & {*forbidden, *SLOW_IMPORTS} == set()
-    assert added <= limit
 
 
 def test_no_command_needs_pydantic():

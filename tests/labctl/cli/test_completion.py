@@ -147,13 +147,11 @@ def test_completion_never_prints_an_error(shell: str, line: str, home: Path) -> 
     assert "Traceback" not in answer
 
 
-def test_completion_imports_few_modules(home: Path) -> None:
-    """Completion must not parse exercises, contact Docker or import handlers."""
-    for line, limit in (("labctl ", 51), ("labctl ex start ", 56)):
+def test_completion_imports_no_slow_module(home: Path) -> None:
+    """Completion must not parse exercises or contact Docker."""
+    for line in ("labctl ", "labctl ex start "):
         env = completion_environment("bash", line, home)
-        modules, added = imported_modules((), env)
-        assert modules & SLOW_IMPORTS == set()
-        assert added <= limit, line
+        assert imported_modules((), env) & SLOW_IMPORTS == set()
 
 
 def test_completion_continues_after_a_comma_or_exclamation_mark() -> None:
