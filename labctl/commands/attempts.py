@@ -8,6 +8,7 @@ from functools import partial
 
 from labctl.classroom.attempts import attempt, earned, guidance, ownership
 from labctl.classroom.attempts.attempt import Attempt
+from labctl.classroom.attempts.step_status import StepStatus
 from labctl.classroom.levels.terminal import advising_moves, is_abandoned, require_move
 from labctl.console.streams import redirected
 from labctl.errors import INTERRUPTED, LabError
@@ -44,7 +45,7 @@ def run_for_attempt(ctx: Context, run: Callable[[], int]) -> int:
         earned.keep_removed_lab(owner, console)
     if not console.prints_json and (owner := ownership.owner_of(ctx.lab)):
         with suppress(LabError):  # the command itself has succeeded
-            guidance.show_next_action(owner, console)
+            guidance.show_next_action(StepStatus(owner, console), console)
     return code
 
 

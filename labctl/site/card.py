@@ -5,16 +5,13 @@ from pathlib import Path
 from typing import Any
 
 from labctl.classroom.attempts import attempt
-from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.checklist import outcome
 from labctl.classroom.attempts.feedback import (
-    commands,
     goal_of,
     mismatch_params,
-    repair_commands,
 )
-from labctl.classroom.attempts.obstacles import find_obstacle
 from labctl.classroom.attempts.pending import without_early_verdicts
+from labctl.classroom.attempts.step_status import StepStatus
 from labctl.classroom.attempts.submission import file_name
 from labctl.classroom.exercises.exercise import (
     DEFAULT_STUDENT,
@@ -24,9 +21,7 @@ from labctl.classroom.exercises.exercise import (
 )
 from labctl.classroom.journal import PredictionLocked, events_of
 from labctl.classroom.scoring.mark import Mark
-from labctl.classroom.scoring.marking import Marks, split
 from labctl.classroom.scoring.moments import numbers
-from labctl.classroom.scoring.verdicts import is_action
 from labctl.console.console import Console
 from labctl.console.content import plain, resolve
 from labctl.errors import LabError
@@ -50,13 +45,10 @@ def card(lang: str, sids: tuple[int, ...], shown: Sequence[Record]) -> Json | No
         active = attempt.current()
     except LabError:
         return None
-    exercise = active.exercise
-    step = attempt.step_of(active)
-    marks, records = attempt.marks(active, Console(lang))
-    is_finished = attempt.is_finished(active.journal)
-    is_solved = is_finished or attempt.is_solved(active, marks)
-    obstacle = None if marks.is_done(step) else _obstacle(active, marks, records, lang)
-    marks = without_early_verdicts(marks, step)
+    status = StepStatus(active, Console(lang))
+    exercise, step = status.exercise, status.step
+    is_solved = status.is_finished or status.is_solved
+    marks = without_early_verdicts(status.marks, step)
     params = marks.variables
     locked = events_of(PredictionLocked, attempt.journal_of_step(active))
     predictions = {event.question: event.answer for event in locked}
@@ -70,31 +62,30 @@ def card(lang: str, sids: tuple[int, ...], shown: Sequence[Record]) -> Json | No
         "untouched": len(active.journal) == 1,
         "title": exercise.title.render(lang, {}),
         "subject": "clients" if _CLIENT_CONCEPTS & {*exercise.concepts} else "servers",
-        "step": exercise.steps.index(step) + 1,
+        "step": status.number,
         "steps": len(exercise.steps),
         "text": step.say.render(lang, params),
         "first": ["labctl ex look"] if step.is_exhibit else [],
         "questions": _questions(step, predictions, sids, params, lang),
-        "commands": commands(exercise, step, params, active.lab),
-        "goal": _goal(active, step, params, lang),
+        "commands": status.listed_commands,
+        "goal": _goal(status, lang),
         "files": _editable_files(active.files),
         "hints": [x.text.render(lang, params) for x in attempt.hints_taken(active)],
         "cost": hint and (0 if is_solved else hint.cost),
         "marks": [
             _mark_to_json(mark, params, lang, positions)
             for mark in marks.of(step.id)
-            if mark.passed is not None and len(predictions) == len(step.questions)
+            if mark.passed is not None and not status.unanswered
         ],
         "previous": [
-            _mark_to_json(mark, params, lang, {})
-            for mark in _previous_verdicts(active, marks)
+            _mark_to_json(mark, params, lang, {}) for mark in _previous_verdicts(status)
         ],
         "score": marks.score,
         "most": marks.max_score,
         "isSolved": is_solved,
-        "isChecked": is_finished,
+        "isChecked": status.is_finished,
         "explanation": explanation if is_solved else "",
-        "obstacle": obstacle,
+        "obstacle": _obstacle(status, lang),
         "submission": file_name(exercise.public_name, active.student),
     }
 
@@ -120,13 +111,13 @@ def _questions(
     ]
 
 
-def _goal(active: Attempt, step: Step, params: Variables, lang: str) -> list[str]:
+def _goal(status: StepStatus, lang: str) -> list[str]:
     """Return the lines of a step's goal, each with a label; none if it has commands."""
-    if not step.is_goal:
+    if not status.step.is_goal:
         return []
     return [
         plain(resolve([Text(f"label.{label}"), " ", content], lang, ""))
-        for label, content in goal_of(active, step, params, lang)
+        for label, content in goal_of(status, lang)
     ]
 
 
@@ -138,31 +129,28 @@ def _editable_files(folder: Path) -> list[tuple[str, str]]:
     ]
 
 
-def _obstacle(active: Attempt, marks: Marks, records: list[Record], lang: str) -> Json:
+def _obstacle(status: StepStatus, lang: str) -> Json | None:
     """Return why the step is not done, and the commands that would finish it."""
-    step = attempt.step_of(active)
-    window = split(active.exercise, records)[step.id]
-    has_lab = attempt.has_lab(active, Console(lang))
-    obstacle = find_obstacle(step, window, marks, has_lab=has_lab)
+    obstacle = status.obstacle
+    if obstacle is None:
+        return None
     cause = obstacle.cause
     if obstacle.left_with:
         cause = Text("ex.left-scenario", mismatch_params(obstacle))
-    has_changed = any(map(is_action, window.records)) or window.was_upgraded(step)
+    has_changed = status.is_try_begun or status.window.was_upgraded(status.step)
     return {
         "why": text(cause, lang),
-        "repair": repair_commands(active, obstacle) if obstacle.repair else [],
+        "repair": status.repair_commands,
         "isOffTrack": has_changed and not obstacle.is_on_track,
     }
 
 
-def _previous_verdicts(active: Attempt, marks: Marks) -> list[Mark]:
+def _previous_verdicts(status: StepStatus) -> list[Mark]:
     """Return the verdicts of the step before, until work on this one begins."""
-    steps = active.exercise.steps
-    index = steps.index(attempt.step_of(active))
-    if index == 0 or len(attempt.journal_of_step(active)) > 1:
+    if status.number == 1 or len(attempt.journal_of_step(status.attempt)) > 1:
         return []
-    previous = steps[index - 1]
-    return without_early_verdicts(marks, previous).verdicts(previous.id)
+    previous = status.exercise.steps[status.number - 2]
+    return without_early_verdicts(status.marks, previous).verdicts(previous.id)
 
 
 def _mark_to_json(

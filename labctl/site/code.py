@@ -12,6 +12,7 @@ from labctl.assignments.report import Failure, Report
 from labctl.assignments.track import filename_of
 from labctl.classroom.attempts import attempt
 from labctl.classroom.attempts.code_checks import record_check
+from labctl.classroom.attempts.step_status import current_status
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import Bilingual
 from labctl.console.console import Console
@@ -147,13 +148,13 @@ def _failure(failure: Failure, positions: list[int]) -> Json:
 
 def _current_step() -> Json:
     """Return the current exercise step with its scores."""
-    active, step, marks, _ = attempt.current_state(Console(ENGLISH))
-    steps = active.exercise.steps
+    status = current_status(Console(ENGLISH))
+    active, step, marks = status.attempt, status.step, status.marks
     _, hint = attempt.next_hint(active, marks) or (0, None)
     return {
         "track": step.track,
-        "step": steps.index(step) + 1,
-        "steps": len(steps),
+        "step": status.number,
+        "steps": len(status.exercise.steps),
         "score": marks.score,
         "most": marks.max_score,
         "text": _render_each_language(step.say),

@@ -11,7 +11,6 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from labctl.classroom.attempts import attempt
-from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.feedback import (
     CHECK_COMMAND,
     answer_command,
@@ -21,6 +20,7 @@ from labctl.classroom.attempts.feedback import (
 )
 from labctl.classroom.attempts.guidance import forfeiting
 from labctl.classroom.attempts.scripted_lab import ScriptedLab
+from labctl.classroom.attempts.step_status import StepStatus, current_status
 from labctl.classroom.exercises.exercise import (
     BugRun,
     Exercise,
@@ -55,19 +55,18 @@ from simulator.lab import EPOCH_MS
 
 def show_exhibit(console: Console) -> None:
     """Print the step's raw logs, or its simulated run without the verdict."""
-    active, step, variables = _current_exhibit(console)
-    print_exhibit(active, step, variables, console)
+    status = _current_exhibit(console)
+    print_exhibit(status, console)
     steps = [
-        next_action(onward(answer_command(step, question), console), "predict")
-        for question in attempt.unanswered(active, step)[:1]
+        next_action(onward(answer_command(status.step, question), console), "predict")
+        for question in status.unanswered[:1]
     ]
     console.suggest(*steps, next_action("labctl ex reveal", "reveal"))
 
 
-def print_exhibit(
-    active: Attempt, step: Step, variables: Variables, console: Console
-) -> None:
+def print_exhibit(status: StepStatus, console: Console) -> None:
     """Print the evidence itself."""
+    active, step, variables = status.attempt, status.step, status.marks.variables
     for path in log_files(active.exercise, step, variables):
         console.heading(path.name)
         lines = decode_text(path.read_bytes()).splitlines()
@@ -87,15 +86,15 @@ def print_exhibit(
 
 def reveal_exhibit(console: Console, *, sure: bool = False) -> None:
     """Reveal the evidence, unless the student wants to predict first."""
-    active, _, _ = _current_exhibit(console)
-    with forfeiting(active, console, sure=sure):
+    with forfeiting(_current_exhibit(console).attempt, console, sure=sure):
         reveal(console)
     suggest_onward(CHECK_COMMAND, "check", console)
 
 
 def reveal(console: Console) -> None:
     """Explain the step's logs or simulated run, and record that in the journal."""
-    active, step, variables = _current_exhibit(console)
+    status = _current_exhibit(console)
+    active, step, variables = status.attempt, status.step, status.marks.variables
     events = reveal_events(active.exercise, step, variables, active.seed)
     files = log_files(active.exercise, step, variables)
     if files:
@@ -176,11 +175,11 @@ def broken_guarantee(run: BugRun, seed: int) -> str:
         return cluster.verdict() if cluster else ""
 
 
-def _current_exhibit(console: Console) -> tuple[Attempt, Step, Variables]:
-    active, step, marks, _ = attempt.current_state(console)
-    if not step.is_exhibit:
+def _current_exhibit(console: Console) -> StepStatus:
+    status = current_status(console)
+    if not status.step.is_exhibit:
         raise LabError.of("ex.look.none", NO_MATCH)
-    return active, step, marks.variables
+    return status
 
 
 def _show_parts(parts: Sequence[RunPart], console: Console) -> None:

@@ -1,45 +1,30 @@
 """Prints an exercise for the student: its steps, questions and commands."""
 
-import os
 import re
 from collections.abc import Iterator, Sequence
 
-from labctl.classroom.attempts.attempt import (
-    Attempt,
-    has_lab,
-    is_finished,
-    needs_retry_after_upgrade,
-    next_hint,
-    records,
-    step_of,
-    unanswered,
-)
+from labctl.classroom.attempts.attempt import next_hint
 from labctl.classroom.attempts.obstacles import Obstacle
+from labctl.classroom.attempts.step_status import StepStatus
 from labctl.classroom.exercises.exercise import (
     Bilingual,
     Exercise,
     Question,
     Step,
     Variables,
-    split_command,
 )
-from labctl.classroom.journal import events_of, is_paused
-from labctl.classroom.scoring.marking import Marks, split
-from labctl.classroom.scoring.plan import Command
+from labctl.classroom.journal import is_paused
 from labctl.console import theme
 from labctl.console.console import Console
 from labctl.console.content import Content, Styled, state
 from labctl.events.cluster_state import ClusterState
-from labctl.events.lab_events import LabOpened
-from labctl.execution.recorded import shell_invocation
 from labctl.i18n.markup import COMMAND
-from labctl.i18n.quoting import join_command, lab_option
 from labctl.i18n.text import Text
 
 _MINUTES_MAX = 90  # a longer exercise is measured in hours
 CHECK_COMMAND = "labctl ex check"
 GUIDE_COMMAND = "labctl ex"
-_DOWN_COMMAND = "labctl down --yes"
+_RETRY_COMMAND = "labctl ex retry --yes"
 _QUOTED_COMMAND = re.compile(r"`([^`]+)`")
 
 
@@ -74,80 +59,68 @@ def suggest_onward(command: str, purpose: str, console: Console) -> None:
     console.suggest(next_action(onward(command, console), purpose))
 
 
-def show_situation(
-    attempt: Attempt, step: Step, variables: Variables, console: Console
-) -> None:
+def show_situation(status: StepStatus, console: Console) -> None:
     """Print a step's title, and what it is about."""
-    show_title(attempt.exercise, console, step)
-    print_text(console, step.say, variables)
+    step = status.step
+    show_title(status.exercise, console, step)
+    print_text(console, step.say, status.marks.variables)
     if step.puzzle and step.puzzle.bug:
         console.print(Styled(f"- {step.puzzle.bug.correct}", theme.GOOD))
         console.print(Styled(f"+ {step.puzzle.bug.planted}", theme.BAD))
 
 
-def show_task(attempt: Attempt, step: Step, marks: Marks, console: Console) -> None:
-    """Print the commands that the student should type in this step, or its goal."""
-    uses_earlier_lab = step.needs_lab and not (step.starts_lab or step.puzzle)
-    if uses_earlier_lab and not (
-        is_finished(attempt.journal) or has_lab(attempt, console)
-    ):
-        show_obstacle(attempt, Obstacle(Text("blocked.no-lab")), console)
-        return
-    if needs_retry_after_upgrade(attempt, console):
-        show_obstacle(attempt, Obstacle(Text("blocked.upgraded")), console)
-        return
-    down = _DOWN_COMMAND + lab_option(attempt.lab)
-    lines = commands(attempt.exercise, step, marks.variables, attempt.lab)
-    if is_lab_in_the_way(attempt, step, console):
-        console.gap()
-        console.warning(Text("ex.lab-is-up", {"name": attempt.lab, "command": down}))
-        lines.insert(0, down)
-    elif lines[:1] == [down] and not attempt.lab_is_up:
-        del lines[0]
-    if step.is_goal:
-        _show_goal(attempt, step, marks, console)
+def show_task(status: StepStatus, console: Console) -> None:
+    """Print the step's goal, the commands still to run, or what is in their way."""
+    step, obstacle = status.step, status.obstacle
+    if obstacle is None or not (status.is_under_way or status.has_lost_lab):
+        _show_whole_task(status, console)
+    elif step.track or obstacle.is_only_incomplete:
+        if step.track and not status.is_untouched:
+            show_cause(status, obstacle, console)
+        _show_commands(status, console)
     else:
-        show_commands(attempt, marks, lines, console)
+        show_cause(status, obstacle, console)
+        show_repair(status, obstacle, console)
+
+
+def _show_whole_task(status: StepStatus, console: Console) -> None:
+    step = status.step
+    if status.is_lab_in_the_way:
+        params = {"name": status.attempt.lab, "command": status.remaining_commands[0]}
+        console.gap()
+        console.warning(Text("ex.lab-is-up", params))
+    if step.is_goal:
+        _show_goal(status, console)
+    else:
+        _show_commands(status, console)
     if step.limit:
-        limit = step.limit.render(console.lang, marks.variables).strip()
+        limit = step.limit.render(console.lang, status.marks.variables).strip()
         console.warning(Text("ex.limit", {"text": limit}))
 
 
-def is_lab_in_the_way(attempt: Attempt, step: Step, console: Console) -> bool:
-    """Return whether the step needs a new lab, and has no `down` for the old one."""
-    if not (step.starts_lab and attempt.lab_is_up) or step.do[:1] == (_DOWN_COMMAND,):
-        return False
-    window = split(attempt.exercise, records(attempt, console))[step.id]
-    return not events_of(LabOpened, window.records)
-
-
-def show_commands(
-    attempt: Attempt, marks: Marks, lines: Sequence[str], console: Console
-) -> None:
-    """Print a step's commands, and how to get its marks or a hint."""
-    step = step_of(attempt)
-    questions = unanswered(attempt, step)
-    key = "ex.do" if questions else "ex.do.now"
+def _show_commands(status: StepStatus, console: Console) -> None:
+    """Print the commands still to run, and how to get the marks or a hint."""
+    key = "ex.do" if status.unanswered else "ex.do.now"
     if not console.is_interactive:
-        print_commands(console, key, lines)
-        console.print(hint_offer("ex.finish.hint", attempt, marks) or Text("ex.finish"))
+        print_commands(console, key, status.remaining_commands)
+        console.print(hint_offer("ex.finish.hint", status) or Text("ex.finish"))
         return
-    print_commands(console, key, [*lines, GUIDE_COMMAND])
-    if questions or step.track or step.solve:  # else the hints were for the predictions
-        offer_hint(attempt, marks, console)
+    print_commands(console, key, [*status.remaining_commands, GUIDE_COMMAND])
+    # Otherwise the hints were for the predictions.
+    if status.unanswered or status.step.track or status.step.solve:
+        offer_hint(status, console)
 
 
-def _show_goal(attempt: Attempt, step: Step, marks: Marks, console: Console) -> None:
+def _show_goal(status: StepStatus, console: Console) -> None:
     console.gap()
-    if step.puzzle and not is_paused(attempt.journal):
-        (window,) = split(attempt.exercise, records(attempt, console)).values()
-        console.field("now", _states_of(window.cluster))
-    for label, content in goal_of(attempt, step, marks.variables, console.lang):
+    if status.step.puzzle and not is_paused(status.attempt.journal):
+        console.field("now", _states_of(status.window.cluster))
+    for label, content in goal_of(status, console.lang):
         console.field(label, content)
-    if step.puzzle:
+    if status.step.puzzle:
         console.note(Text("level.how"))
     suggest_onward(CHECK_COMMAND, "goal", console)
-    offer_hint(attempt, marks, console)
+    offer_hint(status, console)
 
 
 def _states_of(cluster: ClusterState) -> Content:
@@ -158,15 +131,14 @@ def _states_of(cluster: ClusterState) -> Content:
     return states
 
 
-def goal_of(
-    attempt: Attempt, step: Step, variables: Variables, lang: str
-) -> Iterator[tuple[str, Text | str]]:
+def goal_of(status: StepStatus, lang: str) -> Iterator[tuple[str, Text | str]]:
     """Yield a goal's conditions and moves by label, once they give no answer away."""
-    if unanswered(attempt, step):
+    step = status.step
+    if status.unanswered:
         yield "goal", Text("ex.goal.later")
         return
     for check in step.checks:
-        for line in check.say.render(lang, variables).splitlines():
+        for line in check.say.render(lang, status.marks.variables).splitlines():
             yield "goal", line
     if step.puzzle is None:
         yield "how", Text("ex.goal.new-lab" if step.starts_lab else "ex.goal.free")
@@ -178,16 +150,10 @@ def goal_of(
         yield "move", move
 
 
-def show_obstacle(attempt: Attempt, obstacle: Obstacle, console: Console) -> None:
-    """Print what blocks the step, and how to proceed."""
-    show_cause(attempt, obstacle, console)
-    show_repair(attempt, obstacle, console)
-
-
-def show_cause(attempt: Attempt, obstacle: Obstacle, console: Console) -> None:
+def show_cause(status: StepStatus, obstacle: Obstacle, console: Console) -> None:
     """Print why the step is not done."""
     params = {"cause": obstacle.cause}
-    if obstacle.is_on_track or attempt.exercise.tracks:
+    if obstacle.is_on_track or status.exercise.tracks:
         console.result(theme.Mark.WARNING, Text("ex.incomplete", params))
     else:
         console.result(theme.Mark.BAD, Text("ex.blocked", params))
@@ -195,14 +161,14 @@ def show_cause(attempt: Attempt, obstacle: Obstacle, console: Console) -> None:
         console.print(Text("ex.left-scenario.line", mismatch_params(obstacle)))
 
 
-def show_repair(attempt: Attempt, obstacle: Obstacle, console: Console) -> None:
+def show_repair(status: StepStatus, obstacle: Obstacle, console: Console) -> None:
     """Print the commands that finish the step, or start it over."""
     if obstacle.is_on_track and not obstacle.repair:
         return
     key = "ex.repair" if obstacle.repair else "ex.do.now"
     guide = [GUIDE_COMMAND] if console.is_interactive else []
-    print_commands(console, key, [*repair_commands(attempt, obstacle), *guide])
-    if not (obstacle.is_on_track or attempt.exercise.tracks):
+    print_commands(console, key, [*repair_or_retry(status), *guide])
+    if not (obstacle.is_on_track or status.exercise.tracks):
         console.note(Text("ex.or-retry" if obstacle.repair else "ex.retry.means"))
 
 
@@ -213,22 +179,21 @@ def mismatch_params(obstacle: Obstacle) -> dict[str, object]:
     return {"mismatch": Text(key, params)}
 
 
-def repair_commands(attempt: Attempt, obstacle: Obstacle) -> list[str]:
-    """Return the commands that unblock a step, with this student's variables."""
-    lines = [for_lab(attempt.exercise, args, attempt.lab) for args in obstacle.repair]
-    return lines or ["labctl ex retry --yes"]
+def repair_or_retry(status: StepStatus) -> list[str]:
+    """Return the commands that unblock a step, if need be by starting it over."""
+    return status.repair_commands or [_RETRY_COMMAND]
 
 
-def offer_hint(attempt: Attempt, marks: Marks, console: Console) -> None:
+def offer_hint(status: StepStatus, console: Console) -> None:
     """Offer `ex hint` with its cost, if a hint remains."""
-    if offer := hint_offer("ex.offer", attempt, marks):
+    if offer := hint_offer("ex.offer", status):
         console.suggest(offer, label="hint")
 
 
-def hint_offer(key: str, attempt: Attempt, marks: Marks) -> Text | None:
+def hint_offer(key: str, status: StepStatus) -> Text | None:
     """Return the text `key` or `key.free` for the next hint; None if there is none."""
-    _, hint = next_hint(attempt, marks) or (0, None)
-    if hint is None or is_finished(attempt.journal):
+    _, hint = next_hint(status.attempt, status.marks) or (0, None)
+    if hint is None or status.is_finished:
         return None
     return Text(key, {"cost": f"{hint.cost:g}"}) if hint.cost else Text(f"{key}.free")
 
@@ -251,11 +216,10 @@ def duration_of(exercise: Exercise) -> Text:
     return Text("ex.hours", {"count": f"{round(exercise.minutes / 60, 1):g}"})
 
 
-def show_question(
-    step: Step, question: Question, variables: Variables, console: Console
-) -> None:
+def show_question(status: StepStatus, question: Question, console: Console) -> None:
     """Print a question, and how to answer it."""
-    print_question(step, question, variables, console)
+    step = status.step
+    print_question(step, question, status.marks.variables, console)
     how = Text("ex.answer", {"example": _placeholder(question)})
     if console.is_interactive:
         how = Text("ex.answer.guide")
@@ -293,24 +257,3 @@ def answer_command(step: Step, question: Question) -> str:
 
 def _placeholder(question: Question) -> str:
     return {"nodes": "N,N", "order": "N,N,N", "text": '"…"'}.get(question.kind, "N")
-
-
-def commands(
-    exercise: Exercise, step: Step, variables: Variables, lab: str
-) -> list[str]:
-    """Return the step's commands as this student types them."""
-    return [for_lab(exercise, split_command(line, variables), lab) for line in step.do]
-
-
-def for_lab(exercise: Exercise, command: Command, lab: str) -> str:
-    """Return an exercise's command with the options needed for this lab.
-
-    `up` defaults to containers when Docker is available, so an exercise may opt out.
-    """
-    if command[0] != "labctl":
-        return join_command(command)
-    default_runtime = os.environ.get("LABCTL_RUNTIME") or "docker"
-    is_up = shell_invocation(command).name == "up"
-    if is_up and not {default_runtime, "docker"} & set(exercise.runtimes):
-        command = [*command, "--runtime", "process"]
-    return join_command(command) + lab_option(lab)

@@ -1,33 +1,30 @@
 """Guidance around a lab command: a warning before it, the next action after it."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from typing import Any
 
 from labctl.classroom.attempts import attempt
 from labctl.classroom.attempts.attempt import Attempt
+from labctl.classroom.attempts.command_lines import for_lab
 from labctl.classroom.attempts.feedback import (
     CHECK_COMMAND,
     answer_command,
-    for_lab,
     mismatch_params,
     next_action,
     onward,
     suggest_onward,
 )
-from labctl.classroom.attempts.obstacles import Obstacle, find_obstacle
-from labctl.classroom.exercises.exercise import Step
-from labctl.classroom.journal import CommandGiven, SolutionShown, events_of
-from labctl.classroom.scoring.marking import Window, split
+from labctl.classroom.attempts.obstacles import Obstacle
+from labctl.classroom.attempts.step_status import Action, StepStatus
+from labctl.classroom.journal import CommandGiven, events_of
 from labctl.classroom.scoring.plan import Command, plan
 from labctl.classroom.scoring.states import NO_LAB
-from labctl.classroom.scoring.verdicts import is_action
 from labctl.console.console import Console
 from labctl.errors import CONFLICT, LabError
 from labctl.execution.recorded import invocation_of, shell_invocation
 from labctl.i18n.quoting import lab_option
 from labctl.i18n.text import Text
-from node.events import Record
 
 
 @contextmanager
@@ -53,7 +50,7 @@ def _stake(active: Attempt, console: Console) -> dict[str, Any]:
     """Return the texts' parameters if predictions can still earn points, or else {}."""
     step = attempt.step_of(active)
     questions = [item for item in attempt.unanswered(active, step) if item.points]
-    if not questions or not is_untouched(active, attempt.records(active, console)):
+    if not questions or not StepStatus(active, console).is_untouched:
         return {}
     return {
         "id": active.exercise.public_name,
@@ -62,71 +59,60 @@ def _stake(active: Attempt, console: Console) -> dict[str, Any]:
     }
 
 
-def is_untouched(active: Attempt, records: Sequence[Record]) -> bool:
-    """Return whether nothing has been done in the step, so that predictions count."""
-    window = split(active.exercise, records)[attempt.step_of(active).id]
-    if window.rebuilding or attempt.is_finished(active.journal):
-        return False
-    seen = events_of(SolutionShown, window.tries)
-    return not seen and not any(map(is_action, window.tries))
-
-
-def show_next_action(active: Attempt, console: Console) -> None:
+def show_next_action(status: StepStatus, console: Console) -> None:
     """Suggest the next command, after a warning if the step has gone wrong."""
-    step = attempt.step_of(active)
-    if attempt.is_finished(active.journal):
-        suggest_onward("labctl ex next", "next", console)
-        return
-    marks, records = attempt.marks(active, console)
-    questions = attempt.unanswered(active, step)
-    if questions and is_untouched(active, records):
-        suggest_onward(answer_command(step, questions[0]), "predict", console)
-    elif marks.is_done(step):
-        suggest_onward(CHECK_COMMAND, "reached" if step.puzzle else "check", console)
-    elif step.puzzle and not active.lab_is_up:
-        suggest_onward("labctl ex retry", "retry", console)
-    elif step.puzzle:
-        moves = next_action(onward("labctl ex show", console), "moves")
-        undo = next_action(f"labctl undo{lab_option(active.lab)}", "undo")
-        console.suggest(moves, undo)
-    else:
-        window = split(active.exercise, records)[step.id]
-        has_lab = attempt.has_lab(active, console)
-        blocker = find_obstacle(step, window, marks, has_lab=has_lab)
-        line, purpose, warning = _way_onward(active, window, blocker, has_lab=has_lab)
-        if warning:
-            console.warning(warning)
-        suggest_onward(line, purpose, console)
+    step = status.step
+    match status.next_action:
+        case Action.ADVANCE:
+            suggest_onward("labctl ex next", "next", console)
+        case Action.PREDICT:
+            command = answer_command(step, status.open_questions[0])
+            suggest_onward(command, "predict", console)
+        case Action.CHECK:
+            purpose = "reached" if step.puzzle else "check"
+            suggest_onward(CHECK_COMMAND, purpose, console)
+        case Action.SOLVE if step.puzzle:
+            moves = next_action(onward("labctl ex show", console), "moves")
+            undo = next_action(f"labctl undo{lab_option(status.attempt.lab)}", "undo")
+            console.suggest(moves, undo)
+        case Action.SOLVE | Action.RUN:
+            _suggest_next_command(status, console)
+        case Action.REPAIR | Action.RETRY if status.obstacle:
+            _warn_of(status.obstacle, status, console)
+        case _:  # a level whose lab was removed
+            suggest_onward("labctl ex retry", "retry", console)
 
 
-def _way_onward(
-    active: Attempt, window: Window, blocker: Obstacle, *, has_lab: bool
-) -> tuple[str, str, Text | None]:
-    """Return what to type in an unfinished step, why, and any warning."""
-    step = attempt.step_of(active)
-    diagnose = CHECK_COMMAND, "diagnose"
-    note = Text("ex.note", {"cause": blocker.cause})
-    if not has_lab and not (blocker.repair or blocker.is_on_track):
-        return *diagnose, Text("ex.leave.offer", {"id": active.exercise.public_name})
-    if window.was_upgraded(step):
-        return "labctl ex retry", "retry", note
-    if blocker.left_with:
-        return *diagnose, Text("ex.left-scenario.note", mismatch_params(blocker))
-    if not blocker.is_on_track:
-        return *diagnose, note
-    remaining = blocker.repair
-    if remaining and _was_just_run(active, step, remaining[0]):
+def _suggest_next_command(status: StepStatus, console: Console) -> None:
+    remaining = status.obstacle.repair if status.obstacle else ()
+    if remaining and _was_just_run(status, remaining[0]):
         remaining = remaining[1:]
-    if not remaining:
-        return CHECK_COMMAND, "check", None
-    return for_lab(active.exercise, remaining[0], active.lab), "command", None
+    if remaining:
+        line = for_lab(status.exercise, remaining[0], status.attempt.lab)
+        suggest_onward(line, "command", console)
+    else:
+        suggest_onward(CHECK_COMMAND, "check", console)
 
 
-def _was_just_run(active: Attempt, step: Step, command: Command) -> bool:
+def _warn_of(obstacle: Obstacle, status: StepStatus, console: Console) -> None:
+    """Say that the step has gone wrong, and suggest what tells more or mends it."""
+    warning = Text("ex.note", {"cause": obstacle.cause})
+    command, purpose = CHECK_COMMAND, "diagnose"
+    if not (status.has_lab or obstacle.repair):
+        warning = Text("ex.leave.offer", {"id": status.exercise.public_name})
+    elif status.window.was_upgraded(status.step):
+        command, purpose = "labctl ex retry", "retry"
+    elif obstacle.left_with:
+        warning = Text("ex.left-scenario.note", mismatch_params(obstacle))
+    console.warning(warning)
+    suggest_onward(command, purpose, console)
+
+
+def _was_just_run(status: StepStatus, command: Command) -> bool:
     """Return whether the student has just run this command, such as `wait`."""
-    events = events_of(CommandGiven, attempt.journal_of_step(active))
+    events = events_of(CommandGiven, attempt.journal_of_step(status.attempt))
     name = shell_invocation(command).name
     is_last = bool(events) and invocation_of(events[-1].words).name == name
     tasks = plan([command], is_own=True)
     leaves_no_event = not any(task.changes(NO_LAB) for task in tasks)
-    return is_last and not step.is_exhibit and leaves_no_event
+    return is_last and not status.step.is_exhibit and leaves_no_event

@@ -4,6 +4,7 @@ from labctl.classroom.attempts import attempt
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.earned import reporting_loss
 from labctl.classroom.attempts.ownership import Perform
+from labctl.classroom.attempts.step_status import current_status
 from labctl.classroom.exercises.exercise import split_commands
 from labctl.classroom.journal import StepRetried
 from labctl.console.console import Console
@@ -19,10 +20,12 @@ _DEFAULT_BASE_PORT = 2181  # of a lab without --base-port
 
 def rebuild_step(perform: Perform, console: Console, *, sure: bool) -> None:
     """Remove the lab, and repeat the earlier steps in a new one."""
-    active, step, marks, records = attempt.current_state(console)
-    if attempt.is_finished(active.journal):
+    status = current_status(console)
+    active, step, records = status.attempt, status.step, status.records
+    if status.is_finished:
         raise LabError.of("ex.retry.done", CONFLICT, id=active.name)
-    commands = split_commands(active.exercise.setup_commands(step), marks.variables)
+    setup = status.exercise.setup_commands(step)
+    commands = split_commands(setup, status.marks.variables)
     if commands and {"--config", "--runtime"}.isdisjoint(commands[0]):
         commands[0] += _runtime_and_port_options(active, records, console)
     if active.lab_is_up and step.needs_lab:

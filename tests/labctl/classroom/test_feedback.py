@@ -12,7 +12,8 @@ from rich.console import Console as RichConsole
 from labctl.classroom import student
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.checklist import evidence_of
-from labctl.classroom.attempts.feedback import commands
+from labctl.classroom.attempts.command_lines import commands
+from labctl.classroom.attempts.step_status import StepStatus
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import Bilingual
 from labctl.classroom.journal import LogChange, StepBegan
@@ -58,8 +59,10 @@ def test_exercise_step_fits_on_one_terminal_screen(
     attempt = Attempt(exercise, "ada", "default", 0.0, "", journal)
     variables = {"old": 20, "new": 11, "winner": 3, **exercise.variables_for(1)}
     marks = mark(exercise, journal, 1)._replace(variables=variables)
-    state = attempt, step, marks, journal
-    monkeypatch.setattr(student.attempt, "current_state", lambda _console: state)
+    monkeypatch.setattr(student.attempt, "records", lambda *_: journal)
+    status = StepStatus(attempt, console)
+    status.marks = marks
+    monkeypatch.setattr(student, "current_status", lambda _console: status)
     student.show_current_step(console)
     lines = output.getvalue().splitlines()
     assert sum(math.ceil(cell_len(line) / COLUMNS) or 1 for line in lines) <= LINES
