@@ -18,6 +18,7 @@ from labctl.config.fault_ledger import Ledger
 from labctl.config.topology import LabSpec, plan
 from labctl.console.console import Console
 from labctl.console.results import Json, Status
+from labctl.console.roles import Role
 from labctl.console.values import Output
 from labctl.errors import ENVIRONMENT, USAGE, LabError
 from labctl.execution.context import Caller
@@ -43,14 +44,13 @@ from node.system.packages import install_command
 TIMELINE_LINES_MAX = 200  # lines
 _PORT_BLOCKS = range(10_000, 20_000, 400)  # each has room for four families of ports
 _BUSY_TIMEOUT_S = 10  # how long a removal waits for a running command
-_HINT_KEYS = frozenset({"next.*"})  # not printed: they suggest command lines
 
 
 class HostedLab:
     """One lab of the API, from `prepare` until `remove`."""
 
     def __init__(self, name: str) -> None:
-        self.caller = Caller(name, hidden_keys=_HINT_KEYS)
+        self.caller = Caller(name, muted_roles=frozenset({Role.NEXT_STEP}))
         self.folder = lab_folder(name)
         self.language = ""
         self.encoding = ""  # of the stream on which the owner may print the output

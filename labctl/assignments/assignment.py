@@ -14,6 +14,7 @@ from labctl.assignments.recipes.constants import SETUP_COMMAND
 from labctl.assignments.report import Failure, Report, Status
 from labctl.assignments.track import filename_of
 from labctl.clients.stored_input import RENEWAL_MARKER
+from labctl.console.json_console import JsonConsole
 from labctl.console.progress_bar import progress_bar
 from labctl.console.streams import redirected
 from labctl.console.theme import Mark
@@ -148,7 +149,7 @@ def _show_report(
     else:  # the grader does not play this run, so it costs no points
         params = {"path": str(path), "seed": report.search_seed}
         steps.append(Text("code.next.seed", params))
-    if console.prints_json:
+    if isinstance(console, JsonConsole):
         console.document(show.document(report, console))
     return steps
 

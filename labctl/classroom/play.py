@@ -11,6 +11,7 @@ from labctl.clients.grammar import parse_command
 from labctl.clients.node_reads import read
 from labctl.config.topology import LabSpec, free_base_port
 from labctl.console.console import Console
+from labctl.console.roles import Role
 from labctl.console.theme import Mark
 from labctl.console.typed import plain_answer, yes_or_no
 from labctl.errors import TIMED_OUT, USAGE, LabError, ServerSilent
@@ -24,8 +25,6 @@ from labctl.runtimes.base import wait_until
 from labctl.system.home import lab_folder
 from node.system.signals import HANGUP
 
-# Messages that a first game does not need: client addresses and suggested commands.
-_SUPPRESSED_MESSAGES = "connect down.run next.* plan target.is".split()
 _EXIT_SIGNALS = (signal.SIGINT, signal.SIGTERM, HANGUP)
 _SERVERS = ("1", "2", "3")
 _PATH, _VALUE = "/greeting", "hello"
@@ -38,8 +37,13 @@ def play(prediction: str, base_port: int | None, console: Console) -> None:
     """Play one game, and always remove its lab afterwards."""
     if prediction and _sid(prediction) not in _SERVERS:
         raise LabError.of("play.no-server", USAGE, said=prediction)
+    with console.muting(*Role):  # a first game needs none of these
+        _play_in_new_lab(prediction, base_port, console)
+    console.suggest(Text("play.next"))
+
+
+def _play_in_new_lab(prediction: str, base_port: int | None, console: Console) -> None:
     lab = f"play-{secrets.token_hex(3)}"
-    console.hidden_keys = frozenset(_SUPPRESSED_MESSAGES)
     shutting_down = False
 
     def on_signal(_signal: int, _frame: object) -> None:
@@ -70,7 +74,6 @@ def play(prediction: str, base_port: int | None, console: Console) -> None:
         shutting_down = True  # set first: a closed terminal sends several signals
         if lab_folder(lab).exists():
             down(lab, console, sure=True)
-    console.suggest(Text("play.next"))
 
 
 def _leader_of(lab: OpenLab) -> int:

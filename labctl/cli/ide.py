@@ -17,6 +17,7 @@ from tempfile import TemporaryDirectory
 from labctl.commands import load
 from labctl.config.capabilities import HostProcesses, has
 from labctl.console.console import Console
+from labctl.console.roles import Role
 from labctl.console.streams import configure_stream
 from labctl.errors import CONFLICT, USAGE, LabError
 from labctl.execution.breakpoint_hook import ignoring_breakpoints
@@ -70,7 +71,7 @@ def _simulate(command: Sequence[str]) -> int:
             )
             if up.returncode:
                 return up.returncode
-        caller = Caller(hidden_keys=frozenset({"next.*"}), may_debug=True)
+        caller = Caller(muted_roles=frozenset({Role.NEXT_STEP}), may_debug=True)
         return run_command_line(command, caller).code
 
 

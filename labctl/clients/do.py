@@ -115,8 +115,8 @@ def do(lab: OpenLab, options: DoOptions) -> SessionReplies:
     for line, command in zip(options.lines, commands, strict=True):
         if command.create_flags or command.version >= 0:  # the reply omits them
             lab.record_command("do", [line], sids if options.node else ())
-    explains = not lab.console.prints_json and not has_planted_bug()
-    views = lab.look() if explains and not lab.console.is_mute else []
+    explains = lab.console.shows_text and not has_planted_bug()
+    views = lab.look() if explains else []
     work = partial(_run_commands, lab, commands, views)
     with _naming_code_failures(lab), showing_write_steps(lab) as results:
         replies = run_in_session(lab, sids, work, options.timeout_ms)

@@ -20,7 +20,7 @@ _DETAIL_MARGIN = "   "
 
 def is_piped(console: Console) -> bool:
     """Return whether the text goes to a program or a file."""
-    return not (console.is_mute or console.prints_json or console.out.is_terminal)
+    return console.shows_text and not console.out.is_terminal
 
 
 def print_line(console: Console, message: Text) -> None:

@@ -10,6 +10,7 @@ from labctl.classroom.attempts import attempt, earned, guidance, ownership
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.step_status import StepStatus
 from labctl.classroom.levels.terminal import advising_moves, is_abandoned, require_move
+from labctl.console.roles import Role
 from labctl.console.streams import redirected
 from labctl.errors import INTERRUPTED, LabError
 from labctl.execution.context import Caller, Context
@@ -38,12 +39,13 @@ def run_for_attempt(ctx: Context, run: Callable[[], int]) -> int:
                 raise
         if owner is None:
             return run()
-        console.hidden_keys |= {"next.*"}  # the exercise names its own
-        with advising_moves(owner, console):
+        # The exercise names its own next step.
+        with console.muting(Role.NEXT_STEP), advising_moves(owner, console):
             code = run()
     if ctx.command.removes_lab and not owner.lab_is_up:
         earned.keep_removed_lab(owner, console)
-    if not console.prints_json and (owner := ownership.owner_of(ctx.lab)):
+    shows_next_step = console.shows_text and console.shows(Role.NEXT_STEP)
+    if shows_next_step and (owner := ownership.owner_of(ctx.lab)):
         with suppress(LabError):  # the command itself has succeeded
             guidance.show_next_action(StepStatus(owner, console), console)
     return code

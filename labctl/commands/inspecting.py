@@ -47,7 +47,7 @@ def status(
         return status_report(ctx.open_lab(), targets or ())
     from labctl.reports.dashboard import watch_status
 
-    if ctx.console.prints_json:
+    if ctx.wants_json:
         ctx.refuse_options("json.endless", "watch")
     full_screen = ctx.console.out.is_terminal and not ctx.caller.sandbox
     watch_status(ctx.open_lab(), targets or (), full_screen=full_screen)
@@ -186,7 +186,7 @@ def watch(
     from labctl.execution.following import follow_labs
     from labctl.reports.watch import Watch
 
-    if ctx.console.prints_json:
+    if ctx.wants_json:
         ctx.refuse_options("json.and-format", "web", "columns")
     if web and ctx.caller.sandbox and ctx.has_lab:
         ctx.console.print(Text("sim.watch"))
@@ -276,7 +276,7 @@ def logs(
     """Show the nodes' own logs."""
     from labctl.reports.logs import show_logs
 
-    if ctx.console.prints_json:
+    if ctx.wants_json:
         ctx.refuse_options("json.endless", "follow")
     show_logs(ctx.open_lab(), targets or ["all"], last=lines, follow=follow)
 

@@ -37,7 +37,7 @@ def site(
         raise LabError.of("usage.extra", USAGE, words=folder, example=example)
     folder = folder or out
     console = ctx.console
-    if console.prints_json:
+    if ctx.wants_json:
         ctx.refuse_options("json.endless", "serves")
     if not serves and (folder is None or host or port):
         key = "site.unserved" if host or port else "site.nowhere"

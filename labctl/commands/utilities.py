@@ -141,9 +141,9 @@ def help_command(
         rows = options_page(lang, get_terminal_size().columns)
     else:
         rows = help_page(_help_subject(name) if name else None, lang)
-    if ctx.console.prints_json:
+    if ctx.wants_json:
         for row in rows:
-            ctx.console.suppressed_lines.append("".join(span.text for span in row))
+            ctx.console.raw("".join(span.text for span in row) + "\n")
     else:
         show_page(rows, ctx.console.pipe.stream)
 

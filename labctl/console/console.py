@@ -1,9 +1,8 @@
-"""All terminal output: text for people, JSON for programs."""
+"""All terminal output for people; `json_console.py` has that for programs."""
 
-import json
 import os
 import sys
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from functools import cached_property
 from typing import Any, Protocol, TextIO
 
@@ -33,18 +32,25 @@ _PROGRESS_CELLS = 44
 _ENTRY_CELLS = 6  # left for the answer on a prompt's line
 
 
-class _Result(Protocol):
+class Renderable(Protocol):
     """The part of the `Result` interface that `render` uses."""
 
     @property
-    def code(self) -> int: ...
-    def check(self) -> None: ...
-    def show(self, console: "Console") -> None: ...
-    def document(self, console: "Console") -> Mapping[str, Any]: ...
+    def code(self) -> int:
+        """The exit code."""
+
+    def check(self) -> None:
+        """Raise LabError if the result is incomplete."""
+
+    def show(self, console: "Console") -> None:
+        """Print the result as text."""
+
+    def document(self, console: "Console") -> Mapping[str, Any]:
+        """Return the result's JSON fields."""
 
 
 class Console(Printer):
-    """Prints narration, errors and JSON documents, besides the `Printer`'s roles."""
+    """Prints narration, errors and prompts, besides the `Printer`'s roles."""
 
     def __init__(
         self,
@@ -62,7 +68,6 @@ class Console(Printer):
         """
         super().__init__(lang, out, plain=plain, bare=bare)
         self.level = level
-        self.has_document = False  # whether JSON was printed
         # Gets each line that a change narrates, with its record, before any summary.
         self.on_event: Callable[[Line, Any], None] | None = None
         self._remarks: list[Text] = []
@@ -82,9 +87,14 @@ class Console(Printer):
         return Screen(None)
 
     @property
+    def shows_text(self) -> bool:
+        """Whether the text is printed, rather than dropped or collected for JSON."""
+        return not self.is_mute
+
+    @property
     def summarizes(self) -> bool:
         """Whether to show the summary; JSON, `--plain` and `--as` need every event."""
-        needs_events = self.prints_json or self.plain or self.release is not None
+        needs_events = not self.shows_text or self.plain or self.release is not None
         return self.prefers_summary and self.level == STORY and not needs_events
 
     @property
@@ -97,16 +107,7 @@ class Console(Printer):
         """Whether a line can be overwritten; a web page only gets the final output."""
         if isinstance(self.pipe.stream, SpanStream):
             return False
-        return self.pipe.isatty() and not self.prints_json and not self.plain
-
-    @property
-    def quiet(self) -> bool:
-        """The name that `prints_json` was released with."""
-        return self.prints_json
-
-    @quiet.setter
-    def quiet(self, value: bool) -> None:
-        self.prints_json = value
+        return self.pipe.isatty() and self.shows_text and not self.plain
 
     @property
     def gone(self) -> bool:
@@ -131,11 +132,7 @@ class Console(Printer):
         """
         if self.is_mute:
             return
-        if self.prints_json:
-            if tag or line.is_shown_at(self.level):
-                node = f"{line.who} " if line.who else ""
-                self.suppressed_lines += (node + self.text(line.what)).splitlines()
-        elif line.bare:
+        if line.bare:
             self.java(line)
         elif tag or line.is_shown_at(self.level):
             self._print_event(line, tag, src)
@@ -195,59 +192,36 @@ class Console(Printer):
             rows = [head + first, *(indent + row for row in rest)]
             self._write(with_role(row, NOTE) for row in rows)
 
-    def render(self, result: _Result) -> int:
-        """Print a command's result as text or as JSON; return its exit code."""
-        if self.prints_json:
-            self.document({"v": 1, **result.document(self)})
-        else:
-            result.show(self)
+    def render(self, result: Renderable) -> int:
+        """Print a command's result, and return its exit code."""
+        self._show(result)
         result.check()
         return result.code
 
-    def document(self, document: Mapping[str, Any]) -> None:
-        """Print one JSON document; an iterator in it becomes a list, item by item."""
-        self.has_document = True
-        before = "{"
-        for key, value in document.items():
-            self.pipe.write(f"{before}{json.dumps(key)}: ")
-            if isinstance(value, Iterator):
-                self._print_json_list(value)
-            else:
-                self.pipe.write(json.dumps(value))
-            before = ", "
-        self.pipe.write("}\n" if document else "{}\n")
-        self.pipe.flush()
-
-    def _print_json_list(self, items: Iterator[Any]) -> None:
-        before = "["
-        for item in items:
-            self.pipe.write(before + json.dumps(item))
-            before = ", "
-        self.pipe.write("[]" if before == "[" else "]")
+    def _show(self, result: Renderable) -> None:
+        result.show(self)
 
     def raw(self, line: str) -> None:
         """Print a line without margin, wrapping or colour."""
-        if self.prints_json:
-            self.suppressed_lines += line.splitlines()
-        else:
-            self.pipe.write(self.fit(line) + "\n")
+        self.pipe.write(self.fit(line) + "\n")
 
     def file(self, content: Content) -> None:
         """Print a file's content; a pipe gets UTF-8 regardless of the locale."""
-        row = resolve(content, self.lang, self.lab)
-        shown_text = ascii_only(plain(row)) if self.bare else plain(row)
-        if self.prints_json:
-            self.suppressed_lines += shown_text.splitlines()
-        elif self.out.is_terminal and not isinstance(content, str):
+        if self.out.is_terminal and not isinstance(content, str):
             self.screen.write(self._row(content), end="")
-        else:
-            self.pipe.write_utf8(shown_text.rstrip("\n") + "\n")
+            return
+        text = plain(resolve(content, self.lang, self.lab)).rstrip("\n")
+        self.pipe.write_utf8((ascii_only(text) if self.bare else text) + "\n")
+
+    def explain_error(self, content: Content) -> None:
+        """Print a detail of the error that the command is about to end with."""
+        self.print(content)
 
     def fail(self, error: LabError) -> None:
         """Print an error's message and its suggested remedy."""
         self.flush_rows()
         self._print_error(self._symbol(Mark.BAD), Styled(error.message, STRONG))
-        if error.hint is not None and not self.hides(error.hint):
+        if error.hint is not None:
             self._print_error(self._row(Styled("  → ", NOTE)), error.hint)
 
     def remark(self, content: Content) -> None:
@@ -270,10 +244,15 @@ class Console(Printer):
         """Whether a user at a terminal can answer questions."""
         if "JPY_PARENT_PID" in os.environ:
             return False  # a notebook's `!` provides a terminal, but no keyboard
-        return sys.stdin.isatty() and self.out.is_terminal and not self.prints_json
+        return sys.stdin.isatty() and self.out.is_terminal and self.shows_text
 
     def confirm(self, question: Text) -> bool:
-        """Ask a yes-or-no question; without a terminal, the answer is no."""
+        """Ask a yes-or-no question; without a terminal, the answer is no.
+
+        A mute console repeats commands that were confirmed before, so it says yes.
+        """
+        if self.is_mute:
+            return True
         if not self.is_interactive:
             return False
         self.prompt([question, " [y/N]"])
@@ -296,13 +275,3 @@ class Console(Printer):
         if not (line := sys.stdin.readline()):
             raise KeyboardInterrupt
         return line.strip()
-
-
-class MuteConsole(Console):
-    """A silent console for replayed commands; it confirms every prompt."""
-
-    is_mute = True
-
-    def confirm(self, question: Text) -> bool:
-        """Answer yes without prompting."""
-        return True

@@ -26,11 +26,12 @@ from labctl.console.content import Content, Row, Styled, plain, resolve, with_ro
 from labctl.console.glyphs import ascii_only, escape_controls
 from labctl.console.layout import GAP, beside, cells, hang, pad, spaces
 from labctl.console.pipe import Pipe
+from labctl.console.roles import Role
 from labctl.console.screen import Screen
 from labctl.console.streams import can_encode
 from labctl.console.theme import ATTENTION, BAD, NOTE, Mark
 from labctl.i18n.markup import COMMAND, STRONG, Piece
-from labctl.i18n.text import CHINESE, ENGLISH, Text, TextFilter, text, text_or_literal
+from labctl.i18n.text import CHINESE, ENGLISH, Text, text, text_or_literal
 
 INDENT = 2
 _LABEL_CELLS = {ENGLISH: 9, CHINESE: 10}
@@ -40,10 +41,8 @@ _GLYPHS = "●▲◇✕❚→"
 _HAN = "中"  # any Chinese character
 
 
-class Printer(TextFilter):
+class Printer:
     """Prints content in its role, in one language."""
-
-    is_mute = False  # a command may then skip the work of finding what to print
 
     def __init__(
         self, lang: str, out: TextIO | None, *, plain: bool, bare: bool
@@ -55,8 +54,8 @@ class Printer(TextFilter):
         self.plain = plain
         self.bare = bare
         self.ascii = bare or not can_encode(_GLYPHS, self.pipe.encoding)
-        self.prints_json = False  # then all text is withheld
-        self.suppressed_lines: list[str] = []  # the text that was withheld
+        self.is_mute = False  # a command may then skip finding out what to print
+        self.muted_roles: frozenset[Role] = frozenset()
         self._indent = INDENT
         self._has_printed = False
         self._owes_gap = False
@@ -66,9 +65,7 @@ class Printer(TextFilter):
     @property
     def lang(self) -> str:
         """The output language; English if the stream cannot encode Chinese."""
-        return (
-            ENGLISH if self.lacks_chinese and not self.prints_json else self.page_lang
-        )
+        return ENGLISH if self.lacks_chinese else self.page_lang
 
     @property
     def lacks_chinese(self) -> bool:
@@ -86,19 +83,18 @@ class Printer(TextFilter):
 
     def heading(self, content: Content) -> None:
         """Say what is being done; it is bold, or else its **strong** words are."""
-        if self._shows(content):
+        if not self.is_mute:
             self.gap()
             self._paragraph([], _stressed(self._row(content), STRONG))
 
     def print(self, content: Content) -> None:
         """Print ordinary text."""
-        if self._shows(content):
+        if not self.is_mute:
             self._paragraph(self._margin, self._row(content))
 
     def note(self, content: Content) -> None:
         """Print text that the reader can skip."""
-        if self._shows(content):
-            self.print(Styled(content, NOTE))
+        self.print(Styled(content, NOTE))
 
     def command(self, line: str) -> None:
         """Print a command to copy."""
@@ -106,7 +102,7 @@ class Printer(TextFilter):
 
     def field(self, label: str, content: Content) -> None:
         """Print content after the text `label.LABEL`, which is not repeated at once."""
-        if self._shows(content):
+        if not self.is_mute:
             self.flush_rows()
             name = self._row(Styled(Text(f"label.{label}"), NOTE))
             head = pad(name, _LABEL_CELLS[self.lang])
@@ -117,7 +113,7 @@ class Printer(TextFilter):
 
     def item(self, mark: Mark, content: Content, aside: Content = "") -> None:
         """Print an entry of a checklist; `aside`, such as points, is on the right."""
-        if not self._shows(content):
+        if self.is_mute:
             return
         right = self._row(Styled(aside, mark.role if mark is Mark.BAD else ""))
         end = int(min(self._width, _ASIDE_END))
@@ -132,32 +128,32 @@ class Printer(TextFilter):
 
     def result(self, mark: Mark, content: Content, aside: Content = "") -> None:
         """Say how it went; the text, or its **strong** words, get the mark's colour."""
-        if not self._shows(content):
+        if self.is_mute:
             return
         self.gap()
         head = [] if mark is Mark.NONE else self._symbol(mark)
         body = _stressed(self._row(content), mark.role)
         right = spaces(2 * GAP) + self._row(aside)
-        if not self.prints_json and cells(head + body + right) <= self._width:
+        if cells(head + body + right) <= self._width:
             body += right
         self._paragraph(head, body)
 
     def warning(self, content: Content, mark: Mark = Mark.WARNING) -> None:
         """Print text that needs attention; with `Mark.BAD`, it is an alarm."""
-        if self._shows(content):
+        if not self.is_mute:
             role = BAD if mark is Mark.BAD else ATTENTION
             head = spaces(self._indent - INDENT) + self._symbol(mark)
             self._paragraph(head, self._row(Styled(content, role)))
 
     def suggest(self, *steps: Content, label: str = "next") -> None:
         """Say what to type next: each step is "`command`: purpose", or a sentence."""
-        rows = [self._row(step) for step in steps if self._shows(step)]
-        if not rows:
+        is_muted = label == "next" and not self.shows(Role.NEXT_STEP)
+        if self.is_mute or is_muted or not steps:
             return
         if not self._is_suggesting:
             self.gap()
         head = pad(self._row(Styled(Text(f"suggest.{label}"), NOTE)), 0)
-        pairs = [_command_and_purpose(row) for row in rows]
+        pairs = [_command_and_purpose(self._row(step)) for step in steps]
         column = max(cells(left) if right else 0 for left, right in pairs) + GAP + 1
         for left, right in pairs:
             self._write(beside(head, left, with_role(right, NOTE), column, self._width))
@@ -219,19 +215,30 @@ class Printer(TextFilter):
         finally:
             self._indent -= INDENT
 
+    def shows(self, role: Role) -> bool:
+        """Return whether lines of this role are printed."""
+        return role not in self.muted_roles
+
+    @contextmanager
+    def muting(self, *roles: Role) -> Iterator[None]:
+        """Leave out the lines of these roles."""
+        before = self.muted_roles
+        self.muted_roles = before.union(roles)
+        try:
+            yield
+        finally:
+            self.muted_roles = before
+
     def flush_rows(self) -> None:
         """Print whatever is held back and belongs before the next line."""
 
     @property
     def _width(self) -> float:
-        return float("inf") if self.prints_json else self.screen.width
+        return self.screen.width
 
     @property
     def _margin(self) -> Row:
-        return spaces(self._indent - INDENT if self.prints_json else self._indent)
-
-    def _shows(self, content: Content) -> bool:
-        return not (self.is_mute or (isinstance(content, Text) and self.hides(content)))
+        return spaces(self._indent)
 
     def _row(self, content: Content, lang: str = "") -> Row:
         row = resolve(content, lang or self.lang, self.lab)
@@ -241,15 +248,10 @@ class Printer(TextFilter):
         return self._row([Styled(mark.glyph, mark.role), " "])
 
     def _paragraph(self, head: Row, body: Row) -> None:
-        if self.prints_json and plain(head).strip():
-            head = []  # programs know these lines without a symbol
         self._write(hang(head, body, self._width))
 
     def _write(self, rows: Iterable[Row], end: str = "\n") -> None:
         if self.is_mute:
-            return
-        if self.prints_json:
-            self.suppressed_lines += (plain(row).rstrip() for row in rows)
             return
         self.flush_rows()
         if self._owes_gap and self._has_printed and not self.plain:

@@ -16,6 +16,7 @@ from labctl.system.home import lab_folder
 if TYPE_CHECKING:  # help and completion need none of these
     from labctl.console.console import Console
     from labctl.console.results import Result
+    from labctl.console.roles import Role
     from labctl.debugger.locations import Location
     from labctl.lab.commentary import ShowLine
     from labctl.lab.open_lab import OpenLab
@@ -34,7 +35,7 @@ class Caller(NamedTuple):
     restoring: bool = False  # an exercise rebuilds its lab: not the student's work
     stored_input: str | None = None  # of a stored command that is repeated
     out: TextIO | None = None  # gets the output, instead of standard output
-    hidden_keys: frozenset[str] = frozenset()  # keys of texts that are not printed
+    muted_roles: "frozenset[Role]" = frozenset()  # kinds of line that are not printed
     settles: bool = True  # False: a change returns without waiting for its outcome
     settings: Mapping[str, str] = {}  # lines of every zoo.cfg of a new lab
     on_event: "ShowLine | None" = None  # gets each event that a change narrates
@@ -80,10 +81,17 @@ class Context:
         """Whether the lab exists."""
         return (self.folder / "lab.json").exists()
 
+    @property
+    def wants_json(self) -> bool:
+        """Whether `--json` or `-o json` was given."""
+        output = self.invocation.values.get("format")
+        return output == "json" or "json" in self.invocation.given
+
     @cached_property
     def console(self) -> "Console":
         """The console, set up by the shared options and the output format."""
-        from labctl.console.console import Console, MuteConsole
+        from labctl.console.console import Console
+        from labctl.console.json_console import JsonConsole
         from labctl.i18n.quoting import lab_option
 
         options = self.options
@@ -94,18 +102,18 @@ class Context:
         output = self.invocation.values.get("format", "text")
         if output not in ("text", "json"):
             raise LabError.of("output.unknown", USAGE, "output.hint", output=output)
-        console_class = MuteConsole if self.caller.mute else Console
+        console_class = JsonConsole if self.wants_json else Console
         console = console_class(
             lang, level, plain=options.plain, bare=options.ascii, out=self.caller.out
         )
         names_level = bool(options.detail or options.level)
-        console.prefers_summary = not names_level and not self.caller.mute
-        console.hidden_keys = self.caller.hidden_keys
+        console.prefers_summary = not names_level
+        console.is_mute = self.caller.mute
+        console.muted_roles = self.caller.muted_roles
         console.on_event = self.caller.on_event
         console.release = self._zookeeper_release()
         console.lab = lab_option(self.lab)
-        console.prints_json = output == "json" or "json" in self.invocation.given
-        if console.lacks_chinese and not console.prints_json:
+        if console.lacks_chinese and not self.wants_json:
             console.remark(Text("lang.unshown", {"encoding": console.pipe.encoding}))
         return console
 

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
 def take_breakpoints(ctx: Context) -> None:
     """Move `--break` from the command line, which gets stored, to the context."""
-    if not ctx.caller.may_debug or ctx.console.prints_json:
+    if not ctx.caller.may_debug or ctx.wants_json:
         raise LabError.of("break.no-prompt", USAGE)
     if not ctx.command.scriptable:
         raise LabError.of("break.no-servers", USAGE, command=ctx.command.name)

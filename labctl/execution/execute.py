@@ -43,8 +43,7 @@ def execute(invocation: Invocation, caller: Caller) -> Outcome:
             run = partial(hook, ctx, run)
     code = run()
     if not caller.replaying:
-        if ctx.console.prints_json and not ctx.console.has_document:
-            ctx.console.document(_default_document(ctx))
+        _print_default_document(ctx)
         _warn_of_format_as_file(ctx)
     return Outcome(code, result=ctx.result)
 
@@ -66,17 +65,21 @@ def _upgrade_simulated_lab(ctx: Context) -> None:
             try_upgrade_lab(ctx)
 
 
-def _default_document(ctx: Context) -> dict[str, object]:
-    """Return the fallback JSON output of a command: the text it would print."""
+def _print_default_document(ctx: Context) -> None:
+    """Give a command without JSON of its own a document: the text it would print."""
+    from labctl.console.json_console import JsonConsole  # `--help` needs no console
+
     console = ctx.console
+    if not isinstance(console, JsonConsole) or console.has_document:
+        return
     document: dict[str, object] = {"v": 1, "command": ctx.command.name}
-    document["output"] = console.suppressed_lines
+    document["output"] = console.lines
     if ctx.command.changes_lab and ctx.has_lab:
         from labctl.lab.status import status_of
 
         lab = ctx.open_lab()
         document["status"] = status_of(lab.topology, lab.look()).document(console)
-    return document
+    console.document(document)
 
 
 def _warn_of_format_as_file(ctx: Context) -> None:

@@ -16,6 +16,7 @@ from tempfile import mkdtemp
 from typing import NamedTuple, TextIO
 
 from labctl.console.console import Console
+from labctl.console.roles import Role
 from labctl.console.streams import redirected
 from labctl.errors import USAGE, LabError
 from labctl.events.order import causal_order
@@ -68,8 +69,9 @@ class Sandbox(ResidentLabs):
             self.cleanup.callback(shutil.rmtree, home, ignore_errors=True)
         self.home = home.resolve()
         self.folder = self.home / "labs" / "default"
-        self.may_debug = False  # see `Caller`, also for the next
-        self.hidden_keys: frozenset[str] = frozenset()
+        # These two are passed to each `Caller`.
+        self.may_debug = False
+        self.muted_roles: frozenset[Role] = frozenset()
 
     def run(
         self,
@@ -96,7 +98,7 @@ class Sandbox(ResidentLabs):
         caller = Caller(
             sandbox=self,
             mute=mute,
-            hidden_keys=self.hidden_keys,
+            muted_roles=self.muted_roles,
             may_debug=self.may_debug,
         )
         if stored_input is not None:

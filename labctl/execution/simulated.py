@@ -126,7 +126,7 @@ def run_in_virtual_time(ctx: Context, action: Action, new: Script | None = None)
     """Run a command on its simulated lab, or on a new one, and add it to the script."""
     console = Console(usable_language(ctx.options.lang))
     simulation = simulation_of(ctx)
-    if ctx.caller.may_debug and not ctx.console.prints_json:
+    if ctx.caller.may_debug and not ctx.wants_json:
         action = partial(run_with_breakpoints, ctx, action)
     with simulation.locked(ctx.command.name):
         args = ctx.invocation.args

@@ -15,6 +15,7 @@ from labctl.console.console import Console
 from labctl.console.content import Content, Styled
 from labctl.console.line import PROTOCOL, STORY, WIRE, Line
 from labctl.console.results import Json, Result
+from labctl.console.roles import Role
 from labctl.console.theme import NOTE, Mark
 from labctl.errors import CONFLICT, NO_MATCH, USAGE, LabError
 from labctl.events.settled import settled
@@ -156,7 +157,8 @@ class HeldMessages(Result):
         console.table([_message_cells(message) for message in shown], headings=False)
         if more := len(self.waiting) - len(shown):
             console.note(Text("step.more", {"count": more}))
-        if ready := [message.id for message in shown if message.first]:
+        ready = [message.id for message in shown if message.first]
+        if ready and console.shows(Role.BACKGROUND):
             console.note(Text("step.next.deliver", {"id": tuple(ready[-1:])}))
         console.suggest(Text("step.next"), Text("next.go"))
 

@@ -11,7 +11,7 @@ from pathlib import Path
 
 from labctl.config.fault_ledger import Ledger
 from labctl.config.topology import load
-from labctl.console.console import Console
+from labctl.console.json_console import JsonConsole
 from labctl.errors import LabError, LabLocked
 from labctl.faults.inject import expire_fault
 from labctl.lab.open_lab import OpenLab
@@ -26,8 +26,7 @@ def main(folder: Path, fault: str) -> None:
     topology = load(folder)
     if topology is None:
         return
-    lab = OpenLab.at(topology, folder, Console("en"))
-    lab.console.prints_json = True
+    lab = OpenLab.at(topology, folder, JsonConsole("en"))  # it prints no text
     while entry := Ledger(folder).get(fault):
         left_s = entry.until_ms / 1000 - time.time()
         if left_s > 0:

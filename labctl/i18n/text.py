@@ -55,17 +55,6 @@ class Text(NamedTuple):
         return self.key, repr([self.params.get(name) for name in names])
 
 
-class TextFilter:
-    """Leaves out the catalog's texts that are of no use in one front end."""
-
-    hidden_keys: frozenset[str] = frozenset()
-
-    def hides(self, message: Text) -> bool:
-        """Return whether a text is left out, by its key or as one of `TOPIC.*`."""
-        topic = message.key.partition(".")[0]
-        return not self.hidden_keys.isdisjoint((message.key, f"{topic}.*"))
-
-
 def text_or_literal(
     key: str, literal: str, params: Mapping[str, object] = _NO_PARAMS
 ) -> Text:

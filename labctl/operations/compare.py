@@ -15,6 +15,7 @@ from labctl.clients.history import EVENT_NAMES, Call, Event
 from labctl.clients.steps import run_in_steps
 from labctl.config.topology import JAVA, LabSpec, free_base_port
 from labctl.console.console import Console
+from labctl.console.json_console import JsonConsole
 from labctl.console.results import Json, Result
 from labctl.console.theme import Mark
 from labctl.errors import ASKED_FALSE, DONE, USAGE, LabError, root_cause_text
@@ -139,8 +140,7 @@ class Comparison(Result):
 
 @contextmanager
 def _temporary_lab(spec: LabSpec) -> Iterator[OpenLab]:
-    silent = Console("en")
-    silent.prints_json = True  # withholds the text, and no document follows
+    silent = JsonConsole("en")  # it collects the text, and no document follows
     lab, _ = up(f"compare-{token_hex(3)}", spec, silent, together=False, sure=True)
     try:
         yield lab

@@ -17,6 +17,7 @@ from labctl.config.capabilities import (
 from labctl.config.starts import read_starts
 from labctl.config.topology import Topology, load
 from labctl.console.console import Console
+from labctl.console.roles import Role
 from labctl.console.theme import Mark
 from labctl.errors import CONFLICT, ENVIRONMENT, NO_SPACE_ERRNOS, LabError
 from labctl.events.lab_events import NodeEnded
@@ -180,7 +181,7 @@ def _print_details(
     if stopped:
         lab.console.field("stopped", Text("as-is", {"text": tuple(stopped)}))
     lab.console.field("removed", what)
-    if record is not None:
+    if record is not None and lab.console.shows(Role.BACKGROUND):
         params = {"id": run_id(record), "path": record}
         lab.console.field("kept", Text("down.run", params))
 

@@ -20,6 +20,7 @@ from labctl.config.topology import (
 from labctl.console.console import Console
 from labctl.console.content import Content, Styled
 from labctl.console.line import BRIEF
+from labctl.console.roles import Role
 from labctl.console.theme import NOTE
 from labctl.events.quorum import Quorum
 from labctl.i18n.text import Text
@@ -33,7 +34,7 @@ def print_plan(lab: OpenLab, *, together: bool) -> None:
     """Print what is about to be generated and started."""
     topology, console = lab.topology, lab.console
     _print_heading(topology, console, together=together)
-    if console.level != BRIEF and "plan" not in console.hidden_keys:
+    if console.level != BRIEF and console.shows(Role.BACKGROUND):
         console.gap()
         _print_nodes(lab)
         if not console.summarizes:

@@ -34,7 +34,7 @@ def check_node_count(spec: LabSpec, console: Console, *, sure: bool) -> None:
         raise LabError.of("up.too-many", USAGE, n=count, most=plans.MAX_NODES)
     if count <= MAX_NODES_UNCONFIRMED or sure:
         return
-    if console.prints_json or not console.confirm(Text("up.many.sure", {"n": count})):
+    if not console.confirm(Text("up.many.sure", {"n": count})):
         raise LabError.of("up.many", USAGE, n=count)
 
 
@@ -119,6 +119,6 @@ def _apply_code(topology: Topology, spec: LabSpec) -> Topology:
 def _print_differences(
     differences: Sequence[plans.Difference], console: Console
 ) -> None:
-    """Print how the existing lab differs from the request; to stderr with JSON."""
+    """Print how the existing lab differs from the request."""
     for difference in differences:
-        (console.remark if console.prints_json else console.print)(difference.text)
+        console.explain_error(difference.text)

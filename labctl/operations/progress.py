@@ -43,7 +43,7 @@ def waiting_with_updates(
             update = Text("engine.waiting", {"step": message, "seconds": int(seconds)})
             if console.shows_progress:
                 console.progress(update)
-            elif not console.prints_json:
+            elif console.shows_text:
                 console.remark(update)
 
     reporter = Thread(target=report, daemon=True)

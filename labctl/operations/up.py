@@ -6,6 +6,7 @@ from labctl.config.capabilities import ForwardedPorts, LocalServers, PreparedSta
 from labctl.config.server_config import parse_config
 from labctl.config.topology import LabSpec, Topology
 from labctl.console.console import Console
+from labctl.console.roles import Role
 from labctl.errors import TIMED_OUT, LabError, NotSettled
 from labctl.faults.stepping import is_step_mode
 from labctl.i18n.text import Text
@@ -126,4 +127,5 @@ def start_servers(
 
 def report_ready(lab: OpenLab) -> None:
     """Print the verdict, how to connect, and what to try next."""
-    conclude(lab, connect_text(lab.topology))
+    shows_connection = lab.console.shows(Role.CONNECTION)
+    conclude(lab, connect_text(lab.topology) if shows_connection else None)

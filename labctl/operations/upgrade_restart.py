@@ -7,7 +7,7 @@ from labctl.clients import background
 from labctl.clients.endpoints import SESSION_MS
 from labctl.clients.named_client import ClientSpec, start_client
 from labctl.config.fault_ledger import Ledger
-from labctl.console.console import MuteConsole
+from labctl.console.console import Console
 from labctl.errors import LabError
 from labctl.events.lab_events import LabUpgraded, NodeEnded
 from labctl.events.settled import Goal, blocked_links, settled
@@ -29,7 +29,9 @@ _SHORT_WAIT_S = 1.0  # enough for an election, and it takes little from a timed 
 
 def restart_from_disks(name: str, release: str, *running: str) -> None:
     """Start the servers that were running in that release, with their faults."""
-    lab = open_lab(name, MuteConsole(ENGLISH))
+    console = Console(ENGLISH)
+    console.is_mute = True
+    lab = open_lab(name, console)
     sids = tuple(map(int, running))
     records = current_recording(lab).records
     # A command that was killed has left events beyond the script's end.

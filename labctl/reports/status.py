@@ -10,6 +10,7 @@ from labctl.config.topology import DOCKER_RUN
 from labctl.console.console import Console
 from labctl.console.content import Content, state
 from labctl.console.results import Json, Result, Status
+from labctl.console.roles import Role
 from labctl.console.theme import Mark
 from labctl.events.lab_events import GuaranteeBroken, network_fault
 from labctl.faults.active import Fault, faults
@@ -76,7 +77,9 @@ class StatusReport(Result):
         console.gap()
         active = self._print_nodes(console)
         console.gap()
-        self._print_lab(console)
+        if console.shows(Role.CONNECTION):
+            self._print_lab(console)
+        self._print_clients(console)
         if active:
             console.gap()
             print_faults(console, active)
@@ -123,6 +126,8 @@ class StatusReport(Result):
         is_real = not has(topology.runtime, VirtualTime)
         addresses = topology.connection if is_real else ""
         console.field("connect", addresses or connect_text(topology))
+
+    def _print_clients(self, console: Console) -> None:
         for helper in running(self.lab.folder):
             key = "data.clients" if helper.pid else "sim.clients"
             params = {"what": helper.what, "pid": helper.pid, "detail": helper.detail}

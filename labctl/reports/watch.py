@@ -8,6 +8,7 @@ from rich.text import Text as RichText
 
 from labctl.console.console import Console
 from labctl.console.glyphs import GLYPHS
+from labctl.console.json_console import JsonConsole
 from labctl.console.line import STORY, WIRE, Line
 from labctl.events.cluster_state import ClusterState
 from labctl.events.recording import parse_condensed
@@ -82,7 +83,7 @@ class Watch:
 
     def _print_verdict(self) -> None:
         self.printed_verdict = self.verdict
-        if not self.lab.console.prints_json and not self.topics:
+        if self.lab.console.shows_text and not self.topics:
             self.summary.flush()
             console, verdict = self.lab.console, self.monitor.cluster.verdict()
             print_verdict(console, verdict)
@@ -98,7 +99,7 @@ class Watch:
         if record is None or not self._is_selected(record, line):
             return
         console = self.lab.console
-        if console.prints_json:  # one document for each event
+        if isinstance(console, JsonConsole):  # one document for each event
             event = {
                 "v": 1,
                 "at_ms": line.at_ms,

@@ -25,7 +25,7 @@ class Run:
     def __init__(self, up_line: str, seed: int, lang: str) -> None:
         self.lang = lang
         self.box = Sandbox(seed)
-        self.box.hidden_keys = terminal.hidden_keys(on_card=True)
+        self.box.muted_roles = terminal.CARD_MUTED_ROLES
         self.up_output = self.execute(up_line)
         self.box.checkpoint(self.box.folder)
         records = self.box.records()

@@ -153,7 +153,9 @@ class Tab:
         mtimes = self._file_mtimes()
         display = SpanStream()
         keyboard = Keyboard(lines, display)
-        self.box.hidden_keys = terminal.hidden_keys(on_card=request.get("forCard"))
+        self.box.muted_roles = terminal.TAB_MUTED_ROLES
+        if request.get("forCard"):
+            self.box.muted_roles = terminal.CARD_MUTED_ROLES
         result = self.box.run(args, stdin=keyboard, out=display)
         code = result.code
         written_paths = sorted(path for path, _ in self._file_mtimes() - mtimes)

@@ -8,6 +8,7 @@ from collections.abc import Sequence
 
 from labctl.console.console import Console
 from labctl.console.content import Content, Styled
+from labctl.console.roles import Role
 from labctl.console.spans import Span, SpanStream
 from labctl.errors import USAGE, LabError
 from labctl.execution import completion
@@ -17,14 +18,9 @@ from labctl.i18n.markup import COMMAND
 from labctl.i18n.text import Text
 
 OUTPUT_CHARS_MAX = 200_000  # characters of one command's output
+TAB_MUTED_ROLES = frozenset({Role.CONNECTION})
+CARD_MUTED_ROLES = frozenset(Role)  # a card has buttons, and stands beside the picture
 _QUOTED = re.compile(r""""(?:\\.|[^"\\])*"|'[^']*'|\\.""")
-_MACHINE_KEYS = ("status.lab", "sim.connect")  # the runtime, and how to connect
-_ADVICE_KEYS = (
-    *("plan", "step.next", "step.next.deliver"),
-    *("ex.next-action", "ex.note", "ex.left-scenario.note"),
-    *("ex.leave.offer", "fault.in-force", "data.silent.hint"),
-    *("ex.restore", "ex.retry.runs"),
-)
 _HELP = {
     "labctl --help": "site.help.commands",
     "undo": "site.help.undo",
@@ -84,13 +80,6 @@ def visible_spans(display: SpanStream, end: int | None = None) -> list[Span]:
     if end <= OUTPUT_CHARS_MAX:
         return display.spans(0, end)
     return [Span("…"), *display.spans(end - OUTPUT_CHARS_MAX, end)]
-
-
-def hidden_keys(*, on_card: bool | None) -> frozenset[str]:
-    """Return the keys of the texts that are of no use in a tab, or on a card."""
-    if not on_card:
-        return frozenset(_MACHINE_KEYS)
-    return frozenset((*_MACHINE_KEYS, "next.*", *_ADVICE_KEYS))
 
 
 def print_help(console: Console) -> None:

@@ -1,12 +1,13 @@
-"""The methods that `ZooKeeperLab.lab.runtime` had on every runtime in a release.
+"""The members that the runtime and the console of `ZooKeeperLab.lab` had in a release.
 
-Only the object that a user's test gets has them, so that labctl cannot rely on them.
+Only the objects that a user's test gets have them, so that labctl cannot rely on them.
 """
 
 from collections.abc import Callable
 from functools import partial
 
 from labctl.config.capabilities import Provisioning
+from labctl.console.console import Console
 from labctl.runtimes import servers
 from labctl.runtimes.base import Runtime, Signal
 from labctl.runtimes.java.streams import has_run_java
@@ -45,6 +46,21 @@ _DEFAULTS: dict[str, Callable[..., object]] = {
     "sightings": dict,
     "wipe": lambda *_, **__: 0,
 }
+
+
+class ReleasedConsole(Console):
+    """A console that `quiet` or `prints_json` silences."""
+
+    @property
+    def quiet(self) -> bool:
+        """Whether text is withheld."""
+        return self.is_mute
+
+    @quiet.setter
+    def quiet(self, value: bool) -> None:
+        self.is_mute = value
+
+    prints_json = quiet
 
 
 def add_released_names(runtime: Runtime) -> None:

@@ -3,7 +3,7 @@
 from labctl.console.console import Console
 from labctl.execution.sandbox import Sandbox
 from labctl.lab.open_lab import open_for_change
-from labctl.testing.released_names import add_released_names
+from labctl.testing.released_names import ReleasedConsole, add_released_names
 
 RUNTIME_MEMBERS = """
     cancel_prepared_starts check_command check_removable collect_events configure
@@ -31,5 +31,13 @@ def test_renamed_members_answer_to_their_released_names():
         box.run("up", mute=True)
         with box.entered(), open_for_change(box.folder.name, "", Console("en")) as lab:
             assert lab.changed == lab.unlock
-            lab.console.quiet = True
-            assert (lab.console.quiet, lab.console.prints_json) == (True, True)
+
+
+def test_console_is_silenced_by_its_released_names(capsys):
+    for name in ("quiet", "prints_json"):
+        console = ReleasedConsole("en")
+        console.print(f"before {name}")
+        setattr(console, name, True)
+        console.print("after")
+        assert (console.quiet, console.prints_json) == (True, True)
+        assert capsys.readouterr().out.strip() == f"before {name}"

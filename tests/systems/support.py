@@ -33,9 +33,9 @@ POSIX_ONLY_TESTS = {
         labctl/live/test_security.py::test_token_is_created_once
     """,
     "symbolic links": "labctl/system/test_ownership.py::test_links_are_neither",
-    "the number of modules that Python loads on POSIX": """
+    "the modules that Python loads on POSIX": """
         labctl/cli/test_app.py::test_command_imports_only_the_modules_it_needs
-        labctl/cli/test_completion.py::test_completion_imports_few_modules
+        labctl/cli/test_completion.py::test_completion_imports_no_slow_module
     """,
     "a clock finer than 16 ms": """
         node/faults/test_active.py::test_replacing_a_fault

@@ -43,7 +43,7 @@ def print_commands(console: Console, key: str, lines: Sequence[str]) -> None:
 
 
 def next_action(command: str, purpose: str) -> Text:
-    """Return a suggestion that the browser leaves out, since its card has a button."""
+    """Return a suggestion: a command, and what it is for."""
     params = {"command": command, "purpose": Text(f"ex.purpose.{purpose}")}
     return Text("ex.next-action", params)
 

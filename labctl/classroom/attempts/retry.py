@@ -8,6 +8,7 @@ from labctl.classroom.attempts.step_status import current_status
 from labctl.classroom.exercises.exercise import split_commands
 from labctl.classroom.journal import StepRetried
 from labctl.console.console import Console
+from labctl.console.roles import Role
 from labctl.errors import CONFLICT, LabError
 from labctl.events.lab_events import LabOpened
 from labctl.i18n.quoting import join_command
@@ -37,7 +38,8 @@ def rebuild_step(perform: Perform, console: Console, *, sure: bool) -> None:
     with reporting_loss(active, console):
         attempt.note(active, StepRetried(step.id, ready=False, seal=""))
         for command in commands:
-            console.note(Text("ex.retry.runs", {"command": join_command(command)}))
+            if console.shows(Role.BACKGROUND):
+                console.note(Text("ex.retry.runs", {"command": join_command(command)}))
             perform(command[1:], lab=active.lab)
         attempt.note(active, StepRetried(step.id, ready=True, seal=""))
 

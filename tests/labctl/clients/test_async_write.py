@@ -18,7 +18,7 @@ from labctl.clients.background import (
     status_file,
 )
 from labctl.clients.unawaited_write import WriteSpec, run_writer
-from labctl.console.console import Console, MuteConsole
+from labctl.console.console import Console
 from labctl.errors import TIMED_OUT, USAGE, LabError
 from labctl.execution.context import Caller
 from labctl.execution.execute import execute
@@ -235,7 +235,7 @@ def test_async_command_is_recorded_with_its_options(
         topology=SimpleNamespace(lab="x"),
         folder=Path(),
         record_command=lambda _verb, words, _nodes: commands.append(words),
-        console=MuteConsole("en"),
+        console=Console("en"),
     )
     monkeypatch.setattr(do, "select_nodes", lambda *_: [1])
     monkeypatch.setattr(do, "_session_of", lambda *_: "0x77")

@@ -9,6 +9,7 @@ import pytest
 
 from labctl.console.console import Console
 from labctl.console.glyphs import GLYPHS, ascii_only, state_label
+from labctl.console.json_console import JsonConsole
 from labctl.console.line import PROTOCOL, STORY, Line
 from labctl.console.pipe import Pipe
 from labctl.errors import LabError
@@ -115,9 +116,8 @@ def test_full_disk_is_not_treated_as_a_broken_pipe() -> None:
         Pipe(_FailingStream(errno.ENOSPC)).write("lost\n")
 
 
-def test_quiet_console_prints_only_json(capsys: pytest.CaptureFixture[str]) -> None:
-    console = Console("en")
-    console.prints_json = True
+def test_json_console_prints_only_json(capsys: pytest.CaptureFixture[str]) -> None:
+    console = JsonConsole("en")
     console.print(Text("ls.none"))
     console.narrate(Line(0.0, 1, STORY, VOTE_TEXT, WHY_TEXT))
     console.document({"quorum": True})
@@ -134,7 +134,7 @@ def test_json_list_is_streamed_item_by_item(
             yield number
             printed.append(capsys.readouterr().out)
 
-    Console("en").document({"v": 1, "lines": lines(), "none": iter(())})
+    JsonConsole("en").document({"v": 1, "lines": lines(), "none": iter(())})
     assert printed == ['{"v": 1, "lines": [1', ", 2"]
     assert capsys.readouterr().out == '], "none": []}\n'
 

@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 
 from labctl.console.console import Console
+from labctl.console.json_console import JsonConsole
 from labctl.console.streams import configure_stream
 from labctl.i18n.text import Text
 from tools.harness.forked import ROOT
@@ -43,7 +44,7 @@ def test_console_falls_back_to_english_if_it_cannot_encode_chinese(
     monkeypatch.setattr("sys.stdout", io.TextIOWrapper(io.BytesIO(), encoding="cp1252"))
     console = Console("zh")
     assert console.text(Text("fault.none")) == "No fault is active."
-    console.prints_json = True  # a program reads JSON, which has escapes
+    console = JsonConsole("zh")  # a program reads JSON, which has escapes
     assert console.lang == "zh"
     assert console.page_lang == "zh"
     monkeypatch.setattr("sys.stdout", io.TextIOWrapper(io.BytesIO(), encoding="gbk"))

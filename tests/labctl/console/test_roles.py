@@ -6,6 +6,8 @@ import pytest
 from rich.cells import cell_len
 
 from labctl.console.console import Console
+from labctl.console.json_console import JsonConsole
+from labctl.console.roles import Role
 from labctl.console.spans import SpanStream
 from labctl.console.theme import Mark
 from labctl.i18n.text import Text
@@ -95,13 +97,21 @@ def test_listing_cuts_a_line_that_is_wider_than_the_terminal(terminal):
     assert terminal.getvalue().count("x") == console.out.width - len("    1 │ …")
 
 
-def test_json_gets_the_lines_without_margins_symbols_or_gaps():
+def test_muted_next_step_leaves_out_any_suggestion_but_not_a_hint(capsys):
     console = Console("en")
-    console.prints_json = True
+    with console.muting(Role.NEXT_STEP):
+        console.suggest(WHY, "muted")
+        console.suggest("a hint", label="hint")
+    console.suggest("afterwards")
+    assert capsys.readouterr().out == "Hint  a hint\nNext  afterwards\n"
+
+
+def test_json_gets_the_lines_without_margins_symbols_or_gaps():
+    console = JsonConsole("en")
     print_screen(console)
-    assert console.suppressed_lines[:2] == ["Starting", "lab      one"]
-    assert "quorum: no (0/3 voters serving, need 2)" in console.suppressed_lines
-    assert "" not in console.suppressed_lines
+    assert console.lines[:2] == ["Starting", "lab      one"]
+    assert "quorum: no (0/3 voters serving, need 2)" in console.lines
+    assert "" not in console.lines
 
 
 @pytest.mark.parametrize("typed", ["`a` **b** ▲ LEADING", "[red]a[/] :smile: {lab} `"])

@@ -8,6 +8,7 @@ import pytest
 from labctl.config.fault_ledger import Ledger
 from labctl.config.topology import LabSpec, plan, save
 from labctl.console.console import Console
+from labctl.console.json_console import JsonConsole
 from labctl.events.lab_events import LabOpened
 from labctl.lab.runs import summaries, write
 from labctl.reports.labs import list_labs
@@ -41,8 +42,7 @@ def test_ls_reports_an_unreadable_lab_and_lists_the_others(
     output = capsys.readouterr().out
     assert "whole" in output
     assert f"lab broken: {home}/labs/broken/lab.json cannot be read" in output
-    console = Console("en")
-    console.prints_json = True
+    console = JsonConsole("en")
     console.render(list_labs(console, include_orphans=False))
     document = json.loads(capsys.readouterr().out)
     assert [lab["lab"] for lab in document["labs"]] == ["whole"]
@@ -58,8 +58,7 @@ def test_runs_reports_unreadable_recordings_and_lists_the_others(
     assert "20260101-000000-whole" in output
     assert "not read 20260102-000000-broken: cannot read" in output
     assert f"format {SCHEMA_VERSION + 1}" in output
-    console = Console("en")
-    console.prints_json = True
+    console = JsonConsole("en")
     console.render(RunList(*summaries(console)))
     document = json.loads(capsys.readouterr().out)
     assert [run["id"] for run in document["runs"]] == ["20260101-000000-whole"]
