@@ -24,12 +24,6 @@ def main() -> NoReturn:
     run()
 
 
-# CPython keeps frames in chunks of 16 KB. A loop that calls across a chunk's end maps
-# and unmaps memory for each call, which can double the time of an import. A frame of
-# 8192 slots (64 KB) gets a chunk of 128 KB, which leaves room for the later frames.
-main.__code__ = main.__code__.replace(co_stacksize=8192)
-
-
 def _report_failed_import(error: Exception) -> None:
     """Print a LabError, such as that for an unsupported Typer, and exit."""
     from labctl.console.console import Console

@@ -173,8 +173,8 @@ class Topology(NamedTuple):
 
     def require_python(self, sids: Iterable[int], feature: str) -> None:
         """Raise LabError if one of these nodes runs Java, which lacks the feature."""
-        for sid in sorted({*sids} & {*self.java}):
-            raise LabError.of("java.cannot", USAGE, sid=sid, what=feature)
+        if java_sids := set(sids) & set(self.java):
+            raise LabError.of("java.cannot", USAGE, sid=min(java_sids), what=feature)
 
     @property
     def sids(self) -> tuple[int, ...]:

@@ -1,8 +1,7 @@
 """A recording: all events of one lab, in order of time."""
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
 from functools import lru_cache
-from itertools import count
 from typing import NamedTuple
 
 from labctl.events.cluster_state import ClusterState
@@ -45,9 +44,16 @@ def parse_condensed(name: str, lines: Iterable[str]) -> Recording:
 
     The events do not keep their numbers, and most steps of a student's Zab are missing.
     """
-    counter = count()
-    kept = list(condense(line for line, _ in zip(lines, counter, strict=False)))
-    return parse(name, kept)._replace(left_out=next(counter) - len(kept))
+    line_count = 0
+
+    def counted_lines() -> Iterator[str]:  # a long recording is never held in memory
+        nonlocal line_count
+        for line in lines:
+            line_count += 1
+            yield line
+
+    kept = list(condense(counted_lines()))
+    return parse(name, kept)._replace(left_out=line_count - len(kept))
 
 
 class Parser:

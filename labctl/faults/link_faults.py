@@ -195,7 +195,7 @@ def _announce(
     """Set a fault, and conclude without waiting for its effect."""
     with lab.monitor() as monitor:
         fault = _inject(lab, monitor, spec, what, why)
-        monitor.until(lambda _cluster: True, 0.3)
+        monitor.narrate_available()
     conclude_fault(lab, fault, detail)
 
 

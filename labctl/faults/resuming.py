@@ -42,7 +42,7 @@ def refresh_resumed_nodes(
         if all(v.answer or not v.up for v in views if v.node.sid in sids):
             monitor.restate(state_from_views(lab.topology, views), views)
             return
-        monitor.until(lambda _cluster: True, 0.2)
+        monitor.narrate_available()
 
 
 def _report_stale_leaders(monitor: EventMonitor) -> None:

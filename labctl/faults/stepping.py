@@ -30,7 +30,6 @@ from node.events import Record
 from node.fault_events import MessageDelivered
 
 QUIET_PERIOD_S = 0.35  # a node publishes its writes within a fifth of a second
-QUIET_TIMEOUT_S = 3.0
 RESUME_TIMEOUT_S = 40.0
 SHOWN_MAX = 12  # messages
 
@@ -184,8 +183,8 @@ class HeldMessages(Result):
 
 
 def wait_until_quiet(monitor: EventMonitor) -> None:
-    """Narrate until the nodes have been quiet for a moment."""
-    monitor.until(lambda _cluster: True, QUIET_TIMEOUT_S, stable_s=QUIET_PERIOD_S)
+    """Narrate until the nodes have had time to publish what they did."""
+    monitor.narrate_for(QUIET_PERIOD_S)
 
 
 @contextmanager

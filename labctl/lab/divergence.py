@@ -22,7 +22,8 @@ def mismatches(runtime: Runtime, views: Sequence[NodeView]) -> dict[int, int]:
         if view.answer is None:
             continue
         zxid = view.answer.diverged_at
-        if not view.answer.lab:  # `srvr` does not say, but the log or the events do
+        # `srvr` does not say, but the log or the events do.
+        if not view.answer.is_from_admin_server:
             zxid = _recorded_mismatch(runtime, view.node.sid)
         if zxid is not None:
             found[view.node.sid] = zxid

@@ -200,6 +200,15 @@ class EventMonitor:
                 poll_s = max(poll_s, _LIVENESS_CHECK_S)  # a check simulates many stalls
             clock.sleep(poll_s)
 
+    def narrate_available(self) -> None:
+        """Narrate the events that have arrived, without waiting for more."""
+        self._poll()
+        self._release_records(inf)
+
+    def narrate_for(self, seconds: float, poll_s: float = _POLL_S) -> None:
+        """Narrate the events of the next seconds."""
+        self.until(lambda _cluster: True, inf, stable_s=seconds, poll_s=poll_s)
+
     def narrate_pending(self) -> None:
         """Narrate the events that are still held back, for a stop in a debugger.
 

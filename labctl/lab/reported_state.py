@@ -19,7 +19,11 @@ def eventless_peers(
 ) -> dict[int, NodeState]:
     """Return the state of nodes without event streams; no reply means LOOKING."""
     peers = state_from_views(topology, views).peers
-    polled = (view for view in views if view.answer is None or not view.answer.lab)
+    polled = (
+        view
+        for view in views
+        if view.answer is None or not view.answer.is_from_admin_server
+    )
     polled_peers = {view.node.sid: peers[view.node.sid] for view in polled}
     return {s: p._replace(state=p.state or LOOKING) for s, p in polled_peers.items()}
 

@@ -36,7 +36,7 @@ from node import VERSION
 
 
 def upgrade(simulation: Simulation, console: Console) -> None:
-    """Make a locked lab this release's, and say so if that takes a restart."""
+    """Migrate a lab to this release. The caller holds its lock."""
     folder = simulation.folder
     script = read_script(folder)
     with clock.use_clock(CachedClock(folder)):

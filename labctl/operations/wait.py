@@ -50,9 +50,14 @@ def wait(lab: OpenLab, condition: str, timeout_s: float) -> None:
 def _pass_time(lab: OpenLab, seconds: float) -> None:
     """Narrate events for the given number of seconds."""
     with lab.monitor() as monitor:
-        poll_s = seconds / math.ceil(4 * seconds) + 1e-6
-        monitor.until(lambda _cluster: True, math.inf, stable_s=seconds, poll_s=poll_s)
+        monitor.narrate_for(seconds, _poll_interval_s(seconds))
     lab.console.print(Text("wait.passed", {"seconds": f"{seconds:g}"}))
+
+
+def _poll_interval_s(seconds: float) -> float:
+    """Return an interval of at most 0.25 s whose last poll is just after the end."""
+    poll_count = math.ceil(seconds / 0.25)
+    return seconds / poll_count + 1e-6
 
 
 def _parse_condition(condition: str, lab: OpenLab) -> Condition:

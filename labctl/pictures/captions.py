@@ -13,7 +13,7 @@ from labctl.narration.deviations import deviation
 from labctl.pictures.election_captions import ElectionCaptions
 from labctl.pictures.fault_captions import crash_caption, fault_caption
 from labctl.pictures.frames import shown_epoch
-from labctl.pictures.student_captions import factual_caption
+from labctl.pictures.student_captions import student_zab_caption
 from labctl.pictures.write_captions import Caption, caption, sync_caption, write_caption
 from labctl.pictures.writes import Writes
 from node import events, service_events
@@ -100,7 +100,7 @@ def _zab_caption(
     usual = write_caption(record, state, writes)
     usual = usual or sync_caption(record, before, state, writes)
     if state.replication_file:
-        return factual_caption(record, usual, state, writes)
+        return student_zab_caption(record, usual, state, writes)
     return usual
 
 

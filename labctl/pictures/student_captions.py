@@ -10,7 +10,7 @@ from node.service_events import ReplicationCodeStep
 from node.zxid import show
 
 
-def factual_caption(
+def student_zab_caption(
     record: events.Record, usual: Caption | None, state: ClusterState, writes: Writes
 ) -> Caption | None:
     """Replace Zab's reason in a caption with what the server had done and received."""

@@ -60,18 +60,17 @@ def verify_code_checks(
     for check in checks[:checks_max]:
         file, problem = _replay_check(check, records, run_code=run_code)
         name = filename_of(check.track)
-        if problem and file.source and check.release != VERSION and not run_code:
+        is_from_other_release = check.release != VERSION
+        may_be_outdated = is_from_other_release and file.source and not run_code
+        if problem and may_be_outdated:
             recorded = tuple(s for s in TRACKS[check.track].stages if s in check.stages)
-            kept_stages = tuple(s for s in recorded if s not in file.stages)
-            unconfirmed += kept_stages
+            stages = tuple(s for s in recorded if s not in file.stages)
+            unconfirmed += stages
             file = file._replace(stages=recorded)
-            remarks.append(
-                Text("grade.code.kept", {"file": name, "stages": kept_stages})
-            )
+            params = {"file": name, "stages": stages}
+            remarks.append(Text("grade.code.unconfirmed", params))
         elif problem:
-            remarks.append(
-                Text("grade.code.unconfirmed", {"file": name, "why": problem})
-            )
+            remarks.append(Text("grade.code.rejected", {"file": name, "why": problem}))
         files.append(file)
     if any(check.revision < LATEST for check in checks):
         remarks.append(Text("grade.code.earlier"))

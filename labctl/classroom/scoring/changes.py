@@ -247,12 +247,18 @@ def _command_line(
         return ("wipe", str(event.sid), "--what", event.what)
     if isinstance(event, lab.RecipeDone):  # the last `do` is not its cause
         return ()
-    is_own = change.kind in SERVER_CHANGES.get(cause.verb, ())[-1:]
-    if not cause.verb or (change.kind in _SERVER_COMMANDS and not is_own):
+    if not cause.verb:
+        return ()
+    if change.kind in _SERVER_COMMANDS and not _is_last_change_of(cause.verb, change):
         return ()
     if change.kind == "pause" and (for_ms := _pause_ms(records, index)):
         return (*cause.args, "--for", f"{for_ms / 1000:g}s")
     return cause.args
+
+
+def _is_last_change_of(verb: str, change: Change) -> bool:
+    """Return whether a command ends with this change, as `restart` with a start."""
+    return verb in SERVER_CHANGES and SERVER_CHANGES[verb][-1] == change.kind
 
 
 def _pause_ms(records: Sequence[Record], index: int) -> int:

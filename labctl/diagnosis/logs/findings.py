@@ -33,13 +33,19 @@ from labctl.diagnosis.logs.keys import (
 )
 from labctl.diagnosis.logs.peers import VAGUE_CAUSES, peer_failures
 from labctl.diagnosis.logs.verdicts import STALLS
-from labctl.i18n.text import CATALOG, Text
+from labctl.i18n.text import Text
 
 _CHECKED_KEYS = server_checks.LINE_KEYS | client_checks.LINE_KEYS | probes.LINE_KEYS
 _PEER_KEYS = (LineKey.PEER_UNREACHABLE, LineKey.PEER_DISCONNECTED)
 _HANDSHAKE_KINDS: dict[str, FailureKind] = {
     Cause.SASL_LOGIN: FailureKind.SASL,
     Cause.TLS_MISMATCH: FailureKind.TLS,
+}
+_CAUSES_ABOUT_A_CALLER = {
+    "client-ahead",
+    "not-my-address",
+    "not-tls",
+    *(f"length.{kind}" for kind in ("http", "tls", "word", "text", "large", "odd")),
 }
 _PURGE_IS_OFF = re.compile(
     r"autopurge\.purgeInterval set to (?:0|-\d+)$|Purge task is not scheduled"
@@ -123,8 +129,7 @@ def _cause_on_line(entry: LogEntry) -> LogFinding | None:
 
 def _subject(finding: LogFinding) -> str:
     """Return the host that a finding is about; one host's many ports count once."""
-    english_text = CATALOG[f"cause.{finding.key}"][0]
-    if "{who}" in english_text:
+    if finding.key in _CAUSES_ABOUT_A_CALLER:
         caller_host, _, _port = str(finding.params.get("who")).rpartition(":")
         return caller_host
     return str(finding.params.get("host", "?"))

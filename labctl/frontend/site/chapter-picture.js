@@ -37,7 +37,7 @@ export class ChapterPicture {
 
   /** Take over the stage. It is empty until a picture is shown, and a touch begins an experiment. */
   enter() {
-    const experiment = () => this.screen.stepAside([], this.#wanted?.kind === "lab" ? this.#wanted : undefined);
+    const experiment = () => this.screen.startExperiment([], this.#wanted?.kind === "lab" ? this.#wanted : undefined);
     this.stage.configure({
       invites: true,
       onTouch: ({ kind }) => (kind === "link" ? undefined : experiment),

@@ -76,7 +76,7 @@ export class StepView {
     const { block, page: { chapter, screen } } = this;
     if (!block.link) {
       const lines = block.commands.map(({ line }) => `labctl ${line}`);
-      return button({ class: "plain skip" }, () => screen.stepAside(lines), t("course.run-aside"));
+      return button({ class: "plain skip" }, () => screen.startExperiment(lines), t("course.run-aside"));
     }
     const output = el("div");
     const fold = el("details", {}, el("summary", {}, t("course.whole-output")), output);

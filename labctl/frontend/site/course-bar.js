@@ -40,7 +40,7 @@ function openContents({ chapters, page, progress }) {
 
 export class CourseBar {
   #contents = button({ id: "contents", class: "plain" }, () => openContents(this.screen));
-  #aside = button({ id: "aside" }, () => (this.screen.isAside ? this.screen.returnToChapter() : this.screen.stepAside()));
+  #aside = button({ id: "aside" }, () => (this.screen.isExperimenting ? this.screen.returnToChapter() : this.screen.startExperiment()));
   element = el("div", { id: "course-bar" }, this.#contents, this.#aside);
 
   /** @param {CourseScreen} screen */
@@ -50,12 +50,12 @@ export class CourseBar {
 
   /** @param {ChapterPage} page */
   draw({ chapter, picture }) {
-    const { isAside } = this.screen;
+    const { isExperimenting } = this.screen;
     const shown = chapter.pictures[picture ?? -1];
     const canBeTouched = !phone.matches && shown?.kind === "lab" && shown.subject !== "messages";
     fill(this.#contents, el("b", {}, t("course.contents")), ` · ${chapter.title}`);
-    fill(this.#aside, t(isAside ? "course.return" : "course.experiment"));
-    this.#aside.classList.toggle("primary", isAside);
-    this.#aside.hidden = canBeTouched && !isAside;
+    fill(this.#aside, t(isExperimenting ? "course.return" : "course.experiment"));
+    this.#aside.classList.toggle("primary", isExperimenting);
+    this.#aside.hidden = canBeTouched && !isExperimenting;
   }
 }

@@ -30,8 +30,8 @@ export class CourseScreen {
   progress = new CourseProgress();
   /** @type {ChapterPage | null} */
   page = null;
-  /** Whether the reader has stepped aside to experiment. */
-  isAside = false;
+  /** Whether the reader has left the chapter's picture to experiment. */
+  isExperimenting = false;
   /** Settles when the last address has its text. */
   opened = Promise.resolve();
   #visit = 0;
@@ -62,7 +62,7 @@ export class CourseScreen {
     onLanguageChange(() => this.lab.isOnStage && this.page && this.#show(this.#placeOf(this.page)));
     phone.addEventListener("change", () => this.lab.isOnStage && this.#onResize());
     window.addEventListener("popstate", () => {
-      if (this.isAside) this.returnToChapter();
+      if (this.isExperimenting) this.returnToChapter();
       this.#isInHistory = false;
     });
     window.addEventListener("scroll", () => this.page?.onScroll());
@@ -102,7 +102,7 @@ export class CourseScreen {
   close() {
     this.#visit++;
     this.#address = "";
-    this.isAside = this.#isInHistory = false;
+    this.isExperimenting = this.#isInHistory = false;
     this.picture.leave();
     this.#placeStage(byId("main"));
   }
@@ -119,7 +119,7 @@ export class CourseScreen {
       document.title = `${page.chapter.title} · quorumlab`;
     }
     this.#bar.draw(page);
-    if (this.isAside || phone.matches || page.picture === null) return;
+    if (this.isExperimenting || phone.matches || page.picture === null) return;
     this.picture.show(page.chapter.id, page.chapter.pictures[page.picture]);
   }
 
@@ -127,7 +127,7 @@ export class CourseScreen {
   playStep(step) {
     const { block, page, slot } = step;
     const labs = /** @type {LabPicture[]} */ (page.chapter.pictures);
-    if (this.isAside) this.#takeStage();
+    if (this.isExperimenting) this.#showChapterPicture();
     if (phone.matches) {
       this.#placeStage(slot);
       this.app.setLayout("split");
@@ -140,14 +140,14 @@ export class CourseScreen {
    * @param {string[]} lines Commands to run there.
    * @param {LabPicture} [shown] The lab that was touched.
    */
-  stepAside(lines = [], shown = this.page?.lab) {
+  startExperiment(lines = [], shown = this.page?.lab) {
     const { page, lab, bench } = this;
     if (!page) return;
-    if (!this.isAside) {
+    if (!this.isExperimenting) {
       const link = shown?.started ? shown.link : "";
       const { timeline } = this.app.stage.player;
       if (!this.#isInHistory) history.pushState(null, "");
-      this.isAside = this.#isInHistory = true;
+      this.isExperimenting = this.#isInHistory = true;
       this.picture.leave();
       this.#arrange();
       this.#bar.draw(page);
@@ -164,7 +164,7 @@ export class CourseScreen {
   }
 
   returnToChapter() {
-    this.#takeStage();
+    this.#showChapterPicture();
     this.page?.resume();
     this.page?.focusCurrent();
   }
@@ -182,14 +182,14 @@ export class CourseScreen {
     this.page = new ChapterPage(chapters[index], next, this);
     this.#pane.append(this.page.element);
     this.#address = "";
-    if (!this.isAside) this.#takeStage();
+    if (!this.isExperimenting) this.#showChapterPicture();
     this.page.openAt(place.section, term);
     if (document.activeElement === document.body) this.page.focusCurrent({ focusVisible: false }); // keys scroll the text
     performance.mark("chapter"); // for bench/site.py
   }
 
-  #takeStage() {
-    this.isAside = false;
+  #showChapterPicture() {
+    this.isExperimenting = false;
     this.app.session.enter(this.name); // an experiment's last commands no longer draw
     this.picture.leave();
     this.picture.enter();
@@ -197,10 +197,10 @@ export class CourseScreen {
   }
 
   #arrange() {
-    const { page, isAside } = this;
-    this.drawer.hidden = this.tools.hidden = this.#unsaved.hidden = this.bench.events.hidden = !isAside;
-    this.#pane.classList.toggle("aside", isAside);
-    const hasPane = isAside || (!phone.matches && page?.chapter.pictures.length);
+    const { page, isExperimenting } = this;
+    this.drawer.hidden = this.tools.hidden = this.#unsaved.hidden = this.bench.events.hidden = !isExperimenting;
+    this.#pane.classList.toggle("aside", isExperimenting);
+    const hasPane = isExperimenting || (!phone.matches && page?.chapter.pictures.length);
     this.app.setLayout(hasPane ? "split" : "panel");
     this.#placeStage(byId("main"));
   }
@@ -212,7 +212,7 @@ export class CourseScreen {
   }
 
   #onResize() {
-    if (!this.isAside) this.returnToChapter();
+    if (!this.isExperimenting) this.returnToChapter();
   }
 
   /** @param {ChapterPage} page */
@@ -227,6 +227,6 @@ export class CourseScreen {
     const view = this.page?.views.find(({ element }) => element.contains(target));
     if (view) this.page?.attendTo(view.block);
     if (target.name === "exercise") this.labScreen.startFromCourse(target.value);
-    else this.stepAside([target.value]);
+    else this.startExperiment([target.value]);
   }
 }
