@@ -28,6 +28,7 @@ RELEASED_COMMITS = (
     "0238ed93",
     "61361131",
     "b47ec624",
+    "042d60e20",
 )
 # These do not run on typer 0.29, so `make` installs an older one for them.
 _NEED_OLD_TYPER = RELEASED_COMMITS[: RELEASED_COMMITS.index("2b6a516e")]

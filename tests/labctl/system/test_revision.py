@@ -4,7 +4,7 @@ from collections import Counter
 
 from labctl.system.revision import Departure, limited_to
 
-RELEASED_DEPARTURES = {4: 4}  # how many each released revision has
+RELEASED_DEPARTURES = {4: 4, 5: 1}  # how many each released revision has
 
 
 def test_new_departure_is_not_filed_under_a_released_revision():
