@@ -7,14 +7,18 @@ import pytest
 from labctl.execution.sandbox import Sandbox
 from tests.labctl.assignments.elections import WRONG
 from tests.released.trees import OldCli
+from tests.support.messages import says
 
 
 def graded(box, path, *options):
     report = box.run(["grade", path, "--json", *options])
     (submission,) = json.loads(report.out)["submissions"]
     # One stage's answers do not replay: in 0.6.0, `delay` spared new connections.
-    remark = "checked with an earlier release" if options else "but counted: lose-votes"
-    assert remark in submission["code_remarks"][0]
+    remark = submission["code_remarks"][0]
+    if options:
+        assert says(remark, "grade.code.earlier")
+    else:
+        assert says(remark, "grade.code.unconfirmed", stages="lose-votes")
     return submission["score"]
 
 
@@ -34,5 +38,6 @@ def test_submission_and_attempt_keep_their_points(name, tmp_path):
         assert graded(box, before, "--run-code") == 20
         result = box.run(["code", "check", str(file)])
         assert result.code == 1
-        assert "20 of 20" in box.run(["ex", "submit", "-o", after]).out
+        output = box.run(["ex", "submit", "-o", after]).out
+        assert says(output, "ex.sum", score=20, most=20)
         assert graded(box, after) == 20

@@ -8,6 +8,7 @@ from labctl.runtimes.sim_script import read_script
 from tests.released.entries import entries_with, unpack_simulation
 from tests.released.old_labs import DIFFERING, REPORT, make_lab, random_steps, report_of
 from tests.support.desk import Desk
+from tests.support.messages import says
 from tests.support.next_release import NOTICE, next_release
 from tests.support.seeds import fresh_seeds
 
@@ -56,7 +57,7 @@ def open_and_compare(desk):
     assert [e.args for e in read_script(folder).commands][: len(commands)] == commands
     assert lasting_faults(after) == lasting_faults(before)
     for sid, znodes in before["trees"].items():
-        if f"n{sid} did not start" in notice:
+        if says(notice, "sim.upgraded.refused", sid=sid):
             assert disk_of(folder, sid) == disks[sid]
             assert desk.run(f"start {sid}").error
         else:

@@ -5,6 +5,7 @@ import pytest
 from tests.e2e.test_leftovers import alive, lab_name, leftovers, pids
 from tests.released.entries import entries_with, unpack_lab, unpack_simulation
 from tests.released.trees import RELEASED_COMMITS, OldCli
+from tests.support.messages import says
 from tests.support.planted import IN_A_LAB, files_in, plant
 from tools.harness.labs import Cli
 
@@ -40,7 +41,7 @@ def test_running_lab_made_through_a_link_is_removed(commit, runtime, cli, tmp_pa
     options = ("--lab", lab_name(cli), "--base-port", str(cli.base_port))
     old.ok("up", "--runtime", runtime, *options)
     cli.ok("kill", "1")
-    assert "quorum: yes (3/3" in cli.ok("start", "1")
+    assert says(cli.ok("start", "1"), "verdict.yes", have=3, voters=3)
     servers = pids(cli)
     cli.ok("down", "--yes")
     assert (alive(servers), leftovers(cli)) == ([], [])

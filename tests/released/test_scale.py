@@ -7,6 +7,7 @@ import pytest
 
 from labctl.execution.sandbox import Sandbox
 from tests.released.trees import OldCli
+from tests.support.messages import says
 
 pytestmark = pytest.mark.slow
 
@@ -67,8 +68,8 @@ def test_attempt_under_way_finishes_on_the_scale_of_its_release(
         ok(box, *after, f"ex submit -o {ours}")
         for file in (theirs, ours):
             assert scores(ok(box, f"grade {file} --json --rerun")) == expected
-            remark = f"marked on the old scale; {percent_today} % on the current one"
-            assert remark in ok(box, f"grade {file}")
+            report = ok(box, f"grade {file}")
+            assert says(report, "conduct.old-scale", percent=percent_today)
 
 
 @pytest.mark.parametrize("name", ["first-quorum", "read-the-log", "next-leader"])

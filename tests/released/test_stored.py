@@ -15,6 +15,7 @@ from node.tree.znodes import Tree
 from node.wire.client import STAT
 from tests.released.entries import HERE, unpack_lab
 from tests.released.trees import RELEASED_COMMITS
+from tests.support.messages import says
 from tools.harness.labs import Cli
 
 
@@ -79,7 +80,7 @@ def test_stored_recordings_keep_every_event(cli: Cli) -> None:
     )
     story = cli.ok("replay", ended_run["id"], "--speed", "0")
     assert "✕ SIGKILL" in story
-    assert "leads epoch 2" in story
+    assert says(story, "LeaderEstablished", epoch=2)
 
 
 def test_stored_submission_keeps_its_score(cli: Cli) -> None:
