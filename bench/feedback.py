@@ -15,6 +15,7 @@ from tempfile import TemporaryDirectory
 
 from labctl import commands
 from labctl.classroom.attempts import attempt
+from labctl.classroom.attempts.step_status import current_status
 from labctl.classroom.exercises.exercise import split_commands
 from labctl.console.console import Console
 from labctl.execution.sandbox import Sandbox
@@ -31,7 +32,7 @@ def hand_in(name: str, student: str, lang: str, folder: Path) -> None:
             steps = attempt.current().exercise.steps
         for step in steps:
             with box.entered():
-                variables = attempt.marks(attempt.current(), Console(lang))[0].variables
+                variables = current_status(Console(lang)).marks.variables
             for _ in step.questions:
                 box.run(["ex", "predict", "1"])
             for command in split_commands(step.solution, variables):

@@ -9,6 +9,7 @@ from pathlib import Path
 from labctl.classroom.attempts import attempt, code_files, submission
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.partners import partners_of
+from labctl.classroom.attempts.step_status import StepStatus
 from labctl.classroom.attempts.submission import SUFFIX, Refused, Submission
 from labctl.classroom.exercises.exercise import Step
 from labctl.classroom.journal import CodeAttached, is_journal_record
@@ -96,7 +97,8 @@ def keep_attempt(exercise_id: str, console: Console) -> None:
         return
     # Starting over is the remedy for an attempt that is damaged or too large.
     with suppress(LabError, Refused):
-        marks, records = attempt.marks(earlier, console)
+        status = StepStatus(earlier, console)
+        marks, records = status.marks, status.records
         if not marks.score:
             return
         content = submission.pack(submission_of(earlier, records, console.page_lang))

@@ -7,8 +7,9 @@ from typing import NamedTuple
 
 from labctl.classroom.attempts import attempt
 from labctl.classroom.attempts.attempt import Attempt
-from labctl.classroom.attempts.earned import settled_marks
+from labctl.classroom.attempts.earned import settle
 from labctl.classroom.attempts.feedback import duration_of
+from labctl.classroom.attempts.step_status import StepStatus
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.course import CHAPTER_OF, OPTIONAL, next_exercise
 from labctl.classroom.exercises.exercise import Exercise
@@ -44,12 +45,9 @@ def read_progress(console: Console) -> Progress:
     attempts = attempt.stored_attempts()
     finished = set()
     for name, active in attempts.items():
-        last = active.exercise.steps[-1]
         with suppress(LabError):  # an unreadable lab must not hide the other exercises
-            if attempt.is_complete(active) or (
-                attempt.step_of(active) is last
-                and attempt.marks(active, console)[0].is_done(last)
-            ):
+            status = StepStatus(active, console)
+            if status.is_last and (status.is_finished or status.is_done):
                 finished.add(name)
     return Progress(library.summaries(), attempts, finished)
 
@@ -138,10 +136,10 @@ def _standing(
 def _settled_points(active: Attempt, console: Console) -> tuple[float, float]:
     """Return a solved exercise's points, and finish its last step if that is open."""
     if attempt.is_complete(active):
-        marks, _ = attempt.marks(active, console)
+        marks = StepStatus(active, console).marks
     else:
         with attempt.locked("ex ls"):
-            marks, _ = settled_marks(attempt.reread(active), console)
+            marks = settle(attempt.reread(active), console)
     return marks.score, marks.max_score
 
 

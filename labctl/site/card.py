@@ -10,16 +10,14 @@ from labctl.classroom.attempts.feedback import (
     goal_of,
     mismatch_params,
 )
-from labctl.classroom.attempts.pending import without_early_verdicts
-from labctl.classroom.attempts.step_status import StepStatus
+from labctl.classroom.attempts.obstacles import GOAL_NOT_REACHED
+from labctl.classroom.attempts.step_status import StepStatus, without_early_verdicts
 from labctl.classroom.attempts.submission import file_name
 from labctl.classroom.exercises.exercise import (
     DEFAULT_STUDENT,
     Question,
-    Step,
     Variables,
 )
-from labctl.classroom.journal import PredictionLocked, events_of
 from labctl.classroom.scoring.mark import Mark
 from labctl.classroom.scoring.moments import numbers
 from labctl.console.console import Console
@@ -48,11 +46,9 @@ def card(lang: str, sids: tuple[int, ...], shown: Sequence[Record]) -> Json | No
     status = StepStatus(active, Console(lang))
     exercise, step = status.exercise, status.step
     is_solved = status.is_finished or status.is_solved
-    marks = without_early_verdicts(status.marks, step)
+    marks = status.shown_marks
     params = marks.variables
-    locked = events_of(PredictionLocked, attempt.journal_of_step(active))
-    predictions = {event.question: event.answer for event in locked}
-    _, hint = attempt.next_hint(active, marks) or (0, None)
+    hint = status.next_hint
     positions = numbers(shown)
     explanation = step.explanation(params).render(lang, params)
     return {
@@ -66,11 +62,11 @@ def card(lang: str, sids: tuple[int, ...], shown: Sequence[Record]) -> Json | No
         "steps": len(exercise.steps),
         "text": step.say.render(lang, params),
         "first": ["labctl ex look"] if step.is_exhibit else [],
-        "questions": _questions(step, predictions, sids, params, lang),
+        "questions": _questions(status, sids, lang),
         "commands": status.listed_commands,
         "goal": _goal(status, lang),
         "files": _editable_files(active.files),
-        "hints": [x.text.render(lang, params) for x in attempt.hints_taken(active)],
+        "hints": [x.text.render(lang, params) for x in status.hints_taken],
         "cost": hint and (0 if is_solved else hint.cost),
         "marks": [
             _mark_to_json(mark, params, lang, positions)
@@ -90,13 +86,8 @@ def card(lang: str, sids: tuple[int, ...], shown: Sequence[Record]) -> Json | No
     }
 
 
-def _questions(
-    step: Step,
-    predictions: Mapping[str, str],
-    sids: tuple[int, ...],
-    params: Variables,
-    lang: str,
-) -> list[Json]:
+def _questions(status: StepStatus, sids: tuple[int, ...], lang: str) -> list[Json]:
+    step, params, predictions = status.step, status.marks.variables, status.predictions
     return [
         {
             "ask": question.ask.render(lang, params),
@@ -131,9 +122,9 @@ def _editable_files(folder: Path) -> list[tuple[str, str]]:
 
 def _obstacle(status: StepStatus, lang: str) -> Json | None:
     """Return why the step is not done, and the commands that would finish it."""
-    obstacle = status.obstacle
-    if obstacle is None:
+    if status.is_done:
         return None
+    obstacle = status.obstacle or GOAL_NOT_REACHED  # a level has no other
     cause = obstacle.cause
     if obstacle.left_with:
         cause = Text("ex.left-scenario", mismatch_params(obstacle))
@@ -147,7 +138,7 @@ def _obstacle(status: StepStatus, lang: str) -> Json | None:
 
 def _previous_verdicts(status: StepStatus) -> list[Mark]:
     """Return the verdicts of the step before, until work on this one begins."""
-    if status.number == 1 or len(attempt.journal_of_step(status.attempt)) > 1:
+    if status.number == 1 or len(status.journal) > 1:
         return []
     previous = status.exercise.steps[status.number - 2]
     return without_early_verdicts(status.marks, previous).verdicts(previous.id)

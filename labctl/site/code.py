@@ -149,8 +149,7 @@ def _failure(failure: Failure, positions: list[int]) -> Json:
 def _current_step() -> Json:
     """Return the current exercise step with its scores."""
     status = current_status(Console(ENGLISH))
-    active, step, marks = status.attempt, status.step, status.marks
-    _, hint = attempt.next_hint(active, marks) or (0, None)
+    step, marks, hint = status.step, status.marks, status.next_hint
     return {
         "track": step.track,
         "step": status.number,
@@ -160,9 +159,9 @@ def _current_step() -> Json:
         "text": _render_each_language(step.say),
         "marks": [
             (bool(mark.passed), _render_each_language(mark.title), mark.max_score)
-            for mark in marks.of(step.id)
+            for mark in status.step_marks
         ],
-        "hints": [_render_each_language(x.text) for x in attempt.hints_taken(active)],
+        "hints": [_render_each_language(x.text) for x in status.hints_taken],
         "cost": hint and hint.cost,
         "explanation": _render_each_language(step.explain),
     }

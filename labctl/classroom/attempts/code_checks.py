@@ -20,9 +20,8 @@ from labctl.classroom.attempts.code_files import (
     stored_file,
 )
 from labctl.classroom.attempts.feedback import CHECK_COMMAND, show_title, suggest_onward
-from labctl.classroom.exercises.exercise import Step
+from labctl.classroom.attempts.step_status import StepStatus
 from labctl.classroom.journal import CodeChecked
-from labctl.classroom.scoring.marking import Marks
 from labctl.console.console import Console
 from labctl.errors import LabError
 from labctl.i18n.text import LANGUAGES, Text
@@ -94,20 +93,19 @@ def record_and_show(
     active = record_check(source, report, str(path.absolute()))
     if active is None:
         return
-    step = attempt.step_of(active)
+    status = StepStatus(active, console)
     track = track_name(source)
-    if track != step.track:
-        console.warning(_other_step_notice(active, track))
+    if track != status.step.track:
+        console.warning(_other_step_notice(status, track))
         return
-    marks, _ = attempt.marks(active, console)
-    show_title(active.exercise, console, step)
-    show_marks(marks.of(step.id), marks, {}, console)
-    is_done = all(mark.passed for mark in marks.of(step.id))
+    show_title(status.exercise, console, status.step)
+    show_marks(status.step_marks, status.marks, {}, console)
+    is_done = all(mark.passed for mark in status.step_marks)
     if report.failure and track == RULES_TRACK.name and not is_done:
         console.note(Text("ex.code.whole-file"))
-    if _has_regressed_stage(step, marks, report):
+    if _has_regressed_stage(status, report):
         console.note(Text("ex.code.earlier"))
-    show_total(marks, console)
+    show_total(status.marks, console)
     if is_done:
         suggest_onward(CHECK_COMMAND, "check", console)
 
@@ -125,9 +123,10 @@ def changed_files(active: Attempt) -> Iterator[Path]:
                     yield path
 
 
-def _has_regressed_stage(step: Step, marks: Marks, report: Report) -> bool:
+def _has_regressed_stage(status: StepStatus, report: Report) -> bool:
     """Return whether an earlier check passed a stage of this step that now fails."""
-    passed = {mark.id for mark in marks.of(step.id) if mark.passed}
+    step = status.step
+    passed = {mark.id for mark in status.step_marks if mark.passed}
     return any(
         f"{step.id}/{check.id}" in passed
         and check.form["code"]["stage"] not in report.stages
@@ -135,11 +134,11 @@ def _has_regressed_stage(step: Step, marks: Marks, report: Report) -> bool:
     )
 
 
-def _other_step_notice(active: Attempt, track: str) -> Text:
+def _other_step_notice(status: StepStatus, track: str) -> Text:
     """Say which step a file belongs to, and whether its check counts."""
-    steps = active.exercise.steps
-    current = steps.index(attempt.step_of(active)) + 1
+    steps = status.exercise.steps
     own = max(number for number, step in enumerate(steps, 1) if step.track == track)
-    file = filename_of(steps[current - 1].track)
-    params = {"own": own, "current": current, "file": file}
-    return Text("ex.code.later-step" if own > current else "ex.code.past-step", params)
+    is_later = own > status.number
+    file = filename_of(status.step.track)
+    params = {"own": own, "current": status.number, "file": file}
+    return Text("ex.code.later-step" if is_later else "ex.code.past-step", params)

@@ -10,6 +10,7 @@ from contextlib import contextmanager, suppress
 
 from labctl.classroom.attempts import attempt
 from labctl.classroom.attempts.attempt import Attempt
+from labctl.classroom.attempts.step_status import StepStatus
 from labctl.classroom.exercises.exercise import Step, split_commands
 from labctl.classroom.scoring.marking import Marks
 from labctl.console.console import Console
@@ -17,21 +18,19 @@ from labctl.errors import LabError
 from labctl.execution.declaration import Access, Command
 from labctl.execution.recorded import shell_invocation
 from labctl.i18n.text import Text
-from node.events import Record
 
 
-def settled_marks(active: Attempt, console: Console) -> tuple[Marks, list[Record]]:
-    """Finish the current step if it is solved; return the marks and their records.
+def settle(active: Attempt, console: Console) -> Marks:
+    """Finish the current step if it is solved, and return the attempt's marks.
 
     A level that took too many moves stays open, for `undo` or a retry.
     """
-    marks, records = attempt.marks(active, console)
-    step = attempt.step_of(active)
+    status = StepStatus(active, console)
+    marks = status.marks
     is_over_par = any(mark.kind == "par" and not mark.passed for mark in marks.marks)
-    if step.needs_lab and marks.is_done(step) and not is_over_par:
-        attempt.finish(active, step, records)
-        records = attempt.records(active, console)
-    return marks, records
+    if status.step.needs_lab and status.is_done and not is_over_par:
+        status.finish()
+    return marks
 
 
 def settle_before(command: Command, active: Attempt, console: Console) -> None:
@@ -40,9 +39,9 @@ def settle_before(command: Command, active: Attempt, console: Console) -> None:
     if attempt.is_finished(active.journal) or not _comes_after(command, step):
         return
     with suppress(LabError):  # an unreadable lab must still be removable
-        marks, records = attempt.marks(active, console)
-        if marks.is_done(step):
-            attempt.finish(active, step, records)
+        status = StepStatus(active, console)
+        if status.is_done:
+            status.finish()
             console.remark(Text("ex.kept.step"))
 
 
@@ -78,8 +77,7 @@ def reporting_loss(active: Attempt, console: Console) -> Iterator[None]:
 def _open_points(active: Attempt, console: Console) -> float | None:
     """Return the current step's points; None if they are final or cannot be read."""
     with suppress(LabError, OSError):
-        active = attempt.reread(active)
-        if not attempt.is_finished(active.journal):
-            marks, _ = attempt.marks(active, console)
-            return sum(mark.score for mark in marks.of(attempt.step_of(active).id))
+        status = StepStatus(attempt.reread(active), console)
+        if not status.is_finished:
+            return sum(mark.score for mark in status.step_marks)
     return None

@@ -3,7 +3,6 @@
 import re
 from collections.abc import Iterator, Sequence
 
-from labctl.classroom.attempts.attempt import next_hint
 from labctl.classroom.attempts.obstacles import Obstacle
 from labctl.classroom.attempts.step_status import StepStatus
 from labctl.classroom.exercises.exercise import (
@@ -192,7 +191,7 @@ def offer_hint(status: StepStatus, console: Console) -> None:
 
 def hint_offer(key: str, status: StepStatus) -> Text | None:
     """Return the text `key` or `key.free` for the next hint; None if there is none."""
-    _, hint = next_hint(status.attempt, status.marks) or (0, None)
+    hint = status.next_hint
     if hint is None or status.is_finished:
         return None
     return Text(key, {"cost": f"{hint.cost:g}"}) if hint.cost else Text(f"{key}.free")

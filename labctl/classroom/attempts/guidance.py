@@ -6,7 +6,6 @@ from typing import Any
 
 from labctl.classroom.attempts import attempt
 from labctl.classroom.attempts.attempt import Attempt
-from labctl.classroom.attempts.command_lines import for_lab
 from labctl.classroom.attempts.feedback import (
     CHECK_COMMAND,
     answer_command,
@@ -48,14 +47,14 @@ def forfeiting(active: Attempt, console: Console, *, sure: bool) -> Iterator[Non
 
 def _stake(active: Attempt, console: Console) -> dict[str, Any]:
     """Return the texts' parameters if predictions can still earn points, or else {}."""
-    step = attempt.step_of(active)
-    questions = [item for item in attempt.unanswered(active, step) if item.points]
-    if not questions or not StepStatus(active, console).is_untouched:
+    status = StepStatus(active, console)
+    questions = [question for question in status.open_questions if question.points]
+    if not questions:
         return {}
     return {
         "id": active.exercise.public_name,
         "points": f"{sum(question.points for question in questions):g}",
-        "form": onward(answer_command(step, questions[0]), console),
+        "form": onward(answer_command(status.step, questions[0]), console),
     }
 
 
@@ -88,8 +87,7 @@ def _suggest_next_command(status: StepStatus, console: Console) -> None:
     if remaining and _was_just_run(status, remaining[0]):
         remaining = remaining[1:]
     if remaining:
-        line = for_lab(status.exercise, remaining[0], status.attempt.lab)
-        suggest_onward(line, "command", console)
+        suggest_onward(status.as_typed(remaining[0]), "command", console)
     else:
         suggest_onward(CHECK_COMMAND, "check", console)
 
@@ -110,7 +108,7 @@ def _warn_of(obstacle: Obstacle, status: StepStatus, console: Console) -> None:
 
 def _was_just_run(status: StepStatus, command: Command) -> bool:
     """Return whether the student has just run this command, such as `wait`."""
-    events = events_of(CommandGiven, attempt.journal_of_step(status.attempt))
+    events = events_of(CommandGiven, status.journal)
     name = shell_invocation(command).name
     is_last = bool(events) and invocation_of(events[-1].words).name == name
     tasks = plan([command], is_own=True)

@@ -3,20 +3,30 @@
 The guide, the single `ex` commands and the browser's card all read a `StepStatus`.
 """
 
+import os
 from enum import Enum, auto
 from functools import cached_property
+from itertools import count
 
 from labctl.classroom.attempts import attempt
 from labctl.classroom.attempts.attempt import Attempt
-from labctl.classroom.attempts.command_lines import commands, for_lab
 from labctl.classroom.attempts.obstacles import Obstacle, find_obstacle
-from labctl.classroom.exercises.exercise import Question
-from labctl.classroom.journal import SolutionShown, events_of
+from labctl.classroom.exercises.exercise import Hint, Question, Step, split_commands
+from labctl.classroom.journal import (
+    HintTaken,
+    PredictionLocked,
+    SolutionShown,
+    events_of,
+)
+from labctl.classroom.scoring.mark import Mark
 from labctl.classroom.scoring.marking import Marks, Window, mark, split
-from labctl.classroom.scoring.verdicts import is_action
+from labctl.classroom.scoring.plan import Command
+from labctl.classroom.scoring.verdicts import can_come_true, is_action
 from labctl.console.console import Console
 from labctl.events.lab_events import LabOpened
-from labctl.i18n.quoting import lab_option
+from labctl.execution.recorded import shell_invocation
+from labctl.i18n.quoting import join_command, lab_option
+from node.events import Record
 
 _DOWN_COMMAND = "labctl down --yes"
 
@@ -34,20 +44,30 @@ class Action(Enum):
 
 
 class StepStatus:
-    """The current step of an attempt, judged by the events recorded so far."""
+    """The current step of an attempt. The lab's events are read once, on first use."""
 
     def __init__(self, active: Attempt, console: Console) -> None:
         self.attempt = active
         self.exercise = active.exercise
         self.step = attempt.step_of(active)
-        self.records = attempt.records(active, console)
+        self.number = self.exercise.steps.index(self.step) + 1
+        self.is_last = self.number == len(self.exercise.steps)
+        self.journal = attempt.journal_of_step(active)
+        locked = events_of(PredictionLocked, self.journal)
+        self.predictions = {event.question: event.answer for event in locked}
+        self.unanswered = [
+            question
+            for question in self.step.questions
+            if question.id not in self.predictions
+        ]
+        taken = events_of(HintTaken, self.journal)
+        self._hint_numbers = {event.number for event in taken}
         self._console = console
 
     @cached_property
-    def marks(self) -> Marks:
-        """The marks of the whole attempt."""
-        active = self.attempt
-        return mark(self.exercise, self.records, active.seed, str(active.files))
+    def records(self) -> list[Record]:
+        """The lab's and the journal's records since the attempt began."""
+        return attempt.records(self.attempt, self._console)
 
     @cached_property
     def window(self) -> Window:
@@ -55,14 +75,54 @@ class StepStatus:
         return split(self.exercise, self.records)[self.step.id]
 
     @property
-    def number(self) -> int:
-        """The step's number, from 1."""
-        return self.exercise.steps.index(self.step) + 1
+    def next_action(self) -> Action:
+        """What the student should do now."""
+        if self.is_finished:
+            return Action.ADVANCE
+        if self.open_questions:
+            return Action.PREDICT
+        if self.is_done:
+            return Action.CHECK
+        if self.obstacle is None:  # a level
+            return Action.SOLVE if self.attempt.lab_is_up else Action.RETRY
+        if self.obstacle.is_on_track:
+            return Action.SOLVE if self.step.is_goal else Action.RUN
+        return Action.REPAIR if self.obstacle.repair else Action.RETRY
+
+    # --- marks ------------------------------------------------------------------------
+
+    @cached_property
+    def marks(self) -> Marks:
+        """The marks of the whole attempt."""
+        active = self.attempt
+        return mark(self.exercise, self.records, active.seed, str(active.files))
 
     @property
-    def is_last(self) -> bool:
-        """Whether no step follows."""
-        return self.number == len(self.exercise.steps)
+    def step_marks(self) -> list[Mark]:
+        """The marks of the step."""
+        return self.marks.of(self.step.id)
+
+    @property
+    def shown_marks(self) -> Marks:
+        """The marks of the whole attempt, as the student may see them."""
+        return without_early_verdicts(self.marks, self.step)
+
+    @property
+    def checklist(self) -> list[Mark]:
+        """The step's marks to display; a check that can still pass is "not reached"."""
+        step, obstacle = self.step, self.obstacle
+        if self.open_questions:
+            return []  # the checks' labels and the replies would give answers away
+        marks = self.shown_marks.of(step.id)
+        if step.is_exhibit or not obstacle or not obstacle.is_on_track:
+            return marks
+        waiting = {f"{step.id}/{c.id}" for c in step.checks if can_come_true(c.form)}
+        return [
+            mark._replace(passed=None, evidence=())
+            if mark.passed is False and mark.id in waiting
+            else mark
+            for mark in marks
+        ]
 
     @property
     def is_done(self) -> bool:
@@ -79,22 +139,16 @@ class StepStatus:
         """Whether the step was recorded as done, so that its marks are final."""
         return attempt.is_finished(self.attempt.journal)
 
+    def finish(self) -> None:
+        """Record that the step is done."""
+        attempt.finish(self.attempt, self.step, self.records)
+
+    # --- questions and hints ----------------------------------------------------------
+
     @property
     def has_acted(self) -> bool:
         """Whether the student has acted in any try of the step."""
         return any(map(is_action, self.window.tries))
-
-    @property
-    def is_try_begun(self) -> bool:
-        """Whether the student has acted since the last retry."""
-        return any(map(is_action, self.window.records))
-
-    @property
-    def is_under_way(self) -> bool:
-        """Whether the student has begun the listed commands, and is not done."""
-        if self.step.is_goal or self.obstacle is None:
-            return False
-        return self.is_try_begun or bool(self.step.track)  # `code new` leaves no event
 
     @property
     def is_untouched(self) -> bool:
@@ -104,14 +158,11 @@ class StepStatus:
         return not (self.has_acted or events_of(SolutionShown, self.window.tries))
 
     @property
-    def unanswered(self) -> list[Question]:
-        """The questions without a prediction."""
-        return attempt.unanswered(self.attempt, self.step)
-
-    @property
     def open_questions(self) -> list[Question]:
         """The unanswered questions that can still earn points."""
-        return self.unanswered if self.is_untouched else []
+        if self.unanswered and self.is_untouched:
+            return self.unanswered
+        return []
 
     @property
     def questions_to_ask(self) -> list[Question]:
@@ -125,6 +176,41 @@ class StepStatus:
         if self.step.starts_lab or not labs:
             return self.step.started_sids
         return labs[-1].voters + labs[-1].observers
+
+    @property
+    def hints_taken(self) -> list[Hint]:
+        """The hints that were given."""
+        hints = enumerate(self.step.hints, start=1)
+        return [hint for number, hint in hints if number in self._hint_numbers]
+
+    @property
+    def next_hint_number(self) -> int:
+        """The number of the next hint, from 1; a stage that is passed needs none."""
+        skipped = set(self._hint_numbers)
+        if self.step.has_stage_hints and not self.is_done:
+            stages = [mark for mark in self.step_marks if not mark.question]
+            skipped |= {number for number, mark in enumerate(stages, 1) if mark.passed}
+        return next(number for number in count(1) if number not in skipped)
+
+    @property
+    def next_hint(self) -> Hint | None:
+        """The next hint, if one is left."""
+        hints, number = self.step.hints, self.next_hint_number
+        return hints[number - 1] if number <= len(hints) else None
+
+    # --- the lab, and the commands ----------------------------------------------------
+
+    @property
+    def is_try_begun(self) -> bool:
+        """Whether the student has acted since the last retry."""
+        return any(map(is_action, self.window.records))
+
+    @property
+    def is_under_way(self) -> bool:
+        """Whether the student has begun the listed commands, and is not done."""
+        if self.step.is_goal or self.obstacle is None:
+            return False
+        return self.is_try_begun or bool(self.step.track)  # `code new` leaves no event
 
     @cached_property
     def has_lab(self) -> bool:
@@ -154,19 +240,19 @@ class StepStatus:
 
     @property
     def listed_commands(self) -> list[str]:
-        """All of the step's commands, as this student types them."""
-        variables = self.marks.variables
-        return commands(self.exercise, self.step, variables, self.attempt.lab)
+        """All of the step's commands."""
+        return [*map(self.as_typed, split_commands(self.step.do, self.marks.variables))]
 
     @property
     def repair_commands(self) -> list[str]:
         """The commands that get past the obstacle; none if no commands would."""
-        repair = self.obstacle.repair if self.obstacle else ()
-        return [for_lab(self.exercise, args, self.attempt.lab) for args in repair]
+        return [*map(self.as_typed, self.obstacle.repair)] if self.obstacle else []
 
     @property
     def remaining_commands(self) -> list[str]:
         """The commands still to run; at first, with `down` only if a lab is up."""
+        if self.is_done and self.has_acted:
+            return []
         if self.is_under_way:
             return self.repair_commands
         down = _DOWN_COMMAND + lab_option(self.attempt.lab)
@@ -177,22 +263,30 @@ class StepStatus:
             return lines[1:]
         return lines
 
-    @property
-    def next_action(self) -> Action:
-        """What the student should do now."""
-        if self.is_finished:
-            return Action.ADVANCE
-        if self.open_questions:
-            return Action.PREDICT
-        if self.is_done:
-            return Action.CHECK
-        if self.obstacle is None:  # a level
-            return Action.SOLVE if self.attempt.lab_is_up else Action.RETRY
-        if self.obstacle.is_on_track:
-            return Action.SOLVE if self.step.is_goal else Action.RUN
-        return Action.REPAIR if self.obstacle.repair else Action.RETRY
+    def as_typed(self, command: Command) -> str:
+        """Return an exercise's command with the options needed for the attempt's lab.
+
+        `up` defaults to containers when Docker is there, so an exercise may opt out.
+        """
+        if command[0] != "labctl":
+            return join_command(command)
+        default_runtime = os.environ.get("LABCTL_RUNTIME") or "docker"
+        is_up = shell_invocation(command).name == "up"
+        if is_up and not {default_runtime, "docker"} & set(self.exercise.runtimes):
+            command = [*command, "--runtime", "process"]
+        return join_command(command) + lab_option(self.attempt.lab)
 
 
 def current_status(console: Console) -> StepStatus:
     """Return the status of the attempt that was begun or resumed last."""
     return StepStatus(attempt.current(), console)
+
+
+def without_early_verdicts(marks: Marks, step: Step) -> Marks:
+    """Withhold the verdict on each prediction whose event has not happened yet.
+
+    This matters on a file's own scale, where a fixed answer scores at once.
+    """
+    own = marks.of(step.id)
+    shown = (x.withheld() if x.is_early and x in own else x for x in marks.marks)
+    return marks._replace(marks=tuple(shown))

@@ -84,12 +84,3 @@ export function standardMoves(target, scene, subject) {
   if (scene.faults.length) moves.push(move("heal-all", ["heal", "--all"]));
   return moves;
 }
-
-/**
- * The standard moves, restricted.
- * @param {(move: Move) => boolean} isAllowed
- * @returns {Moves}
- */
-export function movesWhere(isAllowed) {
-  return (target, scene) => standardMoves(target, scene).filter(isAllowed);
-}

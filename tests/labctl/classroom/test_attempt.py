@@ -10,6 +10,7 @@ from labctl.classroom import student
 from labctl.classroom.attempts import attempt
 from labctl.classroom.attempts.attempt import StartOptions
 from labctl.classroom.attempts.scripted_lab import ScriptedLab
+from labctl.classroom.attempts.step_status import StepStatus, current_status
 from labctl.classroom.exercises import library
 from labctl.classroom.journal import Chain, HintTaken, chain_of
 from labctl.console.console import Console
@@ -66,7 +67,8 @@ def test_completed_step_stays_completed(
     runs.mkdir()
     first = runs / "20990101-120000-default.jsonl.gz"
     write(first, records_for_command(attempt_state.began_ms, "labctl up --nodes 4"))
-    before, found = attempt.marks(attempt_state, console)
+    status = StepStatus(attempt_state, console)
+    before, found = status.marks, status.records
     assert [mark.passed for mark in before.of("in-order")[1:]] == [True, True]
     attempt.finish(attempt_state, attempt_state.exercise.steps[0], found)
     second = runs / "20990101-120100-default.jsonl.gz"
@@ -77,7 +79,7 @@ def test_completed_step_stays_completed(
         ),
     )
     first.unlink()  # recordings are deleted in time
-    after, _ = attempt.marks(attempt_state, console)
+    after = StepStatus(attempt_state, console).marks
     assert after.marks == before.marks
 
 
@@ -102,7 +104,7 @@ def test_recorded_prediction_echoes_the_question_with_per_student_values(
 ) -> None:
     attempt_state, _ = attempt.begin(START_OPTIONS._replace(name="stale-read"))
     student.predict("22", "shown", Console("en"))
-    path = attempt.marks(attempt_state, Console("en"))[0].variables["path"]
+    path = StepStatus(attempt_state, Console("en")).marks.variables["path"]
     output = capsys.readouterr().out
     assert "locked in: 22" in output
     assert f"What does n1 return for {path}?" in output
@@ -118,7 +120,7 @@ def test_hint_shows_its_cost_and_is_free_after_the_step(
     console = Console("en")
     student.hint(console)
     output = capsys.readouterr().out.splitlines()[0]
-    marks, _ = attempt.marks(attempt.current(), console)
+    marks = current_status(console).marks
     assert marks.hints == (0 if done else 0.25)
     assert output.endswith("so it costs nothing" if done else "costs 0.25 points")
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from labctl.classroom.attempts import attempt
+from labctl.classroom.attempts.step_status import current_status
 from labctl.console.console import Console
 from labctl.execution.sandbox import Sandbox
 
@@ -38,7 +38,7 @@ def start_exercise_and_run(sandbox, version, *lines):
 
 def score(sandbox):
     with sandbox.entered():
-        marks, _ = attempt.marks(attempt.current(), Console("en"))
+        marks = current_status(Console("en")).marks
     return marks.score
 
 

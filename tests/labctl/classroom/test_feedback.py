@@ -12,13 +12,12 @@ from rich.console import Console as RichConsole
 from labctl.classroom import student
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.checklist import evidence_of
-from labctl.classroom.attempts.command_lines import commands
 from labctl.classroom.attempts.step_status import StepStatus
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import Bilingual
 from labctl.classroom.journal import LogChange, StepBegan
 from labctl.classroom.scoring.mark import Mark
-from labctl.classroom.scoring.marking import CHECK, mark
+from labctl.classroom.scoring.marking import CHECK
 from labctl.console.console import Console
 from labctl.i18n.text import CATALOG, LANGUAGES
 from node.events import Record
@@ -38,6 +37,16 @@ def steps() -> list[tuple[Path, str, str]]:
     ]
 
 
+def status_at(exercise, step_id):
+    """Return the status of an attempt that has just begun this step."""
+    began = StepBegan(exercise.id, step_id, "")
+    journal = [Record("1", "", 0, "", 1, 0.0, (), "", began)]
+    attempt = Attempt(exercise, "ada", "default", 0.0, "", journal)
+    status = StepStatus(attempt, Console("en"))
+    status.records = journal
+    return status
+
+
 @pytest.mark.parametrize("lang", LANGUAGES)
 @pytest.mark.parametrize(
     ("path", "variant", "name"),
@@ -55,19 +64,15 @@ def test_exercise_step_fits_on_one_terminal_screen(
     console.screen.rich = RichConsole(
         file=output, width=COLUMNS, force_terminal=True, color_system=None
     )
-    journal = [Record("1", "", 0, "", 1, 0.0, (), "", StepBegan(exercise.id, name, ""))]
-    attempt = Attempt(exercise, "ada", "default", 0.0, "", journal)
+    status = status_at(exercise, name)
     variables = {"old": 20, "new": 11, "winner": 3, **exercise.variables_for(1)}
-    marks = mark(exercise, journal, 1)._replace(variables=variables)
-    monkeypatch.setattr(student.attempt, "records", lambda *_: journal)
-    status = StepStatus(attempt, console)
-    status.marks = marks
+    status.marks = status.marks._replace(variables=variables)
     monkeypatch.setattr(student, "current_status", lambda _console: status)
     student.show_current_step(console)
     lines = output.getvalue().splitlines()
     assert sum(math.ceil(cell_len(line) / COLUMNS) or 1 for line in lines) <= LINES
     # The terminal wraps a long command itself, so that it is copied in one piece.
-    step_commands = tuple(commands(exercise, exercise.step(name), variables, "default"))
+    step_commands = tuple(status.listed_commands)
     prose = [line for line in lines if not line.endswith(step_commands)]
     assert max(map(cell_len, prose)) <= COLUMNS
     assert "labctl ex check" in output.getvalue()
@@ -82,7 +87,7 @@ def test_exercise_step_fits_on_one_terminal_screen(
 )
 def test_process_only_exercise_adds_the_runtime_option(name: str, up: str) -> None:
     exercise = library.find(name)
-    assert commands(exercise, exercise.steps[0], {}, "default")[0] == up
+    assert status_at(exercise, exercise.steps[0].id).listed_commands[0] == up
 
 
 LOG_CHANGE_KINDS = (

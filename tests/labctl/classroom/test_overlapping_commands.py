@@ -7,6 +7,7 @@ from itertools import permutations
 import pytest
 
 from labctl.classroom.attempts import attempt, submission
+from labctl.classroom.attempts.step_status import current_status
 from labctl.classroom.journal import (
     Chain,
     HintTaken,
@@ -131,7 +132,7 @@ def test_events_that_a_fork_put_after_their_step_do_not_count_for_the_next(desk)
     fork(attempt.current(), HintTaken("in-order", 1, ""))
     fork(attempt.current(), SolutionShown("in-order", ""))
     fork(stale, StepDone("in-order", ""))
-    assert attempt.hints_taken(attempt.current()) == []
+    assert current_status(None).hints_taken == []
     desk.ok("ex predict 3", "down --yes", "up --together")
     assert graded(desk)[0] == 6
 

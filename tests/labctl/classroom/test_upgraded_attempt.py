@@ -7,7 +7,7 @@ import subprocess
 
 import pytest
 
-from labctl.classroom.attempts import attempt
+from labctl.classroom.attempts.step_status import current_status
 from labctl.classroom.exercises import folders, library
 from labctl.classroom.exercises.exercise import fill
 from labctl.console.console import Console
@@ -31,7 +31,7 @@ def desk(tmp_path):
 
 def marks_of(desk):
     with environment(LABCTL_HOME=str(desk.home)):
-        return attempt.marks(attempt.current(), Console("en"))[0]
+        return current_status(Console("en")).marks
 
 
 def results(desk):
