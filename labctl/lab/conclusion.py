@@ -113,7 +113,7 @@ def _repair(
     if full := [fault for sid in down_sids if (fault := full_disk(active, sid))]:
         return Text("next.heal", {"fault": full[0]})
     if refusal := servers.refusal(lab.runtime, "start", down_sids):
-        return Text("next.remedy", {"remedy": refusal.hint})
+        return refusal.hint
     if len(down_sids) == len(views):
         return Text("next.start-all")
     if down_sids:
