@@ -13,6 +13,7 @@ from random import Random
 from labctl.events import fault_kinds as kinds
 from labctl.faults.grammar import MESSAGE_TYPES
 from tests.labctl.events.test_fault_kinds import declared_kinds
+from tests.labctl.forecasts.sentences import find
 
 # Only containers can carry out the others.
 KINDS = [kind for kind in declared_kinds() if kind.carrier != kinds.CONTAINER_FAULTS]
@@ -118,9 +119,9 @@ class Search:
         if not before["can_commit"]:
             assert code or _serving(after) - _serving(before), output
         elif code:
-            seconds = re.search(r"takes at least ([\d.]+) s", remark)
-            is_slow = seconds and float(seconds[1]) >= SLOW_WRITE_S
-            is_announced = is_slow or "and their clients" in remark
+            said = find("waiting.SlowCommits", remark)
+            is_slow = said and float(said["seconds"]) >= SLOW_WRITE_S
+            is_announced = is_slow or find("waiting.ClientsHindered", remark)
             assert is_announced or self._was_last_write(before, after), output
 
     def _was_last_write(self, before, after) -> bool:

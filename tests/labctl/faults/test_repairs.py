@@ -6,6 +6,7 @@ import re
 import pytest
 
 from labctl.execution.sandbox import Sandbox
+from tests.support.messages import says, wording
 
 WRITE = "do --node leader 'create -s /w 1'"
 NAMED_WRITE = "do --client A --session-timeout 40s 'create -s /w 1'"  # one transaction
@@ -32,44 +33,56 @@ def status(box):
 
 @pytest.mark.system(in_quick=["disk 1,3*"])
 @pytest.mark.parametrize(
-    ("faults", "sentence"),
+    ("faults", "key", "params"),
     [
-        ("disk 1,3 --full", "f1 (disk full) makes disk writes fail on n1, n3"),
+        (
+            "disk 1,3 --full",
+            "waiting.FullDisks",
+            {"faults": "f1 (disk full)", "servers": "n1, n3"},
+        ),
         (
             f"{NAMED_WRITE};disk 1,3 --full-after 1;{NAMED_WRITE}",
-            "makes disk writes fail on n1, n3",
+            "waiting.FullDisks",
+            {"servers": "n1, n3"},
         ),
-        (
-            "cut 2->* --lose PROPOSAL --count 9 --out-of-model",
-            "drops a PROPOSAL or an ACK",
-        ),
-        ("cut *->2 --lose ACK --count 9 --out-of-model", "drops a PROPOSAL or an ACK"),
+        ("cut 2->* --lose PROPOSAL --count 9 --out-of-model", "waiting.LostWrites", {}),
+        ("cut *->2 --lose ACK --count 9 --out-of-model", "waiting.LostWrites", {}),
     ],
 )
-def test_no_write_commits_with_full_disks_or_lost_messages(box, faults, sentence):
+def test_no_write_commits_with_full_disks_or_lost_messages(box, faults, key, params):
     run(box, f"up --patient;{faults}")
     assert not status(box)["can_commit"]
     for view in ("status", "why"):
-        assert sentence in run(box, view)
-        assert "Next labctl heal f1" in run(box, view)
+        assert says(run(box, view), key, **params)
+        assert f"{wording('suggest.next')} labctl heal f1" in run(box, view)
     assert box.run(WRITE).code
 
 
 @pytest.mark.system(in_quick=["disk followers*"])
 @pytest.mark.parametrize(
-    ("faults", "sentence"),
+    ("faults", "key", "params"),
     [
-        ("disk followers --fsync-delay 1500ms", "n2 commits takes at least 1.5 s"),
-        ("delay 1-2,2-3 600ms", "n2 commits takes at least 1.2 s"),
-        ("disk 1 --full", "The count of voters leaves out n1: with f1 (disk full)"),
-        ("disk 1 --fsync-delay 60s", "The count of voters leaves out n1:"),
-        ("delay clients 50ms", "The servers can commit, but f1 (delay-requests"),
+        (
+            "disk followers --fsync-delay 1500ms",
+            "SlowCommits",
+            {"leader": 2, "seconds": 1.5},
+        ),
+        ("delay 1-2,2-3 600ms", "SlowCommits", {"leader": 2, "seconds": 1.2}),
+        ("disk 1 --full", "Uncounted", {"servers": "n1", "faults": "f1 (disk full)"}),
+        ("disk 1 --fsync-delay 60s", "Uncounted", {"servers": "n1"}),
+        (
+            "delay clients 50ms",
+            "ClientsHindered",
+            {"faults": "f1 (delay-requests clients 50 ms)"},
+        ),
     ],
 )
-def test_verdict_says_what_a_fault_does_to_a_write_that_commits(box, faults, sentence):
+def test_verdict_says_what_a_fault_does_to_a_write_that_commits(
+    box, faults, key, params
+):
     run(box, f"up;{faults}")
     for view in ("status", "why"):
-        assert sentence in run(box, view)
+        assert says(run(box, view), f"waiting.{key}", **params)
     run(box, WRITE)
 
 
@@ -190,7 +203,7 @@ def test_why_compares_no_vote_of_an_earlier_election(box):
     run(box, f"up;{WRITE};cut 1-2")
     box.run("restart 1")
     (answer,) = json.loads(box.run("why 1 --json").out)["answers"]
-    assert not [rule for rule in answer["rules"] if rule.startswith("over n")]
+    assert not [rule for rule in answer["rules"] if says(rule, "why.against")]
 
 
 @pytest.mark.parametrize("count", [2, 3])

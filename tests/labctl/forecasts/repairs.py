@@ -3,13 +3,15 @@
 import re
 from pathlib import Path
 
-from tests.labctl.forecasts.sentences import find
+from tests.labctl.forecasts.sentences import after_last, find
+from tests.support.messages import wording
 from tests.support.suggested_commands import suggested_commands
 
 REPAIRS = {}  # by catalog key, in the order in which a reader would act on them
 _ROUNDS_MAX = 8
 _LINE = re.compile(r" +n\d+/zoo\.cfg\S* +(?:\(no (\S+)\)|(\S+?)=(.*))")
-_SETTING = re.compile(r"! (n\d+)/zoo\.cfg.*\n.*\n +repair +([\w.]+)=(\w+)")
+_REPAIR_LABEL = re.escape(wording("label.repair"))
+_SETTING = re.compile(rf"! (n\d+)/zoo\.cfg.*\n.*\n +{_REPAIR_LABEL} +([\w.]+)=(\w+)")
 
 
 def repair(*keys):
@@ -65,7 +67,7 @@ def replace_member_lines(lab, said):
 @repair("files.repair")
 def correct_lines(lab, said):
     """Of each pair of lines above the advice, the second is the other server's."""
-    listing = said.string[: said.start()].rpartition("disagrees with")[2]
+    listing = after_last("files.disagree", said.string[: said.start()])
     for absent_key, key, value in _LINE.findall(listing)[1::2]:
         set_line(Path(said["path"]), absent_key or key, value.strip() or None)
     return run_commands(lab, said)

@@ -5,11 +5,27 @@ from contextlib import contextmanager
 from itertools import takewhile
 
 from labctl.execution.sandbox import Sandbox
+from labctl.i18n.text import CATALOG
 from labctl.system.home import environment
 from tests.labctl.forecasts.forecasts import CHECKS
 from tests.labctl.forecasts.labs import SimulatedLab
 from tests.labctl.forecasts.repairs import REPAIRS, follow_advice, next_advice
-from tests.labctl.forecasts.sentences import find
+from tests.labctl.forecasts.sentences import after_last, find, pattern_of
+
+_VERDICTS = [
+    key
+    for key in CATALOG
+    if key.startswith(("verdict.", "why.quorum", "why.no-quorum", "why.no-leader"))
+]
+_SERVERS_OUT = (
+    "start.apart",
+    "start.apart.hindered",
+    "waiting.Backoff",
+    "waiting.Hindered",
+    "waiting.Misconfigured",
+    "waiting.Undecided",
+    "waiting.Unexplained",
+)
 
 
 @contextmanager
@@ -32,7 +48,7 @@ def play(lab, steps):
         else:
             *_, (code, output) = map(lab.run, step.split("; "))
             # A restart may conclude halfway; only its last conclusion is a forecast.
-            output = output.rpartition("the restart goes on")[2] + lab.describe()
+            output = after_last("restart.unsettled", output) + lab.describe()
             yield code, re.sub(r"(?m)^ +t\+.*\n", "", output)  # rows tell of the past
 
 
@@ -92,4 +108,5 @@ def compare_with_harmless_fault(steps, fault, seed=1, *, tries_forecasts=False):
 
 def _verdict_in(output):
     keys = [key for key in (*CHECKS, *REPAIRS) if find(key, output)]
-    return keys, re.findall(r"quorum: \w+|[Nn]ot serving.*|still LOOKING.*", output)
+    counts = [len(pattern_of(key).findall(output)) for key in _VERDICTS]
+    return keys, counts, [pattern_of(key).findall(output) for key in _SERVERS_OUT]

@@ -5,9 +5,11 @@ from functools import cache
 
 from labctl.i18n.markup import without_markup
 from labctl.i18n.text import CATALOG
+from tests.support.messages import says, wording
 
 _GAP = "\0"
 _NUMBERS = {"sid", "leader", "spare", "short", "number", "candidate", "witness"}
+_POINTS = {"score", "most", "points", "cost"}
 _LISTS = {"servers", "followers"}
 
 
@@ -18,7 +20,7 @@ def pattern_of(key):
     template = without_markup(template).replace("{lab}", "").strip()
     pattern = "^! " if template.startswith("{where}") else ""
     if key.startswith("files.repair"):  # one of them ends with another
-        pattern = "^ +repair +"
+        pattern = f"^ +{re.escape(wording('label.repair'))} +"
     for index, part in enumerate(re.split(r"\{(?:typed )?(\w+)\}", template)):
         if index % 2 == 0:
             pattern += re.escape(part).replace(r"\(s\)", "s?")
@@ -26,6 +28,8 @@ def pattern_of(key):
             pattern += f"(?P={part})"
         elif part in _NUMBERS:
             pattern += rf"(?P<{part}>\d+)"
+        elif part in _POINTS:
+            pattern += rf"(?P<{part}>[\d.]+)"
         elif part in _LISTS:
             pattern += rf"(?P<{part}>n\d+(?:, n\d+)*)"
         elif part == "where":
@@ -43,6 +47,21 @@ def pattern_of(key):
 def find(key, output):
     """Return the first match of a sentence, or None."""
     return pattern_of(key).search(output)
+
+
+def keys_said_with(output, **params):
+    """Return the keys of all sentences that the output has with these parameters."""
+    return [
+        key
+        for key in CATALOG
+        if all(f"{{{name}}}" in CATALOG[key][0] for name in params)
+        and any(says(line, key, **params) for line in output.splitlines())
+    ]
+
+
+def after_last(key, output):
+    """Return what follows the last occurrence of a sentence; without one, all."""
+    return pattern_of(key).split(output)[-1]
 
 
 def nodes_in(text):

@@ -10,6 +10,7 @@ from tests.labctl.forecasts.labs import RealLab
 from tests.labctl.forecasts.repairs import follow_advice, set_line
 from tests.labctl.forecasts.sentences import find
 from tests.support import config_edits as edits
+from tests.support.messages import says
 
 pytestmark = pytest.mark.slow
 
@@ -71,8 +72,8 @@ def test_repair_does_not_spread_an_edit_that_breaks_the_ensemble(lab, server_id)
     steps.renumber(lab.folder, 1, server_id, files=[1])
     edits.replace(lab.folder, 1, r"^server\..*\n", "")
     output = lab.run("restart 1")[1]
-    (advice,) = (line for line in output.splitlines() if "correct these" in line)
-    assert advice.endswith("labctl restart 1")
+    advice = find("files.repair", output) or find("files.repair.myid", output)
+    assert advice["sid"] == "1"
     follow_advice(lab, output)
 
 
@@ -84,7 +85,7 @@ def test_status_says_that_an_edited_myid_needs_a_restart(lab, options):
     assert not find("edit.unapplied", lab.run("status")[1])
     path.write_text("1\n")
     output = lab.run("status")[1]
-    assert f"n3 is not running with what {path} says now" in output
+    assert says(output, "edit.unapplied", sid=3, path=str(path))
     assert follow_advice(lab, output) == ["edit.unapplied", "files.my-id-twice"]
 
 
@@ -96,7 +97,7 @@ def test_bare_doctor_does_not_vouch_for_a_refused_file(lab, monkeypatch):
     assert lab.run("restart 1")[0] != 0
     code, output = lab.run("doctor")
     assert code == 0
-    assert "No server's files were checked" in output
+    assert says(output, "doctor.sum.no-files")
     code, output = lab.run(f"doctor {path.as_posix()}")
     assert code == 1
     assert "tickTime" in output
@@ -213,7 +214,7 @@ def test_unlisted_id_is_blamed_only_if_it_stops_the_server(lab, standalone):
     edits.replace(lab.folder, 2, r"^server\.[23]=.*\n", "")
     edits.append(lab.folder, 2, f"standaloneEnabled={standalone}")
     output = lab.run("restart 2")[1]
-    assert ("does not start" in output) == (2 not in lab.nodes(up=True))
+    assert says(output, "doctor.my-id-not-listed.why") == (2 not in lab.nodes(up=True))
 
 
 @pytest.mark.parametrize(

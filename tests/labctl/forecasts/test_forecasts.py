@@ -15,7 +15,9 @@ from tests.labctl.forecasts import search, steps
 from tests.labctl.forecasts.forecasts import CHECKS
 from tests.labctl.forecasts.labs import RealLab
 from tests.labctl.forecasts.repairs import REPAIRS, follow_advice
+from tests.labctl.forecasts.sentences import find
 from tests.support import config_edits as edits
+from tests.support.messages import says
 from tests.support.seeds import fresh_seeds
 
 FORECAST_KEYS = (
@@ -244,7 +246,8 @@ def test_kill_waits_for_a_leader_that_counted_on_an_observer():
     with search.simulated_lab() as lab:
         *_, (_, output) = search.play(lab, ["up", edit, "restart 1", "kill 3"])
         search.try_on_copies(lab, output)
-    assert "No leader" in output
+    keys = ("outcome.none.own-counts", "outcome.none-agreed")
+    assert any(find(key, output) for key in keys)
 
 
 @pytest.mark.slow
@@ -305,7 +308,8 @@ def test_repairs_that_only_containers_need(cli):
         )
         assert lab.run("wait n1=LOOKING --timeout 90s")[0] == 0
         code, output = lab.run(command)
-        assert (code, "3/3 voters" in output) == (0, True)
+        assert code == 0
+        assert says(output, "verdict.yes", have=3, voters=3)
     for args in (["network", "disconnect", network], ["restart"], ["wait"]):
         subprocess.run(["docker", *args, f"{network}-1"], check=True)
     assert "zoo.cfg" not in lab.describe()
@@ -313,5 +317,5 @@ def test_repairs_that_only_containers_need(cli):
     for sid in edits.SIDS:
         edits.replace(lab.folder, sid, r"=n\d:", "=localhost:")
     output = lab.run("restart all")[1]
-    assert "uses port" not in output
+    assert not says(output, "doctor.port-twice")
     assert followed + follow_advice(lab, output) == ON_DOCKER.split()
