@@ -11,6 +11,7 @@ from random import Random
 
 from labctl.site.card import card
 from labctl.system.home import environment
+from tests.labctl.forecasts.sentences import find, pattern_of
 
 _LISTED = """
 apiVersion: labctl/v3
@@ -74,9 +75,9 @@ _DETOURS = [
     "ex solve --yes",
     "ex next --skip",
 ]
-_TOTAL = re.compile(r"([\d.]+) of [\d.]+ points \(")
-_FINISHED = re.compile(r"^ +✓ (\S+) .* ([\d.]+) of [\d.]+$", re.MULTILINE)
-_WARNING = re.compile(r"(?:this step has lost|Hint \d+ of \d+ · costs) ([\d.]+)")
+_FINISHED = re.compile(
+    rf"^ +✓ (\S+) .* {pattern_of('ex.points').pattern}", re.MULTILINE
+)
 
 
 class PointsLost(AssertionError):
@@ -115,16 +116,18 @@ class Student:
                 self._see(self.name, shown["score"])
 
     def _read(self, output):
-        for points in _WARNING.findall(output):
-            self.expected[self.name] -= float(points)
-        for name, score in _FINISHED.findall(output):
+        for key, points in (("ex.lost", "points"), ("ex.hint", "cost")):
+            for said in pattern_of(key).finditer(output):
+                self.expected[self.name] -= float(said[points])
+        for name, score, _most in _FINISHED.findall(output):
             self._see(name, float(score))
             self.final[name] = float(score)
-        for score in map(float, _TOTAL.findall(output)):
+        for said in pattern_of("ex.sum").finditer(output):
+            score = float(said["score"])
             self._see(self.name, score)
-            if "Hand this file in" in output:
+            if find("ex.submitted", output):
                 self.submitted[self.name] = max(score, self.submitted[self.name])
-                if "not finished" not in output:
+                if not find("ex.unfinished", output):
                     self.final[self.name] = score
 
     def _see(self, name, score):

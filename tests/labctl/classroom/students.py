@@ -4,16 +4,18 @@ import re
 
 from labctl.classroom.attempts import attempt
 from labctl.classroom.exercises.exercise import fill
+from labctl.i18n.text import LANGUAGES
+from tests.labctl.forecasts.sentences import find
+from tests.support.messages import wording
 
 _COMMAND_PATTERN = re.compile(r"^ +(labctl .*)$", re.MULTILINE)
 _PREDICT_COMMAND_PATTERN = re.compile(r"^ +(labctl ex predict N.*?) {3}", re.MULTILINE)
-_LIST_PATTERN = re.compile(
-    r"^(?:Then run|Now run|To finish the step, run|然后执行|现在执行)\n((?: .*\n)*)",
-    re.MULTILINE,
+_LIST_HEADINGS = "|".join(
+    re.escape(wording(key, lang))
+    for key in ("ex.do", "ex.do.now", "ex.repair")
+    for lang in LANGUAGES
 )
-_CAUSE_PATTERN = re.compile(
-    r"^\S (?:This step is blocked|This step is not done): (.*)", re.MULTILINE
-)
+_LIST_PATTERN = re.compile(rf"^(?:{_LIST_HEADINGS})\n((?: .*\n)*)", re.MULTILINE)
 
 
 class Student:
@@ -63,13 +65,14 @@ def commands(output_text):
 
 def cause_in(output_text):
     """Return why the step is not done, or ""."""
-    match = _CAUSE_PATTERN.search(output_text)
-    return match[1] if match else ""
+    said = find("ex.blocked", output_text) or find("ex.incomplete", output_text)
+    return said["cause"] if said else ""
 
 
 def next_command(output_text):
     """Return the command that the last `Next` line suggests."""
-    return re.findall(r"^Next +(.*?) {3}", output_text, re.MULTILINE)[-1]
+    label = re.escape(wording("suggest.next"))
+    return re.findall(rf"^{label} +(.*?) {{3}}", output_text, re.MULTILINE)[-1]
 
 
 def mark_of(output_text, title):

@@ -13,6 +13,7 @@ from labctl.classroom.lint import lint
 from labctl.classroom.lint.careless.search import can_search, search
 from labctl.console.console import Console
 from labctl.execution.sandbox import Sandbox
+from tests.support.messages import says
 
 pytestmark = pytest.mark.slow
 
@@ -62,12 +63,16 @@ def test_lint_reports_the_released_template_in_a_teachers_words(tmp_path):
     with Sandbox() as sandbox:
         result = sandbox.run(["ex", "lint", str(path), "--seeds", "1"])
     assert result.code == 0  # the released formats still pass
-    assert (
-        '"/apple was written without n1" is earned although it happens before '
-        '"n1 was killed": labctl up --nodes 3 labctl do "create /apple 1" labctl kill 1'
-    ) in " ".join(result.out.split())
+    assert says(
+        result.out,
+        "lint.found.wrong-order",
+        label="/apple was written without n1",
+        need="n1 was killed",
+    )
+    commands = 'labctl up --nodes 3 labctl do "create /apple 1" labctl kill 1'
+    assert commands in " ".join(result.out.split())
     assert "apiVersion: labctl/v3" in result.out
-    assert "no problems" not in result.out
+    assert not says(result.out, "lint.ok")
 
 
 @pytest.mark.parametrize(

@@ -9,6 +9,7 @@ from labctl.classroom.attempts.feedback import print_commands
 from labctl.console.console import Console
 from labctl.execution.sandbox import Sandbox
 from tests.labctl.classroom.students import Student, commands, mark_of
+from tests.support.messages import says
 from tests.support.terminal import FakeTerminal
 
 
@@ -59,9 +60,8 @@ def test_what_down_caused_is_no_evidence():
     assert "SIGKILL" not in output
 
 
-@pytest.mark.system(in_quick=["en-You said"])
-@pytest.mark.parametrize(("lang", "said"), [("en", "You said"), ("zh", "你预测")])
-def test_a_checked_step_fits_a_small_terminal(monkeypatch, lang, said):
+@pytest.mark.parametrize("lang", ["en", "zh"])
+def test_a_checked_step_fits_a_small_terminal(monkeypatch, lang):
     screen = FakeTerminal()
     with Sandbox() as sandbox:
         work_until_step_two_is_typed(sandbox, "session-expiry")
@@ -72,7 +72,7 @@ def test_a_checked_step_fits_a_small_terminal(monkeypatch, lang, said):
             student.check(console)
     output = screen.getvalue()
     assert len(output.splitlines()) < 24, output
-    assert said in output
+    assert any(says(output, f"ex.said.{how}", lang) for how in ("on-time", "and-was"))
     assert "%" in output
 
 

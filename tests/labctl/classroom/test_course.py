@@ -13,6 +13,7 @@ from labctl.classroom.exercises.names import id_of, public_name
 from labctl.classroom.levels.level_map import level_ids
 from labctl.execution.sandbox import Sandbox
 from tests.labctl.classroom.handing_in import hand_in, solved
+from tests.support.messages import pattern_of
 
 ROOT = Path(__file__).parents[3]
 COURSE_DIR = ROOT / "docs" / "course"
@@ -115,7 +116,7 @@ def run(sandbox: Sandbox, console: str) -> list[str]:
         (8, "n-0000000000  n-0000000002"),
         (9, "BAD_VERSION"),
         (11, "leader n3"),
-        (12, "quorum: yes"),
+        pytest.param(12, pattern_of("verdict.yes"), id="12-quorum"),
     ],
 )
 def test_extra_problem_of_each_chapter_gives_its_documented_answer(chapter, answer):
@@ -124,7 +125,7 @@ def test_extra_problem_of_each_chapter_gives_its_documented_answer(chapter, answ
     if not commands.startswith("$ labctl up"):  # it goes on with the chapter's lab
         commands = page.read_text(encoding="utf-8").partition(commands)[0] + commands
     with Sandbox(seed=1) as sandbox:
-        assert answer in run(sandbox, commands)[-2]
+        assert re.search(answer, run(sandbox, commands)[-2])
 
 
 def test_first_example_on_the_exercises_page_earns_full_marks(tmp_path, monkeypatch):

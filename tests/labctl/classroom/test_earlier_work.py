@@ -5,6 +5,7 @@ import json
 import pytest
 
 from tests.support.desk import Desk
+from tests.support.messages import says
 
 START = "ex start first-quorum"
 SUBMIT = "ex submit -o w.sub.gz"
@@ -67,4 +68,4 @@ def test_a_step_without_its_lab_offers_a_retry(desk):
         assert "labctl ex retry --yes" in output
         assert "labctl kill" not in output
         assert "labctl start" not in output
-    assert "needs is not running" not in desk.ok("ex retry --yes")
+    assert not says(desk.ok("ex retry --yes"), "blocked.no-lab")

@@ -17,6 +17,7 @@ from labctl.execution.sandbox import Sandbox
 from labctl.glossary.explain import find_term
 from labctl.site.build import course_contents
 from tests.labctl.classroom.own_exercise import EXERCISE, ok, save, submission
+from tests.support.messages import says, wording
 
 
 @pytest.fixture(scope="module")
@@ -186,20 +187,26 @@ def test_picture_of_an_election_has_the_votes_and_circles_the_winner(box, wrong)
 
 @pytest.mark.system
 @pytest.mark.parametrize(
-    ("lines", "reason"),
+    ("lines", "key", "params"),
     [
-        (["up", "ex predict 2", "kill 1"], "only if you make it beforehand"),
-        (["up"], "still to be run: labctl kill 1"),
-        (["up", "kill 9"], "labctl kill 9 # changed nothing"),
-        (["up", "kill 1 2", "do 'create /x 1'"], "no server was serving clients"),
-        (["up", "kill 3"], "the step asks for this instead: labctl kill 1"),
-        (["up", "kill 1", "do 'create /x/y 1'"], "# create /x/y: NO_NODE"),
-        (["up --nodes 2"], "this step needs 3"),
+        (["up", "ex predict 2", "kill 1"], "feedback.late", {}),
+        (["up"], "feedback.stopped", {"command": "labctl kill 1"}),
+        (["up", "kill 9"], "feedback.command.refused", {"command": "labctl kill 9"}),
+        (["up", "kill 1 2", "do 'create /x 1'"], "feedback.command.unserved", {}),
+        (["up", "kill 3"], "blocked.down.instead", {"command": "labctl kill 1"}),
+        (
+            ["up", "kill 1", "do 'create /x/y 1'"],
+            "feedback.command.failed",
+            {"errors": "create /x/y: NO_NODE"},
+        ),
+        (["up --nodes 2"], "blocked.size", {"needs": 3}),
     ],
 )
-def test_mark_that_no_event_decided_has_a_reason_and_no_picture(box, lines, reason):
+def test_mark_that_no_event_decided_has_a_reason_and_no_picture(
+    box, lines, key, params
+):
     page = page_after(box, "ex start mine", *lines)
-    assert reason in html.unescape(page)
+    assert says(html.unescape(page), key, **params)
     assert "<img" not in page
 
 
@@ -207,10 +214,14 @@ def test_mark_that_no_event_decided_has_a_reason_and_no_picture(box, lines, reas
 @pytest.mark.parametrize(
     ("body", "reason"),
     [
-        ('return zk.get("/config")[0]', "stopped with ConnectionLoss"),
+        (
+            'return zk.get("/config")[0]',
+            wording("recipes.harm.raise", client="A", error="ConnectionLoss"),
+        ),
         ('raise KeyError("<script>")', "&lt;script&gt;"),
         ("return (", "was never closed"),
     ],
+    ids=["uncaught", "markup", "syntax"],
 )
 def test_lost_stage_of_code_has_the_report_of_the_last_check(box, body, reason):
     path = Path("Ana Lima", "reader.py")
@@ -223,7 +234,7 @@ def test_lost_stage_of_code_has_the_report_of_the_last_check(box, body, reason):
     (report,) = re.findall("<pre>(.*?)</pre>", page, re.DOTALL)
     assert reason in report
     assert "reader.py:2" in report
-    assert "Not run: the check stops" in page
+    assert says(html.unescape(page), "feedback.code.not-run")
     assert not re.search("Lima|<script|ZeroDivision", page)
     assert "reader.py:2" in ok(box, "grade", "w.sub.gz", "--format", "gradescope")
 
@@ -231,7 +242,7 @@ def test_lost_stage_of_code_has_the_report_of_the_last_check(box, body, reason):
 @pytest.mark.system
 @pytest.mark.parametrize("report", [None, {"en": 1}])
 def test_code_without_a_report_says_how_to_get_one(box, monkeypatch, report):
-    assert "You did not run" in page_after(box, "ex start read-latest")
+    assert says(page_after(box, "ex start read-latest"), "feedback.code.unchecked")
     monkeypatch.setattr(code_checks, "printed_report", lambda *_: report)
     Path("reader.py").write_text("def read_latest(zk): 1 / 0")
-    assert "To see why" in page_after(box, "code check reader.py")
+    assert says(page_after(box, "code check reader.py"), "feedback.code.no-report")

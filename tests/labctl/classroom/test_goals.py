@@ -9,6 +9,7 @@ from labctl.classroom.exercises import library
 from labctl.execution.sandbox import Sandbox
 from tests.labctl.classroom.own_exercise import graded, ok, save
 from tests.labctl.classroom.students import mark_of
+from tests.support.messages import says, wording
 
 QUESTION = {"id": "who", "type": "node", "ask": "Who?", "answer": 2, "points": 2}
 GOAL = {
@@ -61,7 +62,7 @@ def test_step_after_a_goal_can_be_retried(box):
     assert "2/3" in ok(box, "status")
     ok(box, "do", "create /a 1")
     ok(box, "ex", "submit", "-o", "a.sub.gz")
-    assert "4 of 4" in ok(box, "ex", "check")
+    assert says(ok(box, "ex", "check"), "ex.sum", score=4, most=4)
 
 
 def test_goal_needs_a_solution(box):
@@ -96,7 +97,9 @@ def test_prediction_is_not_taken_for_a_claim_that_a_level_is_impossible(box):
     ok(box, "ex", "predict", puzzle.impossible)
     assert box.run("ex check").code == 1
     ok(box, "ex", "claim", puzzle.reasons.index(puzzle.impossible) + 1)
-    assert mark_of(ok(box, "ex", "check"), "In at most") == "✓ 1/1"
+    assert (
+        mark_of(ok(box, "ex", "check"), wording("level.par", par=puzzle.par)) == "✓ 1/1"
+    )
 
 
 def test_question_of_a_level_cannot_take_the_id_of_its_own_marks(box):

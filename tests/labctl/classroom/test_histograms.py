@@ -10,6 +10,7 @@ from labctl.classroom.reports import page
 from labctl.classroom.reports.histograms import histograms
 from labctl.classroom.scoring.marking import mark
 from labctl.classroom.scoring.predictions import predicted
+from tests.support.messages import wording
 
 
 def student(size, answer):
@@ -40,7 +41,7 @@ def test_answers_of_all_cases_are_grouped_as_right_or_by_misconception():
     ]
     markup = page.render(graded, "en")
     assert markup.count("<h3>") == 1
-    assert "<td>✓ right</td>" in markup
+    assert f"<td>✓ {wording('grade.page.right')}</td>" in markup
 
 
 def test_wrong_answers_stay_apart_if_everybody_has_the_same_right_one():

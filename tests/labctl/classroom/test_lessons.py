@@ -13,6 +13,7 @@ from labctl.execution.sandbox import Sandbox
 from node.events import LeaderEstablished
 from tests.labctl.classroom.handing_in import performed_cases
 from tests.labctl.classroom.students import Student, commands
+from tests.support.messages import says
 
 
 @pytest.fixture
@@ -59,7 +60,7 @@ def test_read_that_uses_up_the_expiry_is_named_and_a_retry_mends_it(student):
     student.type(*commands(student.type("ex next")))
     student.finish_step()
     (cause,) = student.causes
-    assert "client A has already learned of the expiry, from its get /lock" in cause
+    assert says(cause, "blocked.expiry-seen", client="A", op="get", path="/lock")
 
 
 @pytest.mark.system

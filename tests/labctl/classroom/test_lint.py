@@ -1,5 +1,6 @@
 """`ex lint` finds errors in broken exercises, and none in the bundled ones."""
 
+import re
 from functools import cache
 from pathlib import Path
 
@@ -10,6 +11,7 @@ from labctl.classroom.exercises.folders import versions
 from labctl.classroom.lint.lint import lint
 from labctl.execution.sandbox import Sandbox
 from labctl.i18n.text import LANGUAGES, text
+from tests.support.messages import pattern_of, says, wording
 
 SEED_COUNT = 1  # `labctl ex lint --seeds 20` takes minutes
 
@@ -147,8 +149,8 @@ def test_file_with_a_warning_is_not_said_to_have_no_problems(tmp_path, monkeypat
         Path("mine.yaml").rename("copy.yaml")
         result = box.run("ex lint copy.yaml --seeds 1 --lang en")
     assert result.code == 0
-    assert "must be the file's name" in result.out
-    assert result.out.endswith("copy: no errors, but see the warnings above\n")
+    assert says(result.out, "ex.other-id", name="copy")
+    assert result.out.endswith(wording("lint.warned", name="copy") + "\n")
 
 
 @pytest.mark.system
@@ -161,9 +163,11 @@ def test_errors_are_marked_and_end_in_a_verdict(tmp_path):
     )
     with Sandbox() as box:
         result = box.run(["ex", "lint", str(path), "--seeds", "1"])
-        assert "students will see {victim} as it is" in result.out
-        assert "✗ own: seed 1: the solution scores 0 %" in result.out
-        assert result.out.endswith("own: failed; correct the errors above\n")
+        assert says(result.out, "ex.unfilled", placeholder="{victim}")
+        assert re.search(
+            f"✗ own: {pattern_of('lint.solution', seed=1, percent=0)}", result.out
+        )
+        assert result.out.endswith(wording("lint.failed", name="own") + "\n")
         path.write_text("steps: [")
         result = box.run(["ex", "lint", str(path)])
         assert (result.code, "labctl ex lint" in result.err) == (2, False)

@@ -15,6 +15,7 @@ from labctl.events.recorder import read_events
 from labctl.execution.declaration import all_commands
 from labctl.execution.recorded import invocation_of
 from labctl.execution.sandbox import Sandbox
+from tests.support.messages import says
 from tools.harness.ensemble import ROOT
 
 ASYNC = "do --async 'create /a 1'"
@@ -158,7 +159,8 @@ def test_own_config_files_are_compared_also_after_a_replay(tmp_path, old, new, k
         assert sandbox.run("undo").code == 0
         (opened,) = read_events(sandbox.folder, "LabOpened")
     assert ", ".join(opened.event.custom_settings) == keys
-    assert (f'(zoo.cfg: {keys})" is not what this step' in output) == bool(keys)
+    assert says(output, "blocked.means") == bool(keys)
+    assert (f"(zoo.cfg: {keys})" in output) == bool(keys)
 
 
 def test_earlier_attempts_ignore_options():

@@ -10,6 +10,8 @@ from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import fill
 from labctl.execution.sandbox import Sandbox
 from tests.labctl.classroom.students import cause_in, commands
+from tests.labctl.forecasts.sentences import find
+from tests.support.messages import says, wording
 
 pytestmark = pytest.mark.slow
 
@@ -87,8 +89,9 @@ def test_another_way_finishes_the_step_without_a_warning(box, name):
 def test_probe_that_changes_who_is_elected_is_named(box):
     script = f"no-majority; up; {WRITE}; kill 3; do create /alive 1; kill 1; ex next; "
     *_, started, check = play(box, script + "start 3; ex check")
-    assert "leader n2" in started  # n3 wins without the probe
-    assert '"create /alive 1" is an extra write; a server that missed it' in check
+    assert says(started, "verdict.yes", leader=2)  # n3 wins without the probe
+    probe = wording("ex.side-effect.write", command="create /alive 1")
+    assert says(check, "blocked.side-effect.election", request=probe)
     assert commands(check) == ["labctl ex retry --yes"]
 
 
@@ -110,7 +113,9 @@ def test_interim_leader_is_not_the_answer(box):
     ids=["option", "pieces", "server", "ephemeral", "extra option"],
 )
 def test_wrong_means_is_named_at_once(box, script, needed):
-    assert f"it needs: labctl {needed}" in play(box, script)[-1]
+    assert find("blocked.means", play(box, script)[-1])["command"].startswith(
+        f"labctl {needed}"
+    )
     assert commands(box.run("ex check").out) == ["labctl ex retry --yes"]
 
 
@@ -120,7 +125,7 @@ def test_check_can_insist_on_a_kill(box, tmp_path, pattern):
     path = tmp_path / "kill-leader.yaml"
     path.write_text(source.replace('NodeEnded, sid: "{before}"', pattern), "utf-8")
     output = play(box, f"{path.as_posix()}; up; {WRITE}; stop 2")[-1]
-    assert '"stop 2" is not what this step asks about' in output
+    assert says(output, "blocked.means", used="stop 2")
 
 
 def test_mistyped_value_is_corrected_without_a_retry(box):
@@ -147,10 +152,10 @@ def test_leaving_keeps_the_work_and_silences_the_exercise(box):
         assert "labctl ex" not in box.run(line).out
     assert commands(box.run("ex start kill-leader").out) == ["labctl kill leader"]
     box.run("kill leader")
-    assert "3 of 3 points in this step" in box.run("ex check").out
+    assert says(box.run("ex check").out, "ex.sum.step", score=3, most=3)
     box.run("down --yes")
     resumed = box.run("ex start kill-leader").out
-    assert "This step is finished" in resumed
+    assert says(resumed, "ex.step-done")
     assert commands(resumed) == []
 
 
@@ -158,7 +163,7 @@ def test_advice_after_down_sets_the_level_up_again(box):
     play(box, "next-leader")
     (advice,) = re.findall(r"labctl ex \w+", box.run("down --yes").out)
     assert box.run(advice).code == 0
-    assert "leader n2" in box.run("status").out
+    assert json.loads(box.run("status --json").out)["leader"] == 2
 
 
 def test_up_leaves_a_level_whose_lab_is_gone(box):

@@ -15,6 +15,7 @@ from labctl.console.spans import SpanStream
 from labctl.execution.sandbox import Sandbox
 from labctl.site.terminal import Keyboard
 from tests.labctl.classroom.students import commands, mark_of, next_command
+from tests.support.messages import says
 from tests.support.seeds import fresh_seeds
 
 KILL_LEADER_COMMANDS = ["ex predict 3", "up", 'do "create {path} 1"', "kill leader"]
@@ -57,7 +58,7 @@ def total(sandbox, *options):
 def test_commands_of_another_exercise_do_not_forfeit_a_prediction(sandbox):
     run(sandbox, "ex start kill-leader", "ex start first-quorum", "ex predict 2")
     run(sandbox, "up", "down -y", "ex start kill-leader")
-    assert "locked" in run(sandbox, KILL_LEADER_COMMANDS[0])
+    assert says(run(sandbox, KILL_LEADER_COMMANDS[0]), "ex.locked")
     run(sandbox, *KILL_LEADER_COMMANDS[1:])
     assert total(sandbox) == 3
 
@@ -67,7 +68,7 @@ def test_commands_of_another_exercise_earn_no_points(sandbox):
     run(sandbox, "ex start kill-leader", *KILL_LEADER_COMMANDS[:-1])
     run(sandbox, "ex start first-quorum", "kill leader", "ex start kill-leader")
     assert total(sandbox) == 0
-    assert "putting it back" in run(sandbox, "kill leader")
+    assert says(run(sandbox, "kill leader"), "ex.restore")
     assert total(sandbox) == total(sandbox, "--rerun") == 3
 
 
@@ -78,19 +79,19 @@ def test_returning_student_is_not_blamed_for_another_exercises_lab(sandbox):
     run(sandbox, "ex start kill-leader", "ex next", "ex predict 1")
     outputs = [run(sandbox, line) for line in ("start 2", "ex check")]
     for output in outputs:
-        assert "started or changed outside this exercise" in output
+        assert says(output, "blocked.foreign-lab")
     run(sandbox, "ex submit -o work.sub.gz")
     outputs.append(run(sandbox, "grade work.sub.gz"))
     assert [output for output in outputs if "--nodes 4" in output] == []
     run(sandbox, *commands(run(sandbox, *commands(outputs[1]))))
-    assert "kill-leader is finished" in run(sandbox, "ex check")
+    assert says(run(sandbox, "ex check"), "ex.after.last", id="kill-leader")
 
 
 @pytest.mark.system
 def test_own_mismatch_is_still_named_after_a_pause(sandbox):
     run(sandbox, "ex start kill-leader", "ex predict 3", "up", "pause 1", "pause 3")
     run(sandbox, "ex start first-quorum", "kill 1", "ex start kill-leader", "kill 2")
-    assert 'with "pause 1" you left the situation' in run(sandbox, "ex check")
+    assert says(run(sandbox, "ex check"), "ex.mismatch", command="pause 1")
 
 
 def test_removing_an_old_lab_does_not_count_as_killing_its_leader(sandbox):

@@ -23,6 +23,7 @@ from labctl.execution.sandbox import Sandbox
 from labctl.i18n.quoting import requote
 from labctl.i18n.text import LANGUAGES, Text
 from tests.labctl.classroom.handing_in import hand_in, idle_records, solved
+from tests.support.messages import says
 
 COLUMNS, ROWS = 80, 23  # and one for what is typed
 NAME = "first-quorum"
@@ -113,8 +114,8 @@ def test_predictions_are_counted_before_the_answer_is_shown(
     before, tally_page, do, story, reveal_page = pages[2:7]
     assert [line.split()[0::2] for line in rows(before)] == [["2", "3"], ["3", "2"]]
     assert [line.split()[0::2] for line in rows(tally_page)] == [["3", "6"], ["2", "3"]]
-    assert "It was" not in before + tally_page + do + story
-    assert "It was n2." in reveal_page
+    assert not says(before + tally_page + do + story, "ex.was")
+    assert says(reveal_page, "ex.was", true="n2")
     assert "✓ 2" in " ".join(reveal_page.split())
     assert "must be running when a majority forms" in " ".join(reveal_page.split())
 
@@ -170,16 +171,15 @@ def test_presentation_keeps_its_page_and_tally_after_the_terminal_closes(
 ) -> None:
     run_presentation(monkeypatch, ["", "2 14"])  # and the terminal is closed
     screen_text = run_presentation(monkeypatch, ["", "b", "nonsense", "q"])
-    assert "Resuming at page 2" in screen_text
+    assert says(screen_text, "present.resumed", page=2)
     assert "█ 14" in screen_text
-    assert 'not counted: "nonsense"' in screen_text.split("\x1b[2J")[-1]
-    assert 'not counted: "14 2"' in run_presentation(
-        monkeypatch, ["14 2"]
-    )  # there is no n14
-    assert "page 3 of 14" in screen_text
+    assert says(screen_text.split("\x1b[2J")[-1], "present.wrong", entry="nonsense")
+    output = run_presentation(monkeypatch, ["14 2"])  # there is no n14
+    assert says(output, "present.wrong", entry="14 2")
+    assert says(screen_text, "present.prompt", page=3, pages=14)
     output = run_presentation(monkeypatch, [""] * 15)
     assert "labctl ex start first-quorum" in output
-    assert "Resuming at page" not in run_presentation(monkeypatch, ["q"])
+    assert not says(run_presentation(monkeypatch, ["q"]), "present.resumed")
 
 
 @pytest.mark.system
@@ -191,7 +191,9 @@ def test_damaged_position_file_restarts_the_presentation(
     path = present._position_file(exercise)
     path.parent.mkdir(parents=True)
     path.write_text(kept)
-    assert "page 1 of 14" in run_presentation(monkeypatch, ["q"])
+    assert says(
+        run_presentation(monkeypatch, ["q"]), "present.prompt", page=1, pages=14
+    )
 
 
 def test_exercise_without_simulation_is_presented_without_narration() -> None:

@@ -6,6 +6,7 @@ from pathlib import Path
 import pytest
 
 from labctl.execution.sandbox import Sandbox
+from tests.support.messages import says
 
 PAGES = sorted((Path(__file__).parents[3] / "docs").glob("*/exercise-format*.md"))
 
@@ -14,8 +15,8 @@ PAGES = sorted((Path(__file__).parents[3] / "docs").glob("*/exercise-format*.md"
 @pytest.mark.parametrize(
     ("page", "version", "rule", "score"),
     [
-        (PAGES[0], "v3", "wrong predictions earn no points", "1 of 3"),
-        (PAGES[1], "v1", "wrong predictions score too", "3 of 3"),
+        (PAGES[0], "v3", "scoring.correctness", 1),
+        (PAGES[1], "v1", "scoring.participation", 3),
     ],
 )
 def test_single_language_exercise_works_and_grade_names_its_scoring_rule(
@@ -29,8 +30,10 @@ def test_single_language_exercise_works_and_grade_names_its_scoring_rule(
     with Sandbox() as sandbox:
         lint_result = sandbox.run("ex lint follower-dies --seeds 1")
         assert lint_result.code == 0
-        assert rule in lint_result.out
+        assert says(lint_result.out, rule)
         for line in ("ex start follower-dies", "ex predict 3", "up", "kill 1"):
             assert sandbox.run(line).code == 0
-        assert score in sandbox.run("ex submit -o work.sub.gz").out
-        assert rule in sandbox.run("grade work.sub.gz").out
+        assert says(
+            sandbox.run("ex submit -o work.sub.gz").out, "ex.sum", score=score, most=3
+        )
+        assert says(sandbox.run("grade work.sub.gz").out, rule)

@@ -18,6 +18,7 @@ from labctl.classroom.scoring.predictions import predicted, wrong_answer
 from labctl.execution.sandbox import Sandbox
 from labctl.shipped import SHIPPED
 from tests.labctl.classroom.handing_in import hand_in, performed_cases, solved
+from tests.support.messages import says
 
 PASTER_PERCENT_MAX = 35
 FIRST_STEP = ("ex start first-quorum", "ex predict 2", "up")
@@ -179,7 +180,7 @@ def test_unknown_scale_is_refused(sandbox, tmp_path, scale):
 @pytest.mark.system
 def test_lint_prints_what_a_paster_earns(sandbox):
     run(sandbox, "ex new demo")
-    assert "prediction wrong earns 20 %" in run(sandbox, "ex lint demo.yaml --seeds 1")
+    assert says(run(sandbox, "ex lint demo.yaml --seeds 1"), "lint.paster", percent=20)
 
 
 def test_paster_runs_the_listed_commands_and_not_the_solution():
@@ -208,6 +209,6 @@ def test_viewing_the_solution_of_a_level_gives_up_its_points(sandbox, detour):
 @pytest.mark.system
 def test_solved_level_keeps_its_points_when_the_solution_is_viewed(sandbox):
     run(sandbox, "ex start next-leader", "kill 2")
-    assert "this attempt keeps its points" in run(sandbox, "ex solve --yes")
+    assert says(run(sandbox, "ex solve --yes"), "level.solve.sure.solved")
     assert graded(sandbox) == graded(sandbox, "--rerun") == (5, 5)
-    assert "it earns no points" in run(sandbox, "ex start next-leader --again")
+    assert says(run(sandbox, "ex start next-leader --again"), "level.solution-seen")

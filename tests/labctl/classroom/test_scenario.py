@@ -13,6 +13,7 @@ from labctl.classroom.scoring.marking import mark
 from labctl.classroom.scoring.predictions import predicted
 from labctl.execution.sandbox import Sandbox
 from tests.labctl.classroom.students import Student, commands, next_command
+from tests.support.messages import says
 
 NAME = "kill-leader"
 WRITE = "do|create /pear 1"  # the path of seed 1
@@ -94,12 +95,12 @@ def test_check_names_the_mismatch_and_a_retry_costs_nothing():
         blocked = json.loads(student.type("ex check --json"))["blocked"]
         assert blocked["left_scenario_with"] == "kill 3"
         assert blocked["repair"] == ["labctl ex retry --yes"]
-        assert 'with "kill 3" you left the situation' in student.type("ex check")
+        assert says(student.type("ex check"), "ex.mismatch", command="kill 3")
         student.type(f"ex submit -o {sandbox.home}/left.sub.gz")
         graded = student.type(f"grade {sandbox.home}/left.sub.gz --rerun")
-        assert 'step equal: left the situation with "kill 3"' in graded
+        assert says(graded, "conduct.left-scenario", step="equal", command="kill 3")
         student.type(*commands(student.type("ex retry --yes")))
-        assert "3 of 3 points in this step" in student.type("ex check")
+        assert says(student.type("ex check"), "ex.sum.step", score=3, most=3)
 
 
 @pytest.fixture
@@ -124,21 +125,27 @@ def test_a_typo_is_passed_over_and_a_mismatch_is_announced(student):
     assert next_command(student.type('do "create /fgi 1"')) == write
     assert next_command(student.type(write)) == kill
     warning = student.type("kill leader 5").splitlines()[-3]
-    assert 'with "kill leader 5" you left the situation' in warning
+    assert says(warning, "ex.mismatch", command="kill leader 5")
     assert "labctl ex retry" in warning
-    assert "stopped n5, which had to keep running" in student.type("ex check")
+    assert says(student.type("ex check"), "blocked.down", nodes="n5")
+
+
+def warns_of_a_mismatch(output):
+    return says(output, "ex.mismatch") or says(output, "ex.mismatch.earlier")
 
 
 @pytest.mark.slow
 def test_retry_recovers_from_an_earlier_step(student):
     lines = commands(student.type(f"ex start {NAME} --student Alice"))
-    assert "left the situation" not in student.type("ex predict 5", *lines, lines[-1])
+    assert not warns_of_a_mismatch(student.type("ex predict 5", *lines, lines[-1]))
     start, *_ = commands(student.type("ex next"))
     student.type("ex predict 1")
-    assert '"kill leader" in step 1 you left' in student.type(start)
-    assert '"kill leader" in step 1 you left' in student.type("ex check")
-    assert "在第 1 步执行“kill leader”之后" in student.type("ex check --lang zh")
+    mismatch = {"command": "kill leader", "number": 1}
+    assert says(student.type(start), "ex.mismatch.earlier", **mismatch)
+    for lang in ("en", "zh"):
+        output = student.type(f"ex check --lang {lang}")
+        assert says(output, "ex.mismatch.earlier", lang, **mismatch)
 
     lines = commands(student.type("ex retry --yes"))
-    assert "left the situation" not in student.type(*lines)
-    assert "kill-leader is finished" in student.type("ex check")
+    assert not warns_of_a_mismatch(student.type(*lines))
+    assert says(student.type("ex check"), "ex.after.last", id="kill-leader")

@@ -16,9 +16,11 @@ from labctl.classroom.scoring.marking import mark
 from labctl.execution.sandbox import Sandbox
 from node.events import SyncPlanned
 from tests.labctl.classroom.students import Student, commands
+from tests.support.messages import says, wording
 
 pytestmark = pytest.mark.slow
 
+OPENED_SESSION = wording("ex.side-effect.session", command="get /base")
 READ = 'do "get /base"'
 EXERCISE = """
 apiVersion: labctl/v3
@@ -75,8 +77,14 @@ def lone_write_with(student, read):
 @pytest.mark.parametrize("read", [READ, 'do --client A "get /base"'])
 def test_read_that_turns_trunc_into_snap_is_explained_and_free(student, read):
     check = lone_write_with(student, read)
-    assert '"get /base" opened a session' in check
-    assert "by SNAP, not by TRUNC. That costs nothing" in check
+    cause = wording(
+        "blocked.side-effect.sync",
+        request=OPENED_SESSION,
+        sid=2,
+        mode="SNAP",
+        expected="TRUNC",
+    )
+    assert says(check, "ex.side-effect.undone", cause=cause)
     student.type("ex submit -o work.sub.gz")
     (report,) = json.loads(student.type("grade work.sub.gz --rerun --json"))[
         "submissions"
@@ -98,18 +106,22 @@ def test_reads_that_make_the_log_too_long_for_a_diff_are_free():
     marks = mark(exercise, records, 1).of("newer")
     (caught_up,) = (item for item in marks if item.id == "newer/caught-up")
     assert caught_up.passed
-    assert "by SNAP, not by DIFF" in caught_up.reply.en
+    assert says(
+        caught_up.reply.en, "blocked.side-effect.sync", mode="SNAP", expected="DIFF"
+    )
 
 
 def test_read_without_a_session_needs_no_explanation(student):
-    assert "opened a session" not in lone_write_with(student, 'call "get /base"')
+    assert not says(
+        lone_write_with(student, 'call "get /base"'), "ex.side-effect.session"
+    )
     assert has_full_marks(json.loads(student.type("ex check --json")))
 
 
 def test_earlier_attempt_keeps_its_marks_but_is_told_why(student, monkeypatch):
     monkeypatch.setattr(attempt, "CURRENT_COMPARISON", FIRST_COMPARISON)
     check = lone_write_with(student, READ)
-    assert 'blocked: "get /base" opened a session' in check
+    assert says(check, "ex.blocked", cause=OPENED_SESSION)
     assert not has_full_marks(json.loads(student.type("ex check --json")))
     student.type(*commands(student.type(*commands(check))))
     assert has_full_marks(json.loads(student.type("ex check --json")))
@@ -118,9 +130,9 @@ def test_earlier_attempt_keeps_its_marks_but_is_told_why(student, monkeypatch):
 def test_read_that_changes_an_election_earns_a_free_retry(student, tmp_path):
     student.type(f"ex start {write_exercise(tmp_path, ELECTION, LEADER).name}")
     student.type("ex predict 3", *ELECTION[:2], READ)
-    assert "· leader n1 ·" in student.type(*ELECTION[2:], "status")
+    assert says(student.type(*ELECTION[2:], "status"), "verdict.yes", leader=1)
     check = student.type("ex check")
-    assert 'blocked: "get /base" opened a session' in check
+    assert says(check, "ex.blocked", cause=OPENED_SESSION)
     student.type(*commands(student.type(*commands(check))))
     assert has_full_marks(json.loads(student.type("ex check --json")))
 

@@ -13,7 +13,8 @@ from labctl.classroom.exercises.exercise import fill
 from labctl.console.console import Console
 from labctl.system.home import environment
 from tests.support.desk import Desk
-from tests.support.next_release import NOTICE, next_release
+from tests.support.messages import says
+from tests.support.next_release import next_release
 from tools.harness.forked import ROOT
 
 LEVELS = sorted(path.stem for path in ROOT.glob("conf/exercises/levels/*.yaml"))
@@ -63,7 +64,10 @@ def test_points_stay_after_each_command_of_a_solution(desk, tmp_path, name):
             if (desk.home / "labs/default/sim").exists():
                 shutil.copytree(desk.home, copy.home)
                 with next_release():
-                    assert NOTICE in copy.run("status").err, line
+                    notice = copy.run("status").err
+                    assert says(notice, "sim.upgraded") or says(
+                        notice, "sim.upgraded.stopped"
+                    ), line
                     assert results(copy) == results(desk), line
                 shutil.rmtree(copy.home)
                 comparisons += 1
@@ -79,18 +83,19 @@ def test_open_step_takes_a_prediction_and_is_finished_after_a_retry(desk):
         run(desk, line)
     with next_release():
         next_step = desk.run("ex next")
-        assert NOTICE in next_step.err
+        assert says(next_step.err, "sim.upgraded")
         assert "labctl ex retry" in next_step.out
         assert "labctl ex retry" in desk.ok("ex predict 1")
         assert "labctl ex retry" in desk.ok("start down")
         advice = desk.run("ex check").out
-        assert "an upgrade has restarted" in advice
+        assert says(advice, "blocked.upgraded")
         assert "labctl ex retry" in advice
         desk.ok("ex submit -o half.sub.gz", "ex retry --yes")
-        assert "left the situation" not in desk.ok("grade half.sub.gz")
+        assert not says(desk.ok("grade half.sub.gz"), "conduct.left-scenario")
         for line in solution_of(desk, second):
             run(desk, line)
-        assert "retried" not in desk.ok("ex submit -o all.sub.gz", "grade all.sub.gz")
+        graded = desk.ok("ex submit -o all.sub.gz", "grade all.sub.gz")
+        assert not says(graded, "conduct.retries")
         (row,) = json.loads(desk.ok("grade all.sub.gz --rerun --seed 1 --json"))[
             "submissions"
         ]
@@ -108,7 +113,8 @@ def test_restarted_level_takes_no_move_until_it_is_set_up_again(desk, first_line
         assert "labctl ex retry" in desk.run("ex show").out
         assert "labctl ex retry" in desk.run("hold 2-1").err
         assert "labctl ex retry" in desk.run("ex check").out
-        assert "an upgrade" not in desk.ok("ex retry --yes")
+        assert not says(desk.ok("ex retry --yes"), "blocked.upgraded")
         for line in solution_of(desk, step):
             run(desk, line)
-        assert "5 of 5" in desk.ok("ex submit -o w.sub.gz", "grade w.sub.gz --rerun")
+        graded = desk.ok("ex submit -o w.sub.gz", "grade w.sub.gz --rerun")
+        assert says(graded, "ex.points", score=5, most=5)

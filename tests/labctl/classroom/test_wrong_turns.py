@@ -12,6 +12,8 @@ from labctl.classroom.exercises.folders import ids
 from labctl.classroom.grades import points
 from labctl.execution.sandbox import Sandbox
 from tests.labctl.classroom.students import Student, commands, copied_commands
+from tests.labctl.forecasts.sentences import find
+from tests.support.messages import says
 
 TABLE_PATH = Path(__file__).parent / "wrong_turns.txt"
 MISTAKES = [
@@ -21,22 +23,22 @@ MISTAKES = [
     for step, mistake in re.findall(r" (\d) (\S+)", line)
 ]
 CAUSE_BY_MISTAKE = {  # a turn that is not here must not block anybody
-    "leftover": "older than this step",
-    "copied": "your exercise says",
-    "no-lab": "needs is not running",
-    "down": "which had to keep running",
-    "skip": "left out|have not been run|older than this step",
-    "swap": "left out",
-    "twice": "extra command",
-    "no-next": "changed before|have not been run|older than this step",
+    "leftover": ["old-lab"],
+    "copied": ["values"],
+    "no-lab": ["no-lab"],
+    "down": ["down", "down.instead"],
+    "skip": ["skipped", "remaining", "old-lab"],
+    "swap": ["skipped"],
+    "twice": ["extra"],
+    "no-next": ["early", "remaining", "old-lab"],
 }
 SPECIAL_CAUSES = {  # None: in this exercise the mistake is harmless
     ("paused-holder", "leftover"): None,
     ("bug-replicas", "leftover"): None,
     ("rolling-restart", "twice:5"): None,
     # The hasty student types the step twice, and this one counts its writes.
-    ("ambiguous-write", "hasty"): "extra command",
-    ("paused-holder", "hasty"): "extra command",
+    ("ambiguous-write", "hasty"): ["extra"],
+    ("paused-holder", "hasty"): ["extra"],
 }
 
 
@@ -110,7 +112,7 @@ def test_student_recovers_from_a_mistake(sandbox, student, name, step, mistake):
     usual_cause = CAUSE_BY_MISTAKE.get(mistake.partition(":")[0])
     cause = SPECIAL_CAUSES.get((name, mistake), usual_cause)
     assert len(student.causes) == bool(cause), student.causes
-    assert not cause or re.search(cause, student.causes[0])
+    assert not cause or any(says(student.causes[0], f"blocked.{key}") for key in cause)
 
 
 def mistype_commands(run):
@@ -120,7 +122,8 @@ def mistype_commands(run):
         words = line.split(" ")
         index = 2 if words[1] == "ex" else 1
         words[index] += words[index][-1]
-        words[index] = re.search(r"did you mean (?:ex )?(\w+)", run(" ".join(words)))[1]
+        names = find("usage.no-verb.near", run(" ".join(words)))["names"]
+        words[index] = re.match(r"(?:ex )?(\w+)", names)[1]
         return run(" ".join(words))
 
     return mistype
@@ -170,7 +173,7 @@ def test_time_limit_is_announced_and_reported_when_exceeded(student):
     lines = commands(console.replace(" --patient", ""))
     student.type(*lines[:4], "labctl wait 14s", *lines[4:])
     student.finish_step()
-    assert student.causes[0].startswith("time ran out")
+    assert says(student.causes[0], "blocked.time")
 
 
 def test_retry_keeps_predictions_and_hint_costs(sandbox, student):
@@ -185,7 +188,9 @@ def test_retry_keeps_predictions_and_hint_costs(sandbox, student):
 @pytest.mark.system
 def test_rebuilding_the_lab_does_not_forfeit_a_prediction(student):
     student.type(*commands(student.type("ex start no-majority")))
-    assert "locked" in student.type("ex next", "down --yes", "ex retry", "ex predict 1")
+    assert says(
+        student.type("ex next", "down --yes", "ex retry", "ex predict 1"), "ex.locked"
+    )
 
 
 def test_adding_a_student_name_later_keeps_the_progress(sandbox, student):
