@@ -68,20 +68,19 @@ class Wrong(NamedTuple):
     source: str
     stage: int  # from 1
     kind: str
-    harm: str = ""
+    harm: str = ""  # the guarantee that it breaks for /a
 
 
-_LOST = "/a was saved and is now gone"
 WRONG = {
     name: Wrong(_read(name), *expected)
     for name, *expected in (
-        ("serve-early", 1, "leader-serves-early", "could read a write to /a"),
-        ("ack-before-fsync", 2, "ack-early", _LOST),
-        ("commit-on-too-few", 2, "commit-early", _LOST),
+        ("serve-early", 1, "leader-serves-early", "lost-readable"),
+        ("ack-before-fsync", 2, "ack-early", "lost"),
+        ("commit-on-too-few", 2, "commit-early", "lost"),
         ("never-proposes", 2, "never-proposed"),
         ("majority-of-connected", 2, "commit-early"),
-        ("outstanding-left-out", 3, "commit-unproposed", "different answers for /a"),
-        ("no-trunc", 4, "wrong-diff", "give different answers for /a"),
+        ("outstanding-left-out", 3, "commit-unproposed", "diverged"),
+        ("no-trunc", 4, "wrong-diff", "diverged"),
         ("follows-older-epoch", 4, "older-leader"),
         ("leads-newer-follower", 4, "newer-follower"),
         ("promise-counts-twice", 4, "promise-counted-twice"),

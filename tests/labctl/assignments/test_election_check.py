@@ -1,6 +1,7 @@
 """`labctl code check` of a student's election, and its grading."""
 
 import json
+import re
 from contextlib import closing
 from pathlib import Path
 
@@ -19,7 +20,7 @@ from labctl.assignments.track import no_progress
 from labctl.classroom.grader.grading import grade
 from labctl.console.console import Console
 from labctl.execution.sandbox import Sandbox
-from labctl.i18n.text import LANGUAGES, text
+from labctl.i18n.text import LANGUAGES, Text, text
 from labctl.site import code as code_screen
 from labctl.system.revision import limited_to
 from labctl.usercode.source import Source
@@ -34,6 +35,7 @@ from tests.labctl.assignments.elections import (
     edited,
     line_of,
 )
+from tests.support.messages import pattern_of, says, wording
 
 FILE = "server_election.py"
 
@@ -112,11 +114,10 @@ def test_older_vote_is_a_mistake_only_since_its_revision():
     assert RUNS.play(source, scenario).trial.harm.kind == "older-vote"
     with limited_to(3):
         failure = lesson(source, scenario, RUNS.play(source, scenario))
-    assert "n1 decided for n2, whose history is older" in text(failure.summary, "en")
-    assert (
-        "Zab, ZooKeeper's replication protocol, prevented the harm: n1 served no client"
-        in text(failure.note, "en")
+    assert says(
+        text(failure.summary, "en"), "election.broken.older-history", sid=1, leader=2
     )
+    assert says(text(failure.note, "en"), "election.zab.prevented", sid=1)
 
 
 @pytest.mark.full
@@ -170,18 +171,27 @@ def test_failure_shows_property_line_and_votes_and_is_kept_as_a_lab(sandbox):
     source = WRONG["only-ids"][0]
     result = check_command(sandbox, source)
     assert result.code == 1
-    for expected in (
-        "✓ Stage 2: Arrive late",
-        "✗ Stage 3: Elect again (leaders die",
-        "· Stage 4: Lose votes",
-        "History: n1 voted for n2, whose history is older than its own",
-        f"{FILE}:{line_of(source, 'self.lab.send')}",
-        "The votes of n1",
-        "It began this election with epoch 2",
-        "from n2: LOOKING, round 1, for n2 (epoch 1, zxid 0x0)",
-        "only Zab saves that write",
-    ):
-        assert expected in result.out
+    for mark, number, name in (("✓", 2, "arrive-late"), ("·", 4, "lose-votes")):
+        stage = wording(
+            "code.stage", number=number, name=Text(f"election.stage.{name}")
+        )
+        assert f"{mark} {stage}" in result.out
+    failed = pattern_of(
+        "code.stage.failed",
+        number=3,
+        name=Text("election.stage.elect-again"),
+        adds=Text("election.stage.elect-again.adds"),
+    )
+    assert re.search(f"✗ {failed}", result.out)
+    assert says(result.out, "election.broken.older-vote", sid=1, new_leader=2)
+    assert f"{FILE}:{line_of(source, 'self.lab.send')}" in result.out
+    assert says(result.out, "election.yours", sid=1)
+    assert says(result.out, "election.start-state", epoch=2)
+    vote = wording(
+        "election.vote", state="LOOKING", round=1, leader=2, epoch=1, zxid="0x0"
+    )
+    assert says(result.out, "election.received", nodes="n2", vote=vote)
+    assert says(result.out, "election.zab.vote")
     commands = [" ".join(entry.args) for entry in sandbox.commands[1:]]
     assert commands == ["kill 2", "kill 3", "start 2"]
     assert "Follower is ahead of the leader" in sandbox.run("why").out
@@ -193,27 +203,38 @@ def test_starter_file_elects_nobody(sandbox, lang):
     sandbox.run(f"code new server-election --lang {lang}")
     result = json.loads(sandbox.run(f"code check {FILE} --json").out)
     assert (result["stages"], result["failure"]["kind"]) == ([], "no-majority")
-    assert "quorum: no" in sandbox.run("status").out
+    assert says(sandbox.run("status").out, "verdict.no")
 
 
 @pytest.mark.system(in_quick=["exception"])
 @pytest.mark.parametrize(
-    ("code", "message"),
+    ("code", "key", "detail"),
     [
-        pytest.param("{}[sender]", "on_vote raised KeyError", id="exception"),
-        ("while True: self.lab.me", "this loop may never end"),
-        ("raise SystemExit", "raised SystemExit"),
-        ("import time", "time cannot be imported"),
-        ("self.lab.send(9, 1, vote)", "to must be one of (1, 2), not 9"),
-        ("self.lab.send(sender, 2**70, vote)", "round must be an int"),
-        ("self.lab.decide(vote.leader)", "vote must be `mine` or a received vote"),
-        ("self.lab.decide(vote); self.lab.decide(vote)", "called twice"),
-        ("[self.lab.set_timer(str(n), 9) for n in range(999)]", "100 timers"),
+        pytest.param(
+            "{}[sender]", "code.raised", "on_vote raised KeyError", id="exception"
+        ),
+        ("while True: self.lab.me", "code.endless", ""),
+        ("raise SystemExit", "code.raised", "SystemExit"),
+        ("import time", "code.import", "time"),
+        ("self.lab.send(9, 1, vote)", "code.raised", "to must be one of (1, 2), not 9"),
+        ("self.lab.send(sender, 2**70, vote)", "code.raised", "round must be an int"),
+        (
+            "self.lab.decide(vote.leader)",
+            "code.raised",
+            "vote must be `mine` or a received vote",
+        ),
+        ("self.lab.decide(vote); self.lab.decide(vote)", "code.decided-twice", ""),
+        (
+            "[self.lab.set_timer(str(n), 9) for n in range(999)]",
+            "code.timer-flood",
+            "100",
+        ),
     ],
 )
-def test_broken_code_is_reported_at_its_line(code, message):
+def test_broken_code_is_reported_at_its_line(code, key, detail):
     failure = check(Source(edited(ON_BALLOT, code), FILE)).failure
-    assert message in text(failure.summary, "en")
+    assert says(text(failure.summary, "en"), key)
+    assert detail in text(failure.summary, "en")
     assert failure.line == line_of(EAGER, ON_BALLOT)
 
 

@@ -13,6 +13,7 @@ from labctl.shipped import our_environment
 from labctl.usercode.source import Source
 from tests.labctl.assignments.elections import EAGER, WRONG, edited, line_of
 from tests.labctl.assignments.solutions import CORRECT_RULES
+from tests.support.messages import says
 
 FORWARDS = WRONG["forwards-to-ours"][0]
 OUR_RULES = "import importlib\nours = importlib.import_module('node.rules')\n"
@@ -99,4 +100,4 @@ def test_helper_in_the_working_directory_is_not_found_by_python_m(tmp_path):
         capture_output=True,
         check=False,
     )
-    assert b"must be one file" in result.stdout
+    assert says(result.stdout.decode(), "code.one-file")

@@ -16,6 +16,7 @@ from labctl.execution.sandbox import Sandbox
 from labctl.system.revision import limited_to
 from labctl.usercode.source import Source
 from tests.labctl.assignments import elections, replications
+from tests.support.messages import says
 from tests.support.seeds import fresh_seeds
 
 FILE = "mine.py"
@@ -139,10 +140,10 @@ def test_long_search_says_how_to_repeat_its_failure_and_costs_no_points(sandbox)
     sandbox.run("ex start write-zab --student Ann")
     found = sandbox.run(f"code check {FILE} --search-from 1000")
     assert found.code == 1
-    assert "Majority:" in found.out
+    assert says(found.out, "replication.broken.commit-early")
     (command,) = re.findall(rf"code check {FILE} --search-from \d+", found.out)
     assert sandbox.run(command).out == found.out
-    assert " 0 of 20" in sandbox.run("ex check").out
+    assert says(sandbox.run("ex check").out, "ex.sum", score=0, most=20)
 
 
 def test_long_search_of_another_assignment_is_refused(sandbox):

@@ -31,6 +31,7 @@ from tests.labctl.assignments.replications import (
     ZAB,
     edited,
 )
+from tests.support.messages import says, wording
 
 FILE = "server_replication.py"
 BY_NAME = {item.name: item for item in SCENARIOS}
@@ -88,7 +89,7 @@ def test_wrong_file_fails_at_the_stage_of_its_mistake(name):
     report = check(Source(source, FILE))
     assert (len(report.stages) + 1, report.failure.kind) == (stage, kind)
     if harm:
-        assert harm in text(report.failure.note, "en")
+        assert says(text(report.failure.note, "en"), f"guarantee.{harm}", path="/a")
     else:
         assert report.failure.note is None
 
@@ -140,16 +141,16 @@ def test_failure_shows_property_line_and_harm_and_is_kept_as_a_lab(sandbox):
     result = check_command(sandbox, source)
     assert result.code == 1
     line = line_of(source, '"ACK", txn.zxid')
-    for expected in (
-        "✓ Stage 1: Shake hands",
-        "Disk: n1 acknowledged 0x100000001",
-        f"{FILE}:{line}",
-        'lab.send("ACK", 0x100000001) ← the mistake',
-        "/a was saved and is now gone",
-    ):
-        assert expected in " ".join(result.out.split())
+    stage = wording(
+        "code.stage", number=1, name=wording("replication.stage.shake-hands")
+    )
+    assert f"✓ {stage}" in result.out
+    assert says(result.out, "replication.broken.ack-early", sid=1, zxid="0x100000001")
+    assert f"{FILE}:{line}" in result.out
+    assert says(result.out, "replication.mistake", line='lab.send("ACK", 0x100000001)')
+    assert says(result.out, "guarantee.lost", path="/a")
     assert ("crash", "1") in [entry.args for entry in sandbox.commands]
-    assert "/a was saved and is now gone" in sandbox.run("why").out
+    assert says(sandbox.run("why").out, "guarantee.lost", path="/a")
 
 
 @pytest.mark.system
@@ -165,22 +166,30 @@ def test_starter_file_stops_at_the_first_unwritten_method(sandbox, lang):
 @pytest.mark.system(in_quick=["exception"])
 @pytest.mark.usefixtures("two_runs")
 @pytest.mark.parametrize(
-    ("code", "message"),
+    ("code", "key", "detail"),
     [
-        pytest.param("{}[sid]", "on_followerinfo raised KeyError", id="exception"),
-        ("while True: self.lab.me", "this loop may never end"),
-        ('self.lab.send(sid, "HELLO")', "kind must be one of"),
-        ("import node.rules as r; r.is_quorum({1}, {1})", "runs node.rules.is_quorum"),
+        pytest.param(
+            "{}[sid]", "code.raised", "on_followerinfo raised KeyError", id="exception"
+        ),
+        ("while True: self.lab.me", "code.endless", ""),
+        ('self.lab.send(sid, "HELLO")', "code.raised", "kind must be one of"),
+        (
+            "import node.rules as r; r.is_quorum({1}, {1})",
+            "code.borrowed",
+            "node.rules.is_quorum",
+        ),
         (
             "import node.broadcast.leader as ours; ours.Leader(None, None, None)",
-            "runs node.broadcast.leader.Leader",
+            "code.borrowed",
+            "node.broadcast.leader.Leader",
         ),
     ],
 )
-def test_broken_or_borrowed_code_is_reported_at_its_line(code, message):
+def test_broken_or_borrowed_code_is_reported_at_its_line(code, key, detail):
     report = check(Source(edited(ON_REPORT, code), FILE))
     assert (report.status, report.stages) == (Status.ERROR, ())
-    assert message in text(report.failure.summary, "en")
+    assert says(text(report.failure.summary, "en"), key)
+    assert detail in text(report.failure.summary, "en")
     assert report.failure.line == line_of(ZAB, ON_REPORT)
 
 
@@ -195,7 +204,7 @@ def test_endless_exchange_of_messages_is_reported_at_one_of_its_methods():
     )
     report = check(Source(source, FILE))
     assert report.status is Status.ERROR
-    assert "without end" in text(report.failure.summary, "en")
+    assert says(text(report.failure.summary, "en"), "code.restless")
     lines = (line_of(source, "def on_ack("), line_of(source, "def on_commit("))
     assert report.failure.line in lines
 

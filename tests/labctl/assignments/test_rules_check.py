@@ -1,6 +1,7 @@
 """Tests `labctl code` on the rules assignment."""
 
 import json
+import re
 from contextlib import closing
 from functools import cache
 from pathlib import Path
@@ -36,6 +37,7 @@ from tests.labctl.assignments.solutions import (
     WRONG_RULES,
     rule_source,
 )
+from tests.support.messages import pattern_of, says, wording
 
 
 def checked(code):
@@ -54,20 +56,26 @@ def test_starter_rules_lose_a_write_and_the_failing_lab_stays_available(
     monkeypatch.chdir(tmp_path)
     with Sandbox() as sandbox:
         assert sandbox.run("code new rules").code == 0
-        assert "already exists" in sandbox.run("code new rules").err
+        assert sandbox.run("code new rules").error.message.key == "code.exists"
         result = sandbox.run("code check rules.py")
         assert result.code == 1
-        assert "/a was saved and is now gone" in result.out
-        assert "epoch 2; /a is gone here" in result.out
+        assert says(result.out, "guarantee.lost", path="/a")
+        elected = pattern_of("rules.step.leader", epoch=2)
+        assert re.search(
+            f"{elected}; {pattern_of('rules.step.gone', path='/a')}", result.out
+        )
         assert "rules.py:17" in result.out
-        assert "in step 5, vote_beats(" in result.out
-        assert "add --lab default" in sandbox.run("why --lab other").err
-        assert "Other labs: default;" in sandbox.run("down --yes --lab other").out
+        assert says(result.out, "rules.call.in-step", step=5)
+        assert "vote_beats(" in result.out
+        assert says(
+            sandbox.run("why --lab other").err, "run.other-labs", first="default"
+        )
+        nothing_removed = sandbox.run("down --yes --lab other").out
+        assert says(nothing_removed, "down.other-labs", names="default")
         Path("rules.py").unlink()  # the lab has its own copy
         assert sandbox.run("undo").code == 0
-        assert "/a was saved and is now gone" in sandbox.run("start 3").out
-        removed = sandbox.run("down --yes").out
-        assert "Removed lab default" in removed
+        assert says(sandbox.run("start 3").out, "guarantee.lost", path="/a")
+        assert says(sandbox.run("down --yes").out, "down.done", lab="default")
 
 
 @pytest.mark.slow
@@ -75,7 +83,8 @@ def test_step_that_writes_the_lost_znode_names_the_server_without_it():
     source = Source(WRONG_RULES["quorum-half"], "rules.py")
     shown = as_text(checked_mistake("quorum-half"), source, "en").splitlines()
     (write,) = (line for line in shown if '"create /a 1"' in line)
-    assert write.endswith("# saved; n3 serves without /a")
+    lacked = wording("rules.step.lacked", nodes="n3", path="/a")
+    assert write.endswith(f"# {wording('rules.step.written')}; {lacked}")
 
 
 @pytest.mark.parametrize(
@@ -175,14 +184,14 @@ def test_printed_text_is_shown_with_an_error(body):
 @pytest.mark.parametrize(
     ("name", "hint"),
     [
-        ("vote-id-only", "newer history"),
-        ("vote-no-tie-break", "histories are equal"),
-        ("vote-or-equal", "beats itself"),
-        ("vote-no-epoch", "peer_epoch"),
+        ("vote-id-only", "rules.hint.vote_beats"),
+        ("vote-no-tie-break", "rules.hint.vote_beats.tie"),
+        ("vote-or-equal", "rules.hint.vote_beats.same"),
+        ("vote-no-epoch", "rules.hint.vote_beats.epoch"),
     ],
 )
 def test_each_vote_comparison_mistake_gets_its_own_hint(name, hint):
-    assert hint in text(checked_mistake(name).failure.hint, "en")
+    assert checked_mistake(name).failure.hint.key == hint
 
 
 @pytest.mark.parametrize(
@@ -244,9 +253,11 @@ def test_wrong_newleader_steps_are_found_even_if_sync_mode_is_always_snap(
     assert replay(dict(report.answers), no_progress).status is Status.FAILED
     Path("rules.py").write_text(code, encoding="utf-8")
     with Sandbox() as sandbox:
-        assert "uses the lab's own sync_mode" in sandbox.run("code check rules.py").out
+        assert says(
+            sandbox.run("code check rules.py").out, "rules.replaced", names="sync_mode"
+        )
         assert sandbox.run("undo").code == 0
-        assert "is now gone" in sandbox.run(report.failure.commands[-1]).out
+        assert says(sandbox.run(report.failure.commands[-1]).out, "guarantee.lost")
 
 
 def test_shrinking_skips_a_candidate_run_that_raises_lab_error(monkeypatch):

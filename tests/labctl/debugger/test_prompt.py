@@ -9,6 +9,7 @@ from labctl.debugger.describe import show
 from labctl.debugger.locations import locate
 from labctl.execution.sandbox import Sandbox
 from node.broadcast import effects as do
+from tests.labctl.debugger.stops import stops
 from tools.harness import pages
 
 CONTINUE = "c\n" * 200
@@ -21,10 +22,6 @@ def box(monkeypatch):
         box.may_debug = True
         box.run("up")
         yield box
-
-
-def stops(output):
-    return re.findall(r"n(\d) stopped in (\S+)", output)
 
 
 @pytest.mark.system(in_quick=["new_epoch"])

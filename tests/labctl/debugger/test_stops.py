@@ -7,6 +7,8 @@ import pytest
 from labctl.errors import INTERRUPTED, NO_MATCH, USAGE
 from labctl.execution.sandbox import Sandbox
 from node import rules
+from tests.labctl.debugger.stops import stops
+from tests.support.messages import says
 
 pytestmark = pytest.mark.slow
 
@@ -29,10 +31,6 @@ def box(monkeypatch):
     with Sandbox() as box:
         box.may_debug = True
         yield box
-
-
-def stops(output):
-    return re.findall(r"n(\d) stopped in (\S+)", output)
 
 
 def story(output):
@@ -130,7 +128,9 @@ def test_quitting_the_first_up_leaves_no_lab(box):
 
 def test_breakpoint_that_is_not_reached_is_reported(box):
     box.run("up")
-    assert "no server reached new_epoch" in box.run("kill 1 --break new_epoch").out
+    assert says(
+        box.run("kill 1 --break new_epoch").out, "break.not-reached", names="new_epoch"
+    )
 
 
 def test_refused_commands_change_nothing(box):

@@ -11,6 +11,8 @@ from labctl.errors import ASKED_FALSE, DONE, INTERRUPTED, USAGE, LabError
 from labctl.execution.sandbox import Sandbox
 from labctl.usercode.source import Source
 from tests.labctl.assignments.elections import EAGER
+from tests.labctl.debugger.stops import stops, stops_with_output
+from tests.support.messages import says
 from tests.support.student_zab import ZAB
 
 UP = "up --replication mine.py"
@@ -33,10 +35,6 @@ def box(tmp_path, monkeypatch):
 
 def save(source):
     Path("mine.py").write_text(source, encoding="utf-8")
-
-
-def stops(output):
-    return re.findall(r"n(\d) stopped in (\S+)", output)
 
 
 def places(spec, text=ZAB, filename="mine.py"):
@@ -93,8 +91,11 @@ def test_each_server_shows_the_version_that_it_runs(box):
     box.run("restart 1")
     box.unload()
     out = box.run(f"{WRITE} --break on_commit", stdin=CONTINUE).out
-    found = re.findall(r"(?s)n(\d) stopped.*?mine\.py\((\d+)\).*?-> (.*?)\n", out)
-    (_, new_line, new_text), (_, old_line, old_text) = sorted(set(found))
+    found = {
+        (sid, *re.search(r"(?s)mine\.py\((\d+)\).*?-> (.*?)\n", shown).groups())
+        for (sid, _), shown in stops_with_output(out)
+    }
+    (_, new_line, new_text), (_, old_line, old_text) = sorted(found)
     assert (int(new_line), new_text) == (int(old_line) + 1, old_text)
 
 
@@ -138,7 +139,8 @@ def test_a_rule_stops_as_often_as_ours_would(box):
 def test_the_check_passes_a_breakpoint_and_the_kept_lab_stops_there(box, call):
     save(ZAB.replace(ON_ACK, f"{call}\n        if False:"))
     result = box.run("code check mine.py")
-    assert (result.code, "Progress" in result.out) == (ASKED_FALSE, True)
+    assert result.code == ASKED_FALSE
+    assert says(result.out, "replication.broken.never-committed")
     assert box.run("undo").code == DONE
     result = box.run(WRITE, stdin="q\n")
     assert f"> mine.py({LINE + 1})on_ack()" in result.out
