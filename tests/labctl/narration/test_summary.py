@@ -16,6 +16,7 @@ from labctl.execution.sandbox import Sandbox
 from labctl.i18n.catalog import FOLDER
 from labctl.i18n.progress import BuildDetail
 from labctl.i18n.text import Text
+from tests.support.messages import says, wording
 
 
 def outputs(*commands):
@@ -98,10 +99,14 @@ def test_why_counts_the_voters_that_a_cut_off_server_reaches():
     *_, cut_off, _, mended = outputs(
         "up --nodes 5", "partition 3,5 / rest", "why 5", "heal 5-1", "why 5"
     )
-    assert "n5 reaches only 2 of 5 voters (n3, n5), and a majority is 3" in cut_off
-    assert "f1 (partition 3,5 / 1,2,4) cuts n5 off from n1, n2, n4" in cut_off
-    assert "higher id" not in cut_off.partition("How it came")[0]
-    assert "cuts n5 off from n2, n4." in mended
+    count = wording("why.reach.count", have=2, voters=5, reached="n3, n5", need=3)
+    assert says(cut_off, "why.reach", sid=5, count=count)
+    fault = {"fault": "f1", "what": "partition 3,5 / 1,2,4"}
+    assert says(cut_off, "why.cut-off", sid=5, nodes="n1, n2, n4", **fault)
+    answer = cut_off.partition(wording("short.why.chain"))[0]
+    assert not says(answer, "short.VoteChanged.higher-id")
+    assert not says(answer, "VoteChanged.higher-id")
+    assert says(mended, "why.cut-off", sid=5, nodes="n2, n4")
 
 
 def test_timeout_names_the_active_fault():

@@ -1,5 +1,7 @@
 """Explanations of quorums use the servers' actual rule, even if a bug changed it."""
 
+import re
+
 import pytest
 
 from labctl.events.cluster_state import initial_state
@@ -7,7 +9,9 @@ from labctl.execution.sandbox import Sandbox
 from labctl.i18n.text import text
 from labctl.narration.narrator.narrate import narrate
 from node.events import ElectionDecided, Record
+from tests.labctl.forecasts.sentences import keys_said_with
 from tests.labctl.narration.reasons.sequences import check
+from tests.support.messages import pattern_of, says, wording
 
 
 def output(sandbox, command):
@@ -17,7 +21,7 @@ def output(sandbox, command):
 
 @pytest.mark.system
 def test_split_brain_is_attributed_to_the_changed_quorum_rule():
-    rule = "changed rule: these servers need 2, a majority of 4 is 3"
+    rule = wording("changed-quorum", need=2, voters=4, majority=3)
     with Sandbox() as sandbox:
         started = output(sandbox, "up --nodes 4 --bug half-is-enough")
         sandbox.run("partition 1,2 / 3,4")
@@ -27,23 +31,26 @@ def test_split_brain_is_attributed_to_the_changed_quorum_rule():
         call_output = output(sandbox, "call 'get /a'")
         heal_output = output(sandbox, "heal f1")
         why_output = output(sandbox, "why")
-    assert "1 of 4, needs 2; changed rule: a majority of 4 is 3" in started
-    assert "needs 3" not in started
-    assert f"4/4 voters serving, at most 2 under one leader; {rule}" in status
-    assert "n2, n4 each lead with a history of their own" in call_output
-    assert "Not yet at zxid" not in call_output
-    assert f"still led by n2, n4 after 50 s; {rule}" in heal_output
+    assert says(started, "ElectionStarted.changed-rule", voters=4, need=2, majority=3)
+    assert set(keys_said_with(started, need=3)) <= {"plan.quorum"}
+    assert says(
+        status, "verdict.split.changed-rule", have=4, voters=4, most=2, rule=rule
+    )
+    assert says(call_output, "data.call.split", leaders="n2, n4")
+    assert not says(call_output, "data.call.differ")
+    assert says(heal_output, "settle.leaders", leaders="n2, n4", limit=50, rule=rule)
     assert "heal --all" not in heal_output
-    assert "no majority serves under a leader" not in why_output
-    assert "ask again" not in why_output
+    assert not says(why_output, "why.no-leader")
+    assert not says(why_output, "why.repair.wait")
 
 
 @pytest.mark.system
 def test_random_schedule_uses_the_changed_quorum_rule_from_its_first_line():
     with Sandbox() as sandbox:
         told = output(sandbox, "sim --nodes 4 --seed 1 --bug half-is-enough")
-    assert told.count("1 of 4, needs 2; changed rule: a majority of 4 is 3") == 4
-    assert "needs 3" not in told
+    own_vote = pattern_of("ElectionStarted.changed-rule", voters=4, need=2, majority=3)
+    assert len(re.findall(own_vote, told)) == 4
+    assert keys_said_with(told, need=3) == []
 
 
 def test_repair_advice_uses_the_changed_quorum_size():

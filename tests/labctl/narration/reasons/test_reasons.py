@@ -14,6 +14,7 @@ from tests.labctl.narration.reasons.sequences import (
     check,
     random_commands,
 )
+from tests.support.messages import says, wording
 from tests.support.seeds import fresh_seeds
 
 BATCH_SIZE = 25  # random sequences in one test
@@ -44,7 +45,6 @@ def captions(sandbox, voters=(1, 2, 3)):
     ]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "commands",
     [
@@ -167,24 +167,35 @@ def test_why_explains_a_handover(command):
 
 @pytest.mark.system
 @pytest.mark.parametrize(
-    ("up", "partition", "side"),
+    ("up", "partition", "key", "side"),
     [
-        ("up --nodes 5", "1,2 / rest", "n1, n2: 2 of 5 voters, need 3: looks for"),
-        ("up", "2 / rest", "n1, n3: 2 of 3 voters, need 2: serves"),
+        (
+            "up --nodes 5",
+            "1,2 / rest",
+            "side.mute",
+            {"part": "n1, n2", "voters": 5, "need": 3},
+        ),
+        ("up", "2 / rest", "side.leads", {"part": "n1, n3", "voters": 3, "need": 2}),
     ],
     ids=["minority", "majority"],
 )
-def test_closing_lines_count_a_voter_whose_pause_ended_meanwhile(up, partition, side):
+def test_closing_lines_count_a_voter_whose_pause_ended_meanwhile(
+    up, partition, key, side
+):
     checker = check([up, "pause 1 --for 15s", f"partition {partition}"])
     assert checker.findings == []
-    assert any(side in sentence for sentence in checker.sentences)
+    assert any(
+        says(str(sentence), key, have=2, **side) for sentence in checker.sentences
+    )
 
 
 @pytest.mark.system
 def test_command_waits_for_an_observer_whose_pause_ended_meanwhile():
     checker = check(["up --observers 1", "pause 4 --for 12s", "partition 2 / rest"])
     assert checker.findings == []
-    side = "n1, n3, n4: 2 of 3 voters, need 2: serves, n3 leads epoch 2"
+    side = wording(
+        "side.leads", part="n1, n3, n4", have=2, voters=3, need=2, leader=3, epoch=2
+    )
     assert side in checker.sentences
 
 
@@ -193,7 +204,7 @@ def test_held_commit_stalls_a_leader_without_a_spare_follower():
     hold = "hold '2->3' --from COMMIT"
     checker = check(["up", "kill 1", hold, "do --node 2 --async 'create /a 1'"])
     assert checker.findings == []
-    assert "quorum: stalled · no write can commit" in checker.sentences
+    assert wording("verdict.stalled") in checker.sentences
 
 
 def test_closing_lines_and_repair_of_two_servers_are_checked():
@@ -218,11 +229,11 @@ def test_split_brain_report_names_the_changed_quorum_rule():
     with Sandbox() as sandbox:
         for command in TWO_LEADERS_COMMANDS:
             sandbox.run(command)
-        assert "n1, n2 each claim to lead" in sandbox.run("status").out
-        assert "n1, n2 each claim to lead" in sandbox.run("why").out
+        for view in ("status", "why"):
+            assert says(sandbox.run(view).out, "verdict.split-brain", leaders="n1, n2")
         assert (
-            "n1 is elected.",
-            "This server follows a changed rule: a majority of 3 should be 2.",
+            wording("caption.elected", node=1),
+            wording("caption.deviation.need", voters=3, majority=2),
         ) in captions(sandbox)
 
 
@@ -261,6 +272,5 @@ def test_write_truncated_from_a_majority_of_disks_is_not_blamed_on_a_wipe():
             sandbox.run(command)
         reasons = dict(captions(sandbox, voters=(1, 2, 3, 4, 5)))
     for sid in (1, 2, 3):
-        assert reasons[f"n{sid} drops b=1."].startswith(
-            "It was on a majority of disks, but the leader does not have it"
-        )
+        dropped = wording("caption.dropped", node=sid, write="b=1")
+        assert reasons[dropped] == wording("caption.dropped.safe")

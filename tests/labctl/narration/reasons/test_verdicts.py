@@ -11,14 +11,16 @@ from labctl.classroom.exercises import library
 from labctl.errors import BROKEN
 from labctl.events.lab_events import GuaranteeBroken
 from labctl.execution.sandbox import Sandbox
-from labctl.i18n.text import CATALOG, text
+from labctl.i18n.text import text
 from labctl.lab import runs
 from labctl.narration.guarantees import guarantee_text, recorded_verdicts
 from labctl.pictures.html import html
 from labctl.pictures.spacetime import full_scope
 from simulator.bugs.plant import BUGS
+from tests.labctl.forecasts.sentences import find, pattern_of
 from tests.labctl.narration.reasons.sequences import NO_BUG, check, harmless_bug
 from tests.labctl.pictures.exported import entries_of
+from tests.support.messages import says, wording
 
 ROOT = Path(__file__).parents[4]
 # docs/guides/simulation.md explains why these get no verdict from the monitor.
@@ -29,6 +31,21 @@ BUGS_CAUGHT_BY_SERVERS = (
 )
 BUGS_STOPPED_BY_CHECKER = ("epoch-before-history",)
 UNOBSERVED_BUGS = (*BUGS_CAUGHT_BY_SERVERS, *BUGS_STOPPED_BY_CHECKER)
+QUORUM_HAD_IT = (
+    "data.place.write",
+    "data.how.write",
+    "data.how.leader",
+    "data.how.forwarded",
+)
+GIVEAWAYS = (
+    "GuaranteeBroken",
+    "guarantee.line",
+    "ElectionStarted.changed-rule",
+    "QuorumRuleChanged",
+    "VoteChanged.changed-rule",
+    "changed-quorum",
+    "deviation",
+)
 
 
 def read_violations():
@@ -57,12 +74,9 @@ def simulated_violations(bug, command):
     with Sandbox() as sandbox:
         for seed in range(first_seed, 200):
             result = sandbox.run(f"sim --bug {bug} --seed {seed} --brief")
-            yield from re.findall(r"✗ seed \d+: (.*)", result.out)
-
-
-def pattern_of(kind):
-    english = CATALOG[f"guarantee.{kind}"][0]
-    return re.sub(r"\\\{\w+\\\}", ".+", re.escape(english))
+            for line in re.findall(r"✗ (.*)", result.out):
+                if said := find("sim.broken", line):
+                    yield said["why"]
 
 
 def test_every_planted_bug_is_observable_or_documented_as_unobservable():
@@ -79,15 +93,12 @@ def test_every_planted_bug_is_observable_or_documented_as_unobservable():
 def test_violation_is_reported_with_a_planted_bug_but_not_without(bug):
     kind, commands = VIOLATIONS_BY_BUG[bug]
     if commands[0].startswith("sim"):
-        assert any(
-            re.fullmatch(pattern_of(kind), violation)
-            for violation in simulated_violations(bug, commands[0])
-        )
+        violations = simulated_violations(bug, commands[0])
+        assert any(find(f"guarantee.{kind}", violation) for violation in violations)
         return
     with Sandbox() as sandbox:
-        assert re.search(
-            f"Guarantee broken: {pattern_of(kind)}", play(sandbox, bug, commands)
-        )
+        verdicts = pattern_of("guarantee.line").findall(play(sandbox, bug, commands))
+    assert any(find(f"guarantee.{kind}", verdict) for verdict in verdicts)
     with harmless_bug(), Sandbox() as sandbox:
         play(sandbox, NO_BUG, commands)
         assert recorded_verdicts(sandbox.folder) == []
@@ -96,19 +107,18 @@ def test_violation_is_reported_with_a_planted_bug_but_not_without(bug):
 
 @pytest.mark.system
 def test_violation_appears_in_command_output_status_replay_and_html():
-    english = "/b was saved and is now gone: n1 serves without it"
-    chinese_verdict = "/b 已保存，现在却不见了：正在服务的 n1 上没有它"
+    english = wording("guarantee.lost", path="/b", nodes="n1")
+    chinese_verdict = wording("guarantee.lost", "zh", path="/b", nodes="n1")
     with Sandbox() as sandbox:
         partition_output = play(sandbox, "half-is-enough", ["up", "partition 1 / rest"])
-        assert (
-            "Guarantee broken: n1, n2 both lead and accept writes" in partition_output
-        )
+        two_leaders = wording("guarantee.two-leaders", nodes="n1, n2")
+        assert says(partition_output, "guarantee.line", verdict=two_leaders)
         sandbox.precompute()
         sandbox.unload()  # the monitor must survive a snapshot
         output = sandbox.run("do --node 2 'create /b 1'").out
-        assert output.endswith(f"Guarantee broken: {english}\n")
-        assert "both lead" not in output
-        assert "quorum had it on disk" not in output
+        assert output.endswith(wording("guarantee.line", verdict=english) + "\n")
+        assert not says(output, "guarantee.two-leaders")
+        assert not any(says(output, key) for key in QUORUM_HAD_IT)
         for command in ("status", "replay --brief"):
             assert english in sandbox.run(command).out
             assert chinese_verdict in sandbox.run(f"{command} --lang zh").out
@@ -129,7 +139,7 @@ def test_violation_appears_in_command_output_status_replay_and_html():
 def test_conflicting_writes_are_reported_as_a_violation_until_undone():
     commands = ["up", "do 'create /a 1'", "partition 1 / rest"]
     commands += ["do --node 1 'set /a 2'", "do --node 2 'set /a 3'"]
-    conflict_message = "two servers (n1, n2) acknowledged conflicting writes to /a"
+    conflict_message = wording("guarantee.conflict", nodes="n1, n2", path="/a")
     with Sandbox() as sandbox:
         assert conflict_message in play(sandbox, "half-is-enough", commands)
         sandbox.run("undo")
@@ -142,8 +152,8 @@ def test_sim_reports_a_violation_that_no_client_observed():
     with Sandbox() as sandbox:
         result = sandbox.run("sim --nodes 4 --faults none --bug half-is-enough --brief")
     assert result.code == BROKEN
-    assert "✗ seed 1: a server broke a rule that the guarantees" in result.out
-    assert re.search(r"^ +check +\S", result.out, re.MULTILINE)
+    assert f"✗ {wording('sim.broken', seed=1, why=wording('sim.rule'))}" in result.out
+    assert re.search(rf"^ +{wording('label.check')} +\S", result.out, re.MULTILINE)
 
 
 def test_every_kind_of_violation_has_a_message():
@@ -169,10 +179,11 @@ def test_find_the_bug_exercise_hides_the_violation_and_the_changed_rule(tmp_path
         with Sandbox() as sandbox:
             replays[run.bug] = sandbox.run(["replay", str(path)]).out
     for replay in replays.values():
-        assert "changed rule" not in replay
-        assert "guarantee broken" not in replay
-    assert "counts 1 of 3: n2; need 1\n" in replays["half-is-enough"]
-    assert "counts 2 of 3: n1, n3; need 2\n" in replays["leads-too-early"]
+        assert [key for key in GIVEAWAYS if says(replay, key)] == []
+    count = wording("counted.bare", have=1, voters=3, sids="n2", need=1)
+    assert f"{count}\n" in replays["half-is-enough"]
+    count = wording("counted.bare", have=2, voters=3, sids="n1, n3", need=2)
+    assert f"{count}\n" in replays["leads-too-early"]
 
 
 @pytest.mark.slow

@@ -1,0 +1,41 @@
+"""The reason checker reads English, so a rewording must reach its claims too."""
+
+import re
+
+from labctl.i18n.catalog import FOLDER
+from labctl.i18n.markup import without_markup
+from tests.labctl.narration.reasons import checker  # noqa: F401  (it loads all claims)
+from tests.labctl.narration.reasons.claims import CLAIMS
+
+FILES = (
+    "captions",
+    "election",
+    "faults",
+    "guarantees",
+    "lab",
+    "life",
+    "summary",
+    "why",
+    "zab",
+)
+JOINED_FROM_TWO_MESSAGES = {"LEADING in epoch", "reaches none of the", "reaches only"}
+NO_LONGER_SAID = {
+    "'s vote is the best it has seen",
+    "it exited",
+    "nobody may lead",
+    "still a majority, it stays leader",
+}
+
+
+def phrases_in(pattern):
+    """Return the runs of two or more words in a regular expression."""
+    literal_text = re.sub(r"\\[a-z]|\bn(?=\(?\\d)|s\?", "|", pattern)
+    return re.findall(r"[A-Za-z']{2,}(?:,? [A-Za-z']+)+", literal_text)
+
+
+def test_every_claim_is_worded_as_in_the_catalog():
+    sources = ((FOLDER / f"{name}.txt").read_text("utf-8") for name in FILES)
+    english = without_markup("\n".join(re.findall(r"(?m)^en (.*)", "".join(sources))))
+    phrases = {phrase for regex, *_ in CLAIMS for phrase in phrases_in(regex.pattern)}
+    missing = {phrase for phrase in phrases if phrase not in english}
+    assert missing == JOINED_FROM_TWO_MESSAGES | NO_LONGER_SAID
