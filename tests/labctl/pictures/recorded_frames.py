@@ -1,17 +1,17 @@
 """Checks that each frame of a recording is consistent, also one of real servers."""
 
-import re
-
 from labctl.narration.timeline import start_state
 from labctl.pictures.entries import Entries
 from node.events import LeaderEstablished, TxnsCommitted, TxnsLogged, TxnsProposed
 from node.zxid import epoch_of
+from tests.labctl.forecasts.sentences import find
 
 # For each reason of a vote: whether two cards, as (epoch, zxid), bear it out.
 VOTE_REASONS = {
-    r"n(\d+) and n(\d+) have the same log": lambda a, b: a == b,
-    r"n(\d+) has a newer log than n(\d+)": lambda a, b: a[0] == b[0] and a > b,
-    r"n(\d+) has reached epoch \d+, n(\d+) only": lambda a, b: a[0] > b[0],
+    "caption.vote.id.why": lambda new, old: new == old,
+    "caption.vote.zxid.why": lambda new, old: new[0] == old[0] and new > old,
+    "caption.vote.sessions.why": lambda new, old: new[0] == old[0] and new > old,
+    "caption.vote.epoch.why": lambda new, old: new[0] > old[0],
 }
 
 
@@ -50,8 +50,8 @@ def check_frames(recording, *, has_planted_bug=False, is_complete=True):
 
 def _check_vote_caption(caption, scene):
     reason = caption["why"][0] if caption and caption["why"] else ""
-    for pattern, holds in VOTE_REASONS.items():
-        if match := re.match(pattern, reason):
-            cards = [scene["servers"][int(sid)] for sid in match.groups()]
+    for key, holds in VOTE_REASONS.items():
+        if said := find(key, reason):
+            cards = [scene["servers"][int(sid)] for sid in said.group("new", "old")]
             logs = [(card["epoch"], int(card["zxid"], 16)) for card in cards]
             assert holds(*logs), (reason, logs)

@@ -6,22 +6,23 @@ from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import LEVEL_SEED
 from labctl.classroom.levels.level_map import level_ids
 from labctl.site.recording import record
+from tests.support.messages import says
 
 # Each level's goal says what its solution breaks; all other solutions break nothing.
 ALARMS = {
-    "amnesia": ("lost", "n1 voted with a wiped disk"),
-    "weakest-link": ("lost", "n3 voted with a wiped disk"),
-    "clean-slate": ("lost", "n1 voted with a wiped disk"),
-    "last-word": ("lost", "n1 voted with a wiped disk"),
-    "half-a-majority": ("lost", "none of them has it"),
-    "rounding-down": ("lost", "none of them has it"),
-    "harmless-bug": ("lost", "none of them has it"),
-    "empty-promise": ("lost", "It was on n2"),
-    "figure-eight": ("lost", "It was on n1"),
-    "deja-vu": ("same-epoch", "a wiped disk forgot"),
-    "two-crowns": ("deposed", "only n3 has a majority"),
-    "read-the-past": ("stale", "n1 is behind"),
-    "two-truths": ("diverged", "An epoch was used twice"),
+    "amnesia": ("lost", "lost.wiped", {"nodes": "n1"}),
+    "weakest-link": ("lost", "lost.wiped", {"nodes": "n3"}),
+    "clean-slate": ("lost", "lost.wiped", {"nodes": "n1"}),
+    "last-word": ("lost", "lost.wiped", {"nodes": "n1"}),
+    "half-a-majority": ("lost", "lost.why", {}),
+    "rounding-down": ("lost", "lost.why", {}),
+    "harmless-bug": ("lost", "lost.why", {}),
+    "empty-promise": ("lost", "lost.outvoted", {"nodes": "n2"}),
+    "figure-eight": ("lost", "lost.outvoted", {"nodes": "n1"}),
+    "deja-vu": ("same-epoch", "same-epoch.wiped", {}),
+    "two-crowns": ("deposed", "deposed.why", {"new": 3}),
+    "read-the-past": ("stale", "stale.why", {"node": 1}),
+    "two-truths": ("diverged", "diverged.why", {}),
 }
 
 
@@ -39,9 +40,9 @@ def receipts(scene):
 def test_a_solution_raises_the_alarm_that_its_goal_describes(level_id):
     recording, last = solve(level_id)
     if level_id in ALARMS:
-        kind, reason = ALARMS[level_id]
+        kind, reason, params = ALARMS[level_id]
         assert last["alarm"]["kind"] == kind
-        assert reason in last["alarm"]["why"][0]
+        assert says(last["alarm"]["why"][0], f"caption.{reason}", **params)
     else:
         changes = [entry.get("changes", {}) for entry in recording["entries"]]
         kinds = {change["alarm"]["kind"] for change in changes if change.get("alarm")}

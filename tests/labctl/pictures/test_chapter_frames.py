@@ -1,5 +1,7 @@
 """Checks the frames that the course's commands draw, and captions of odd elections."""
 
+import re
+
 import pytest
 
 from labctl.events.recording import parse
@@ -11,6 +13,7 @@ from labctl.runtimes.sim_script import read_script, simulated
 from node.events import encode
 from tests.docs.running import run_in_process
 from tests.labctl.pictures.recorded_frames import check_frames
+from tests.support.messages import pattern_of, wording
 from tools.harness import pages
 
 pytestmark = pytest.mark.slow
@@ -65,10 +68,11 @@ def captions_after(*lines):
 def test_vote_that_a_broken_rule_decides_has_a_caption():
     moves = ("start 1", "start 2", "kill 2", "start 3")
     captions = " ".join(captions_after("ex start figure-eight", *moves))
-    assert "n1 changes its vote to n3. This server follows a changed rule." in captions
+    change = pattern_of("caption.vote.changed", node=1, new=3)
+    assert re.search(f"{change} {pattern_of('caption.vote.changed.why')}", captions)
 
 
 def test_election_that_cannot_end_is_explained_in_the_last_caption():
     moves = ("start 4", "start 5", "kill 3", "kill 5")
     captions = captions_after("ex start runner-up", *moves)
-    assert captions[-1].startswith("n4 cannot win: it is cut off from n1.")
+    assert captions[-1].startswith(wording("caption.unheard", candidate=4, voters="n1"))

@@ -7,6 +7,7 @@ import pytest
 from labctl.execution.sandbox import Sandbox
 from labctl.pictures.client_view.frame import Message
 from tests.labctl.pictures.test_client_view import DrawnLab
+from tests.support.messages import says, wording
 
 pytestmark = pytest.mark.slow
 
@@ -36,28 +37,34 @@ def reasons_during(lab, *lines):
     return " ".join(lab.reasons)
 
 
+def explains(lab, reason, *lines):
+    return says(reasons_during(lab, *lines), f"caption.clients.{reason}")
+
+
 def test_late_write_of_an_expired_session_is_drawn_as_refused(lab):
     lab.play(*HELD_WRITE, "expire client:A", "heal --all")
     assert " error " in lab.box.run("log").out
-    assert lab.captions[-1] == "The leader refuses client A's late write: set /x late"
+    assert lab.captions[-1] == wording(
+        "caption.clients.late-write.known", client="A", request="set /x late"
+    )
     assert refusals(lab) == [Message("A", "/x", "refused")]
 
 
 def test_late_write_is_not_named_if_two_went_unanswered(lab):
     lost_write = ("cut client:A --lose request", "do --client A 'create /y'")
     lab.play(*HELD_WRITE, *lost_write, "expire client:A", "heal --all")
-    assert "The leader refuses a late write of client A." in lab.captions
+    assert wording("caption.clients.late-write", client="A") in lab.captions
     assert refusals(lab) == []
 
 
 def test_refusal_in_a_live_session_gives_its_own_reason(lab):
     for request, reason in (
-        ("create /x", "been created"),
-        ("set /x 1 -v 7", "version"),
+        ("create /x", "exists"),
+        ("set /x 1 -v 7", "bad-version"),
     ):
         reasons = reasons_during(lab, f"do --client B '{request}'")
-        assert reason in reasons
-        assert "expired" not in reasons
+        assert says(reasons, f"caption.clients.{reason}")
+        assert not says(reasons, "caption.clients.late-write.why")
     lab.play("do --client B 'get /missing'")
     assert refusals(lab) == [Message("B", "/x", "refused")] * 2
 
@@ -94,17 +101,15 @@ def test_restarted_client_is_drawn_beside_its_crashed_session(lab):
 def test_watch_is_called_used_up_only_while_no_notification_follows(lab):
     for _ in range(2):
         lab.play("do --client B 'get -w /x'")
-        assert "No second" not in reasons_during(lab, "do --client A 'set /x 1'")
-        assert "No second" in reasons_during(lab, "do --client A 'set /x 2'")
+        assert not explains(lab, "watch-used", "do --client A 'set /x 1'")
+        assert explains(lab, "watch-used", "do --client A 'set /x 2'")
         assert lab.box.run("do --client B 'get /x'").out.count("◇") == 1
 
 
 def test_first_request_of_a_client_keeps_its_flags(lab):
-    assert "belongs to this client" in reasons_during(
-        lab, "do --client C 'create -e /e'"
-    )
+    assert explains(lab, "owned", "do --client C 'create -e /e'")
     assert lab.play().clients[-1].last_call == "create -e /e ✓"
-    assert "belongs" not in reasons_during(lab, "do --client C 'create /p'")
+    assert not explains(lab, "owned", "do --client C 'create /p'")
 
 
 def test_czxid_is_the_one_that_stat_prints(lab):
@@ -115,14 +120,15 @@ def test_czxid_is_the_one_that_stat_prints(lab):
 
 def test_reads_behind_a_delay_are_explained_by_sync_or_by_an_own_write(lab):
     lab.play("delay 'leader->1' 2s", "do --client B 'set /x new'")
-    assert "now has every write" in reasons_during(lab, "do --client A 'sync /x'")
-    assert reasons_during(lab, "do --client A 'get /x'") == 'The answer: "new"'
-    assert "just written" in reasons_during(lab, "do --client A 'set /x 1' 'get /x'")
-    assert "just written" not in reasons_during(lab, "do --client B 'get /x'")
+    assert explains(lab, "synced", "do --client A 'sync /x'")
+    answer = wording("caption.client.why", reply='"new"')
+    assert reasons_during(lab, "do --client A 'get /x'") == answer
+    assert explains(lab, "own-write", "do --client A 'set /x 1' 'get /x'")
+    assert not explains(lab, "own-write", "do --client B 'get /x'")
 
 
 def test_repeated_create_is_a_retry_only_after_a_missing_answer(lab):
     create = "do --client A 'create -s /job- a'"
-    assert "attempt" not in reasons_during(lab, create, create)
+    assert not explains(lab, "retried", create, create)
     reasons = reasons_during(lab, "cut client:A --lose reply", create, create)
-    assert reasons.endswith("no answer. This one has created /job-0000000004.")
+    assert reasons.endswith(wording("caption.clients.retried", path="/job-0000000004"))

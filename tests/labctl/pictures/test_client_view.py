@@ -16,6 +16,7 @@ from labctl.pictures.entries import Entries
 from node.clients.connection import OPEN
 from node.events import Record, SessionClosed, SessionExpired, SessionRefused
 from tests.labctl.pictures.client_runs import CROWD, QUEUE, STALE_READ, TWO_MASTERS
+from tests.support.messages import says
 
 MOVES = 30
 
@@ -168,9 +169,9 @@ def test_each_release_wakes_as_many_as_the_recipe_counted(lab, how):
     assert not lab.play().unrecorded
     drawn = []
     for caption, frame in zip(lab.captions, lab.frames, strict=True):
-        if caption.startswith("The servers delete") and caption.count("/") == 2:
+        if says(caption, "caption.clients.deleted") and caption.count("/") == 2:
             drawn.append(0)
-        if caption.startswith("A notification"):
+        if says(caption, "caption.clients.notified"):
             drawn[-1] = sum(bool(c.notice) for c in frame.clients) + frame.more_notified
     assert drawn == counted
 

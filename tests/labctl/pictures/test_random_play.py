@@ -21,17 +21,28 @@ from labctl.pictures.entries import Entries
 from labctl.pictures.writes import BLOCKS_MAX
 from labctl.site.levels import Game
 from node import events
+from tests.labctl.forecasts.sentences import find
 from tests.labctl.pictures.server_probe import Probe, disk_of, sample_of
+from tests.support.messages import says
 
 pytestmark = pytest.mark.slow
 
 RANDOM_MOVES = 8
 # Pairs of consecutive captions that disagree.
-CONTRADICTIONS = (
-    r"(changes its vote|election begins|joins the election).*\n.*no new election",
-    r"(n\d) follows (n\d).*\n\1 refuses to follow \2",
-    r"(n\d), is down.*\n.*\1 leads",
+ELECTION_CAPTIONS = (
+    *(f"caption.vote.{why}" for why in ("id", "zxid", "epoch", "changed", "sessions")),
+    "caption.election",
+    "caption.election.joined",
 )
+
+
+def check_consistent(earlier, later):
+    """Check that a caption does not contradict the one before it."""
+    if find("caption.joined.why", later):
+        assert not any(find(key, earlier) for key in ELECTION_CAPTIONS)
+    if down := find("caption.leader-down", earlier):
+        for key in ("caption.follower-down.why", "caption.older-epoch.why"):
+            assert not says(later, key, leader=down["node"])
 
 
 class CheckedGame:
@@ -161,15 +172,14 @@ class CheckedGame:
 
     def check_caption(self, caption, event):
         if isinstance(event, events.LeadershipLost) and event.why.startswith("no-"):
-            assert "steps down" in caption["what"][0]
+            assert says(caption["what"][0], "caption.resigned")
         if not caption:
             return
         if alarm := self.scene["alarm"]:
             assert caption["what"] != alarm["what"]
         parts = filter(None, (caption["what"], caption["why"]))
         self.captions.append(" ".join(part[0] for part in parts))
-        for pattern in CONTRADICTIONS:
-            assert not re.search(pattern, "\n".join(self.captions[-2:]))
+        check_consistent(*self.captions[-2:])
 
     def check_at_rest(self):
         """Check the picture that stays, with its crashed servers."""
@@ -243,17 +253,27 @@ def test_picture_matches_the_servers_in_random_play(game, level_id, seed):
 
 
 @pytest.mark.parametrize(
-    ("level_id", "moves", "expected"),
+    ("level_id", "moves", "key", "params"),
     [
-        ("clean-slate", "start 1,start 2,start 3,kill 1,start 1", "x=B is back."),
-        ("middle-seat", "start 3", "n3 cannot hear the leader, n2."),
-        ("grand-coalition", "kill 4,kill 2,start 3,start 5,start 2", "is elected too"),
+        (
+            "clean-slate",
+            "start 1,start 2,start 3,kill 1,start 1",
+            "returned",
+            {"write": "x=B"},
+        ),
+        ("middle-seat", "start 3", "leader-unheard", {"node": 3, "leader": 2}),
+        (
+            "grand-coalition",
+            "kill 4,kill 2,start 3,start 5,start 2",
+            "elected.rival",
+            {},
+        ),
     ],
 )
-def test_picture_matches_the_servers_in_a_wrong_attempt(game, moves, expected):
+def test_picture_matches_the_servers_in_a_wrong_attempt(game, moves, key, params):
     for line in moves.split(","):
         game.play(line)
-    assert expected in " ".join(game.captions)
+    assert any(says(caption, f"caption.{key}", **params) for caption in game.captions)
     assert game.scene["alarm"] is None
 
 

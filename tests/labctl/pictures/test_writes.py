@@ -8,6 +8,7 @@ from labctl.pictures.frames import apply_changes
 from labctl.pictures.writes import Write
 from labctl.site.recording import record
 from node.events import Record, TxnsProposed
+from tests.support.messages import says, wording
 
 CREATE_COMMAND = 'do --node 1 "create /x 1"'
 
@@ -85,8 +86,10 @@ def test_killing_all_servers_produces_a_single_caption():
 @pytest.mark.system
 def test_every_change_of_a_displayed_vote_gets_a_caption():
     recording, _ = record(["up --nodes 5", CREATE_COMMAND], ["partition 3,4 / rest"])
-    changes = [text for text in headings(recording) if text.startswith("n1 changes")]
-    assert changes == ["n1 changes its vote to n2.", "n1 changes its vote to n5."]
+    changes = [
+        text for text in headings(recording) if says(text, "caption.vote.id", node=1)
+    ]
+    assert changes == [wording("caption.vote.id", node=1, new=new) for new in (2, 5)]
 
 
 def test_caption_explains_why_a_deposed_leader_cannot_commit():

@@ -24,6 +24,7 @@ from labctl.site import terminal
 from labctl.site.serve import print_url
 from labctl.site.tab import Tab
 from labctl.site.tour import STORIES, recorded
+from tests.support.messages import says, wording
 
 
 @pytest.fixture
@@ -246,35 +247,51 @@ def test_restored_exercise_offers_its_servers_as_answers(tab, other):
     assert question["choices"] == ["n1", "n2", "n3"]
 
 
-OUTCOMES = {
-    "alone": ("✕ The saved write is gone", "not found"),
-    "write": ("2 disks are enough", "It is on 2 of 3 disks: a majority"),
-    "crash": ("n3 leads", "the higher id wins"),
-    "silence": ("n3 leads", "hears nothing from n2"),
-    "survive": ("the write survives", "The two majorities overlap in n1"),
-    "vanish": ("the write is gone", "n2 drops x=2"),
-    "return": ("the write survives", "n2 sends n1 what it missed: x=2"),
-    "longer": ("n1 leads", "n1 has reached epoch 2, n2 only epoch 1"),
-    "four": ("nobody leads", "2 of 4 is not a majority"),
-    "split": ("n5 leads", "must stop leading"),
-    "rivals": ("only n3's write is saved", "n2 drops x=2"),
-    "late": ("n2 leads", "no new election"),
-    "final": ("n2 leads", "n2 has a newer log than n5"),
+OUTCOMES = {  # the texts `tour.*` and `caption.*`
+    "alone": (("dare.outcome", {}), ("missing", {})),
+    "write": (
+        ("disks.outcome", {"value": 2}),
+        ("logged.majority", {"have": 2, "voters": 3}),
+    ),
+    "crash": (("leader.outcome", {"value": 3}), ("vote.id.why", {})),
+    "silence": (("leader.outcome", {"value": 3}), ("leader-silent", {"peer": 2})),
+    "survive": (("survives.outcome", {}), ("overlap", {"shared": "n1"})),
+    "vanish": (("survives.outcome.none", {}), ("dropped", {"node": 2, "write": "x=2"})),
+    "return": (
+        ("survives.outcome", {}),
+        ("caught-up", {"leader": 2, "node": 1, "write": "x=2"}),
+    ),
+    "longer": (
+        ("leader.outcome", {"value": 1}),
+        ("vote.epoch.why", {"new": 1, "new_epoch": 2, "old": 2, "old_epoch": 1}),
+    ),
+    "four": (("leader.outcome.none", {}), ("minority.why", {"have": 2, "voters": 4})),
+    "split": (("leader.outcome", {"value": 5}), ("resigned.why", {})),
+    "rivals": (
+        ("commits.outcome", {"value": 3}),
+        ("dropped", {"node": 2, "write": "x=2"}),
+    ),
+    "late": (("leader.outcome", {"value": 2}), ("joined.why", {})),
+    "final": (
+        ("leader.outcome", {"value": 2}),
+        ("vote.zxid.why", {"new": 2, "old": 5}),
+    ),
 }
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("story", STORIES, ids=lambda story: story.name)
 def test_each_lesson_recording_has_its_expected_outcome_and_explanation(story):
-    outcome, reason = OUTCOMES[story.name]
+    (outcome, outcome_params), (reason, reason_params) = OUTCOMES[story.name]
     story_recording = recorded(story)
-    assert story_recording["outcome"][0] == outcome
+    assert story_recording["outcome"][0] == wording(f"tour.{outcome}", **outcome_params)
     assert sum(choice["right"] for choice in story_recording["choices"]) == 1
-    captions = str(
-        [entry.get("caption") for entry in story_recording["recording"]["entries"]]
+    captions = [
+        str(entry.get("caption")) for entry in story_recording["recording"]["entries"]
+    ]
+    assert any(says(shown, f"caption.{reason}", **reason_params) for shown in captions)
+    assert not any(
+        term in str(captions) for term in ("zxid", "quorum", "number", "async")
     )
-    assert reason in captions
-    assert not any(term in captions for term in ("zxid", "quorum", "number", "async"))
 
 
 @pytest.mark.slow
@@ -355,8 +372,7 @@ def test_write_that_reaches_no_server_does_not_count_as_a_puzzle_move(tab):
     ask(tab, "level", id="two-of-three")
     status = ask(tab, "level", args=["do", "--node", "2", "set /x B"])
     assert (status["played"], status["value"]) == ([], "B")
-    assert "does not count as a move" in status["error"]
-    assert status["error"].startswith("n2 refuses the client")
+    assert status["error"] == wording("level.refused.node", node=2)
     assert status["refusals"] == 1
 
 
