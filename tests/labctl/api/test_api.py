@@ -20,6 +20,7 @@ from labctl.execution.declaration import all_commands
 from labctl.execution.sandbox import Sandbox
 from labctl.site.tab import Tab
 from tests.labctl.site.test_tab import ask, run_command
+from tests.support.messages import wording
 
 SITECUSTOMIZE_SOURCE = """
 from labctl.commands.common import Targets
@@ -160,10 +161,9 @@ def test_nodes_may_be_given_as_a_collection(collection):
 @pytest.mark.system
 def test_false_switches_an_option_off():
     with Lab(together=False) as lab:
-        assert "# where clients connect" in lab.run("config", 1).text
-        assert (
-            "# where clients connect" not in lab.run("config", 1, comments=False).text
-        )
+        comment = f"# {wording('short.set.clientPort')}"
+        assert comment in lab.run("config", 1).text
+        assert comment not in lab.run("config", 1, comments=False).text
         assert lab.json("recipe", "lock", good=False, clients=2)["how"] == "bad"
         assert lab.run("status", verbose=False).text == lab.run("status").text
 

@@ -4,6 +4,7 @@ import pytest
 
 from labctl import FaultNotFiredError, Lab, LabError
 from labctl.errors import TIMED_OUT, USAGE
+from tests.support.messages import pattern_of, says
 
 pytestmark = pytest.mark.system
 
@@ -30,7 +31,7 @@ def test_lose_reply_applies_the_write_and_lose_request_does_not(lab, method, app
     with getattr(lab, method)(path=path) as fault:
         assert lab.status().faults == [fault.id]
         assert not fault.fired
-        with pytest.raises(LabError, match="outcome is unknown") as caught:
+        with pytest.raises(LabError, match=pattern_of("data.lost")) as caught:
             lab.do(f"create {path} 1")
         assert caught.value.code == TIMED_OUT
         assert fault.fired
@@ -50,7 +51,7 @@ def test_expire_deletes_the_ephemeral_znode_and_undo_restores_it(lab):
 def test_disconnect_keeps_the_session(lab):
     hold_ephemeral(lab, "/member")
     with lab.disconnect("owner:/member"):
-        assert "drops the connection" in lab.why("clients").text
+        assert says(lab.why("clients").text, "ClientDisconnected")
     assert exists(lab, "/member")
     lab.expire("owner:/member")
 
@@ -82,9 +83,9 @@ def test_delay_and_hold_faults_accept_a_link_between_servers(lab):
     ):
         assert lab.status().faults == [delay_fault.id, held.id]
     assert lab.status().faults == []
-    with pytest.raises(LabError, match="invalid client") as caught:
+    with pytest.raises(LabError) as caught:
         lab.isolate("1-2")
-    assert caught.value.code == USAGE
+    assert (caught.value.message.key, caught.value.code) == ("client.unknown", USAGE)
 
 
 def test_unfired_fault_raises_after_a_with_block_and_warns_at_lab_close():
@@ -106,7 +107,7 @@ def test_client_fault_can_be_listed_explained_undone_and_healed_by_commands(lab)
     with pytest.raises(LabError):
         lab.do("create /cli 1")
     explanation = lab.why("clients").text
-    assert "the reply to create /cli" in explanation
+    assert says(explanation, "ReplyLost", op="create", path="/cli")
     assert "lose-reply clients" in explanation
     lab.undo()
     assert lab.status().faults == [fault_id]
@@ -120,9 +121,9 @@ def test_why_says_that_a_client_fault_has_been_healed(lab):
     [fault_id] = lab.status().faults
     with pytest.raises(LabError):
         lab.do("create /cut 1")
-    assert "has been healed" not in lab.why("clients").text
+    assert not says(lab.why("clients").text, "client.healed-since")
     lab.heal("clients")
-    assert f"{fault_id} has been healed" in lab.why("clients").text
+    assert says(lab.why("clients").text, "client.healed-since", fault=fault_id)
 
 
 def test_why_rejects_an_owner_selector_and_suggests_labctl_sessions(lab):
@@ -131,5 +132,5 @@ def test_why_rejects_an_owner_selector_and_suggests_labctl_sessions(lab):
 
 
 def test_fault_target_that_is_not_a_client_is_rejected(lab):
-    with pytest.raises(LabError, match="invalid client: object"):
+    with pytest.raises(LabError, match=pattern_of("client.unknown", target="object")):
         lab.expire(object())

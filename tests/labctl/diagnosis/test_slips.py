@@ -9,6 +9,7 @@ from labctl.diagnosis.doctor.finding import FIX
 from labctl.execution.sandbox import Sandbox
 from labctl.i18n.text import text
 from tests.labctl.diagnosis import slips
+from tests.support.messages import says
 
 VERDICTS = slips.stored_verdicts()
 BASE_PORT = 21000  # simulated servers open no port
@@ -111,7 +112,7 @@ def test_set_that_survives_on_java_has_no_fault_and_survives_in_a_lab(name, root
     before = contents(root)
     started = lab.run(["up", "--config", pattern])
     assert started.code == 0, started.out + started.err
-    assert "quorum: yes (3/3 voters)" in started.out
+    assert says(started.out, "verdict.yes", have=3, voters=3)
     assert lab.run("kill leader", mute=True).code == 0
     nodes = json.loads(lab.run("status --json").out)["nodes"]
     assert sorted(node["state"] for node in nodes) == ["DOWN", "FOLLOWING", "LEADING"]

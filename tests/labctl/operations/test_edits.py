@@ -12,6 +12,7 @@ from labctl.execution.sandbox import Sandbox
 from node.events import NotificationReceived, UpToDate
 from tests.labctl.reports.test_verdict import last_scene
 from tests.support import config_edits as edits
+from tests.support.messages import pattern_of, says
 from tests.support.seeds import fresh_seeds
 
 
@@ -272,7 +273,7 @@ def test_server_that_exits_does_not_keep_the_next_from_starting(box, command):
 @pytest.mark.system
 def test_restart_starts_its_server_although_the_others_have_not_settled(box):
     said(box, "hold 3->* --from NEWLEADER")
-    assert "the restart goes on" in " ".join(box.run("restart 2").out.split())
+    assert says(box.run("restart 2").out, "restart.unsettled")
     assert states(box)[1] != "DOWN"
 
 
@@ -312,7 +313,7 @@ def test_follower_that_reaches_the_leader_under_a_wrong_id_counts_for_it(box):
     assert states(box) == ["FOLLOWING", "LEADING", "DOWN"]
     assert events(box, UpToDate)[-1].leader == 3  # as n1 believes
     assert status(box)["can_commit"]
-    assert said(box, "why").startswith("✓ n2 leads")
+    assert re.match(f"✓ {pattern_of('short.why.leads', sid=2)}", said(box, "why"))
     said(box, "do --node 1 'create /w 1'")
 
 
@@ -405,5 +406,5 @@ def test_edited_timing_shares_no_blame_with_a_wrong_port(box):
 def test_loop_on_an_edited_timeout_is_named_and_does_not_fail_a_kill(box):
     box.run("delay 1-2 15ms")
     assert restart_with_timing(box, "tickTime", 1).code == TIMED_OUT
-    assert "did not catch up within initLimit" in said(box, "status")
+    assert says(said(box, "status"), "loop.silent")
     said(box, "kill 3")

@@ -1,6 +1,7 @@
 """Changes of the members, with servers that miss them: never a second leader."""
 
 import json
+import re
 
 import pytest
 
@@ -10,6 +11,7 @@ from labctl.events.cluster_state import initial_state, with_peer
 from labctl.operations import members
 from tests.labctl.forecasts.search import simulated_lab
 from tests.labctl.operations.test_own_reports import said
+from tests.support.messages import pattern_of, says
 
 pytestmark = pytest.mark.system
 
@@ -35,7 +37,7 @@ def test_returning_server_does_not_revive_older_members(lab):
 
 def test_stale_member_stays_cut_off_and_counts_its_own_voters(lab):
     said(lab, "up --dynamic; kill 1; add 4,5; partition 1,3/2,4,5; remove 3")
-    assert "votes for itself: 1 of 3" in said(lab, "start 1")
+    assert says(said(lab, "start 1"), "short.ElectionStarted.self.after", voters=3)
     links = json.loads(lab.run("net --json")[1])["links"]
     assert {link["state"] for link in links if link["from"] == 1} == {"cut"}
 
@@ -50,7 +52,7 @@ def test_refused_reconfig_leaves_few_transactions(lab):
     said(lab, "up --dynamic; add 4,5; kill 1,3")
     said(lab, "remove 4", code=TIMED_OUT)
     log = said(lab, "log -n 500")
-    assert "An error is a refused write" in log
+    assert says(log, "transactions.errors")
     assert 2 < log.count("error") < 30
 
 
@@ -58,8 +60,8 @@ def test_status_and_why_begin_with_two_leaders_that_can_commit(lab, monkeypatch)
     monkeypatch.setattr(members, "members_for_restart", lambda *_: "")  # it forgets
     said(lab, RETURN_BESIDE_A_STALE_MEMBER, code=TIMED_OUT)
     for command in ("status", "why"):
-        first_words = lab.run(command)[1].split()[:5]
-        assert first_words == ["✗", "split", "brain:", "n2,", "n3"]
+        split_brain = pattern_of("verdict.split-brain", leaders="n2, n3")
+        assert re.match(f"✗ {split_brain}", lab.run(command)[1])
     assert lab.write(2)
     assert lab.write(3)
 
@@ -76,7 +78,7 @@ def test_server_returns_after_all_members_that_it_knew_have_left(lab, monkeypatc
         start_nodes(*args, **options)
 
     monkeypatch.setattr(members, "start_nodes", start)
-    assert "3/3 voters" in said(lab, "add 1")
+    assert says(said(lab, "add 1"), "verdict.yes", have=3, voters=3)
     assert kept == [True]
 
 

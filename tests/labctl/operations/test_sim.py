@@ -23,6 +23,7 @@ from node.events import Record
 from simulator.faults import KINDS
 from simulator.schedule import Result, play
 from simulator.world import Scenario
+from tests.support.messages import pattern_of, says, wording
 from tests.support.terminal import FakeTerminal
 from tools.harness.forked import labctl
 
@@ -36,9 +37,9 @@ def run_sim(home: Path, *args: str) -> subprocess.CompletedProcess[str]:
 def test_schedule_is_narrated_checked_and_reproducible(tmp_path: Path) -> None:
     first = run_sim(tmp_path, "--nodes", "3", "--seed", "7")
     assert first.returncode == 0, first.stdout + first.stderr
-    assert re.search(r"n\d  ▲ leads epoch 1", first.stdout)
-    assert "no promise was broken" in first.stdout
-    assert "schedules: 1" in first.stdout
+    assert re.search(rf"n\d  {pattern_of('LeaderEstablished', epoch=1)}", first.stdout)
+    assert says(first.stdout, "sim.clean")
+    assert says(first.stdout, "sim.counts", schedules=1)
     command = re.search(r"labctl sim (.*?)  ", first.stdout)
     assert command
     assert run_sim(tmp_path, *command[1].split()).stdout == first.stdout
@@ -59,8 +60,8 @@ def test_fault_free_run_prints_its_no_violation_verdict_in_chinese(
 ) -> None:
     output = run_sim(tmp_path, "--nodes", "3", "--faults", "none", "--lang", "zh")
     assert output.returncode == 0
-    assert "没有违反任何保证" in output.stdout
-    assert "0 次故障停机" in output.stdout
+    assert says(output.stdout, "sim.clean", "zh")
+    assert says(output.stdout, "sim.counts", "zh", deaths=0)
 
 
 @pytest.mark.slow
@@ -159,8 +160,8 @@ def test_search_shows_progress_and_says_how_to_resume_after_ctrl_c(monkeypatch):
         result = sandbox.run("sim --nodes 3 --seed 5 --schedules 9 --json")
     assert result.code == INTERRUPTED
     counts = [line.partition("] ")[2] for line in terminal.overwritten()[1:]]
-    assert counts == ["0/9 schedules", "1/9 schedules", "2/9 schedules", ""]
-    assert "2 of 9 schedules had passed" in result.err
+    assert counts == [*(f"{done}/9 {wording('sim.unit')}" for done in range(3)), ""]
+    assert says(result.err, "sim.stopped", passed=2, total=9)
     assert result.err.endswith("\nlabctl sim --nodes 3 --seed 7 --schedules 7\n")
 
 

@@ -20,6 +20,7 @@ from tests.labctl.assignments.elections import (
     line_of,
 )
 from tests.labctl.narration.reasons.test_reasons import captions
+from tests.support.messages import says, wording
 
 UP = "up --election mine.py"
 ZOOKEEPERS_REASONS = (
@@ -79,10 +80,13 @@ def test_lab_without_a_leader_stays_up_and_points_to_the_check(sandbox):
     why = sandbox.run("why").out
     assert "labctl code check mine.py" in result.err
     assert "labctl code check mine.py" in why
-    assert "n2 last heard from n1: LOOKING, round 1, for n3" in why
+    vote = wording(
+        "election.vote", state="LOOKING", round=1, leader=3, epoch=0, zxid="0x0"
+    )
+    assert says(why, "election.last-received", sid=2, sender=1, vote=vote)
     assert not re.search(ZOOKEEPERS_REASONS, explanations(sandbox))
     save(EAGER)
-    assert "quorum: yes (3/3 voters)" in sandbox.run("restart all").out
+    assert says(sandbox.run("restart all").out, "verdict.yes", have=3, voters=3)
 
 
 @pytest.mark.system
@@ -92,7 +96,7 @@ def test_lost_votes_are_no_excuse_for_the_code(sandbox):
     sandbox.run("cut 1-3 --lose NOTIFICATION --count 3 --out-of-model")
     sandbox.run("kill 2")
     assert "labctl code check mine.py" in sandbox.run("why").out
-    assert "A vote from n1 to n3 is lost." in dict(captions(sandbox))
+    assert wording("caption.code.lost", node=1, peer=3) in dict(captions(sandbox))
 
 
 def test_only_the_named_nodes_run_the_file(sandbox):

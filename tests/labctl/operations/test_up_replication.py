@@ -14,6 +14,9 @@ from labctl.pictures.entries import Entries
 from node.service_events import ReplicationCodeLoaded, ReplicationCodeStep
 from node.shell.server import Node
 from tests.labctl.assignments.elections import EAGER
+from tests.labctl.forecasts.sentences import find
+from tests.labctl.narration.reasons.test_verdicts import QUORUM_HAD_IT
+from tests.support.messages import pattern_of, says, wording
 from tests.support.student_zab import FOLDER, ZAB, edited, line_of, source_of
 
 UP = "up --replication mine.py"
@@ -71,7 +74,7 @@ def test_up_fails_if_a_server_ignores_the_file(sandbox, monkeypatch, part):
     save(EAGER if part == "election" else ZAB)
     result = sandbox.run(f"up --{part} 2=mine.py")
     assert (result.code, sandbox.folder.exists()) == (ENVIRONMENT, False)
-    assert "n2 has not loaded mine.py" in result.err
+    assert says(result.err, "start.no-code", sid=2, file="mine.py")
 
 
 @pytest.mark.full
@@ -81,8 +84,8 @@ def test_a_server_that_is_alone_has_no_election_to_report(sandbox):
     config = sandbox.folder / "n1" / "zoo.cfg"
     config.write_text(re.sub(r"(?m)^server\..*\n", "", config.read_text()))
     result = sandbox.run("start 1")
-    assert "standalone" in result.out.lower()
-    assert "has not loaded" not in result.err
+    assert "STANDALONE" in sandbox.run("status --json").out
+    assert not says(result.err, "start.no-code")
 
 
 def test_right_file_replicates_and_raises_no_alarm(sandbox):
@@ -90,7 +93,7 @@ def test_right_file_replicates_and_raises_no_alarm(sandbox):
     story = play(sandbox, f"{UP} --election election.py", WRITE, *LONE_WRITE)
     assert "syncs n2 by TRUNC" in story
     assert "all serving nodes agree" in play(sandbox, "call ls /")
-    assert "code check" not in story + explanations(sandbox)
+    assert not re.search(f"code check|{ZABS_REASONS}", story + explanations(sandbox))
     assert {"PROPOSAL", "ACK", "COMMIT"} <= {*arrows(sandbox)}
 
 
@@ -103,7 +106,6 @@ def test_decisions_are_told_without_zabs_reasons(sandbox, name):
     assert not re.search(ZABS_REASONS, story + explanations(sandbox))
 
 
-@pytest.mark.system
 def test_built_in_servers_are_told_with_zabs_reasons(sandbox):
     story = play(sandbox, "up", WRITE, *LONE_WRITE) + explanations(sandbox)
     assert len({match[0] for match in re.finditer(ZABS_REASONS, story)}) >= 10
@@ -111,20 +113,27 @@ def test_built_in_servers_are_told_with_zabs_reasons(sandbox):
 
 @pytest.mark.system
 @pytest.mark.parametrize(
-    ("name", "fault", "facts"),
+    ("name", "fault", "disk", "peers"),
     [
-        ("zab", "disk 2 --fsync-delay 1s", "not on its own disk; had ACK from n1, n3"),
-        ("zab", "hold 1->2 --from ACK", "on its own disk; had ACK from n3"),
-        ("commit-on-too-few", HOLD, "on its own disk; had no ACK"),
+        ("zab", "disk 2 --fsync-delay 1s", "not-on-disk", "n1, n3"),
+        ("zab", "hold 1->2 --from ACK", "on-disk", "n3"),
+        ("commit-on-too-few", HOLD, "on-disk", ""),
     ],
 )
-def test_apply_is_told_with_what_the_fault_allowed(sandbox, name, fault, facts):
+def test_apply_is_told_with_what_the_fault_allowed(sandbox, name, fault, disk, peers):
     save(source_of(name))
     line = line_of("self.lab.apply(txn)", source_of(name))
     story = play(sandbox, UP, fault, WRITE)
-    assert re.search(rf"applies 0x100000002 +{facts} \(your line {line}\)", story)
-    assert f"At your line {line}: {facts}." in str(picture(sandbox))
-    is_early = "before a majority had confirmed it" in play(sandbox, "why")
+    heard = "replication.heard" if peers else "replication.heard.none"
+    acks = wording(heard, message="ACK", peers=peers)
+    facts = wording("replication.disks", disk=wording(f"replication.{disk}"), acks=acks)
+    step = wording("ReplicationCodeStep.apply", which="0x100000002")
+    reason = wording("replication.facts", facts=facts, src_line=line)
+    assert f"{step} {reason}" in " ".join(story.split())
+    assert wording("caption.zab.apply.why", line=line, facts=facts) in str(
+        picture(sandbox)
+    )
+    is_early = says(play(sandbox, "why"), "replication.early.apply")
     assert is_early == (name != "zab")
 
 
@@ -132,26 +141,27 @@ def test_apply_is_told_with_what_the_fault_allowed(sandbox, name, fault, facts):
 def test_early_ack_is_named_also_under_a_built_in_leader(sandbox):
     save(source_of("ack-before-fsync"))
     story = play(sandbox, "up --replication 1,3=mine.py", WRITE)
-    assert re.search("n1 +ACK 0x100000002 to n2 +not on its own disk", story)
-    assert "a quorum had" not in story
-    assert "before its fsync" in play(sandbox, "log")
+    ack = wording("ReplicationCodeStep.ACK", which="0x100000002", to="n2")
+    assert f"n1 {ack} {wording('replication.not-on-disk')}" in " ".join(story.split())
+    assert not any(says(story, key) for key in QUORUM_HAD_IT)
+    assert says(play(sandbox, "log"), "replication.early.ack")
 
 
 @pytest.mark.system
 @pytest.mark.parametrize(
     ("name", "verdict", "evidence"),
     [
-        ("commit-on-too-few", "/b was saved and is now gone", "2 without 0x100000002"),
-        ("no-trunc", "different answers for /b", "with 0x100000002, which its leader"),
+        ("commit-on-too-few", "guarantee.lost", "replication.lost"),
+        ("no-trunc", "guarantee.diverged", "replication.stray"),
     ],
 )
 def test_harm_raises_the_alarm_everywhere(sandbox, name, verdict, evidence):
     save(source_of(name))
     story = play(sandbox, UP, *LONE_WRITE)
     for output in (story, *(play(sandbox, ask) for ask in ("status", "why", "log"))):
-        assert verdict in output
+        assert says(output, verdict, path="/b")
         assert ADVICE in output
-    assert evidence in play(sandbox, "why")
+    assert says(play(sandbox, "why"), evidence, epoch=2, which="0x100000002")
     assert ADVICE in str([entry.get("changes") for entry in picture(sandbox)])
 
 
@@ -162,43 +172,56 @@ def test_proposal_that_was_never_sent_is_neither_told_nor_drawn(sandbox):
     assert ADVICE in story
     assert "PROPOSAL" not in story
     assert "PROPOSAL" not in arrows(sandbox)
-    assert "shows it on the disk of n2\n" in play(sandbox, "why")
+    assert find("replication.unapplied", play(sandbox, "why"))["nodes"] == "n2"
 
 
 @pytest.mark.system
 def test_lab_that_never_serves_stays_up_until_the_file_is_corrected(sandbox):
     save(edited("self.is_majority(self.reported)", "False"))
     assert ADVICE in sandbox.run(UP).err
-    assert "did not call lab.serve within initLimit" in play(sandbox, "why")
+    assert says(play(sandbox, "why"), "loop.never-served")
     assert not re.search(f"{ZABS_REASONS}|never-served", play(sandbox, "replay -v"))
     save(ZAB)
-    assert "quorum: yes (3/3 voters)" in play(sandbox, "restart all")
+    assert says(play(sandbox, "restart all"), "verdict.yes", have=3, voters=3)
 
 
 APPLY = "self.lab.apply(txn)"
 ACKLEADER = 'self.lab.send("ACKLEADER")'
 UNACKED = "self.unacked.append(txn.zxid)"
 FAILURES = {
-    "exception": (APPLY, "1 / 0", "raised ZeroDivisionError"),
-    "loop": (ACKLEADER, "while True: pass", "on_newleader is still"),
-    "burst": (ACKLEADER, f"[{ACKLEADER} for _ in range(5000)]", "more than 2,000"),
-    "bad message": (ACKLEADER, 'self.lab.send("ACK")', "ACK takes zxid"),
-    "zxid for txn": (APPLY, "self.lab.apply(txn.zxid)", "must be a transaction"),
-    "applies twice": (APPLY, f"{APPLY}; {APPLY}", "lab.apply got"),
-    "appends twice": (UNACKED, "self.lab.append(txn)", "lab.append got"),
-    "no snapshot": (ACKLEADER, "self.lab.install_snapshot()", "no SNAP is waiting"),
+    "exception": (APPLY, "1 / 0", "raised", "ZeroDivisionError"),
+    "loop": (ACKLEADER, "while True: pass", "endless", "on_newleader"),
+    "burst": (
+        ACKLEADER,
+        f"[{ACKLEADER} for _ in range(5000)]",
+        "message-flood",
+        "2,000",
+    ),
+    "bad message": (ACKLEADER, 'self.lab.send("ACK")', "raised", "ACK takes zxid"),
+    "zxid for txn": (
+        APPLY,
+        "self.lab.apply(txn.zxid)",
+        "raised",
+        "must be a transaction",
+    ),
+    "applies twice": (APPLY, f"{APPLY}; {APPLY}", "apply-order", ""),
+    "appends twice": (UNACKED, "self.lab.append(txn)", "append-order", ""),
+    "no snapshot": (ACKLEADER, "self.lab.install_snapshot()", "no-snapshot", ""),
 }
 
 
 @pytest.mark.system(in_quick=["exception"])
 @pytest.mark.parametrize("name", FAILURES)
 def test_failure_stops_the_server_and_names_the_line(sandbox, name):
-    old, new, message = FAILURES[name]
+    old, new, key, detail = FAILURES[name]
     save(edited(old, new))
     place = f"mine.py:{line_of(old)}: "
     assert place in play(sandbox, UP) or place in play(sandbox, WRITE)
     for question in ("status", "why"):
-        assert re.search(f"stopped at {place}.*{message}", play(sandbox, question))
+        said = find("election.failed", play(sandbox, question))
+        assert f"{said['place']}: " == place
+        assert says(said["why"], f"code.{key}")
+        assert detail in said["why"]
     assert place in play(sandbox, "logs -n 1")
     assert "verdict" not in play(sandbox, "status")
 
@@ -210,13 +233,14 @@ def test_endless_exchange_stops_a_server(sandbox):
     answer = f'{on_commit}\n        self.lab.send("ACK", self.durable)'
     save(edited(on_commit, answer, edited("self.commit()", echo)))
     play(sandbox, UP, WRITE, "wait 5s")
-    assert re.search(r"at mine.py:\d+: more than 2,000", play(sandbox, "status"))
+    flood = pattern_of("code.message-flood", detail="2,000")
+    assert re.search(rf"mine.py:\d+: {flood}", play(sandbox, "status"))
 
 
 @pytest.mark.system
 def test_leader_cannot_reuse_its_logs_zxids(sandbox):
     save(edited("max(self.reported.values()) + 1", "1").replace("!= -1", "!= -2"))
-    assert "lab.serve needs an epoch above" in play(sandbox, UP, WRITE, "kill 2")
+    assert says(play(sandbox, UP, WRITE, "kill 2"), "code.stale-epoch")
 
 
 @pytest.mark.system
@@ -224,8 +248,8 @@ def test_failed_truncation_drops_the_later_actions_and_leads_to_a_snap(sandbox):
     cut = "self.lab.truncate(zxid + 9); self.lab.save_accepted_epoch(99)"
     save(edited("self.lab.truncate(zxid)", cut))
     story = play(sandbox, UP, *LONE_WRITE)
-    assert "syncs n2 by SNAP" in story
-    assert "3/3 voters" in play(sandbox, "status")
+    assert says(story, "SyncPlanned", sid=2, mode="SNAP")
+    assert says(play(sandbox, "status"), "verdict.yes", have=3, voters=3)
 
 
 @pytest.mark.system

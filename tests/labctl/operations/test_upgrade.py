@@ -12,6 +12,7 @@ from tests.labctl.simlab.test_simulation import COMMANDS
 from tests.support import config_edits as edits
 from tests.support.desk import Desk
 from tests.support.failing_disk import FailingDisk
+from tests.support.messages import says
 from tests.support.next_release import NOTICE, next_release
 
 LAB = "labs/default"
@@ -45,7 +46,7 @@ def test_lab_with_many_kinds_of_command_is_restarted_only_if_it_differs(desk):
     with next_release(1, changes_timing=False):
         assert desk.run("status").err == ""
     with next_release(2):
-        assert NOTICE in desk.run("status").err
+        assert says(desk.run("status").err, "sim.upgraded")
         assert "/a = 1" in desk.ok("remove 4", "do 'get /a'")
 
 
@@ -92,7 +93,7 @@ def test_stopped_and_paused_servers_stay_so_until_the_pause_ends(desk):
 def test_lab_without_running_servers_keeps_its_disks(desk):
     desk.ok("kill all")
     with next_release():
-        assert "stay down" in desk.run("status").err
+        assert says(desk.run("status").err, "sim.upgraded.stopped")
         assert "/a = 1" in desk.ok("start all", "do 'get /a'")
 
 
@@ -102,7 +103,7 @@ def test_named_client_keeps_its_session_and_ephemeral_znode(desk):
     with next_release():
         assert "lock = A" in desk.ok("wait 60s", "tree")
         desk.ok("kill 1,2")
-        assert "cannot be listed" in desk.ok("sessions")
+        assert says(desk.ok("sessions"), "data.sessions.unknown")
         assert "/lock" in desk.ok("start 1,2", "sessions")
         assert "lock" not in desk.ok("expire client:A", "tree")
 
@@ -125,7 +126,7 @@ def test_restarted_lab_can_be_moved_upgraded_again_and_removed(desk):
     with next_release(1), next_release(2, changes_timing=False):
         assert desk.run("status").err == ""
     with next_release(3):
-        assert NOTICE in desk.run("status").err
+        assert says(desk.run("status").err, "sim.upgraded")
         assert desk.run("do 'get /a' 'get /b'").code == 0
         desk.ok("down --yes")
     assert not (desk.home / LAB).exists()
@@ -172,7 +173,7 @@ def test_upgrade_that_is_interrupted_at_any_write_loses_nothing(desk, how, strid
     edits.append(desk.home / LAB, 1, "snapCount=500")
     with next_release():
         with CopyingDisk(desk.home).installed() as disk:
-            assert NOTICE in desk.run("status").err
+            assert says(desk.run("status").err, "sim.upgraded")
         expected = outcome()
         assert "snapCount=500" in expected[0]
         for number in distinct_writes(disk.writes)[::stride]:

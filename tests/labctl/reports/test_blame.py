@@ -9,6 +9,7 @@ from labctl.execution.sandbox import Sandbox
 from tests.labctl.faults.test_repairs import run, status
 from tests.labctl.forecasts.repairs import set_line
 from tests.support import config_edits as edits
+from tests.support.messages import says, wording
 from tests.support.suggested_commands import suggested_commands
 
 
@@ -34,17 +35,18 @@ def let_n1_time_out_again_and_again(box):
 def test_leaders_count_leaves_out_a_follower_that_is_still_joining(box):
     let_n1_time_out_again_and_again(box)
     output = " ".join(box.run("kill 3").out.split())  # n1 and n2 never settle
-    assert "lost n3 connection closed; still joining: n1" in output
-    assert "only 1 of 3 with it" in output
+    how = wording("LearnerLost.joining", how=wording("short.lost.closed"), joiners="n1")
+    assert f"{wording('short.LearnerLost', sid=3)} {how}" in output
+    assert says(output, "short.LeadershipLost.no-quorum", have=1, voters=3)
 
 
 @pytest.mark.slow
 def test_timeout_on_a_slow_link_is_not_credited_to_a_cut_elsewhere(box):
     let_n1_time_out_again_and_again(box)
     output = run(box, "cut 1-3")
-    assert "n1 lost leader n2" in output
-    assert "noticed n1" not in output
-    assert "f1 (delay 4500 ms). Next labctl heal f1" in output
+    assert f"n1 {wording('short.LeaderLost', leader=2)}" in output
+    assert f"{wording('label.noticed')} n1" not in output
+    assert f"f1 (delay 4500 ms). {wording('suggest.next')} labctl heal f1" in output
 
 
 def test_server_behind_a_partition_is_not_blamed_on_a_delay(box):

@@ -8,6 +8,7 @@ import pytest
 
 from labctl.events.cluster_state import initial_state
 from labctl.execution.sandbox import Sandbox
+from labctl.i18n.text import CATALOG
 from labctl.pictures.entries import Entries
 
 REFERENCE = (101, 102, 103)  # no count or epoch looks like these ids
@@ -44,6 +45,13 @@ SCENARIOS = {
     "steps": ["step 0", "kill {b}", "step 2", "step 0 --json", "step 6"],
 }
 QUESTIONS = ["status", "why", "why {a}", "votes", "log", "net"]
+SIZE_UNITS = "|".join(
+    {
+        unit
+        for key in CATALOG
+        for unit in re.findall(r"\{(?:bytes|size)\} (\w+)", " ".join(CATALOG[key]))
+    }
+)
 RECORDINGS = [
     "why {a} -v",
     "replay -v",
@@ -97,7 +105,7 @@ def comparable(text, ids):
     """Rename the reference's ids; drop what depends on an id's length."""
     names = dict(zip(map(str, REFERENCE), map(str, ids), strict=True))
     text = re.sub(r"(?<![\dx])10[123](?!\d)", lambda sid: names[sid[0]], text)
-    text = re.sub(r"\d+ (bytes|字节)", "SIZE", text)  # a snapshot lists the members
+    text = re.sub(rf"\d+ (?={SIZE_UNITS})", "# ", text)  # a snapshot lists the members
     # An SVG label is placed and shortened to fit; its arrow's <desc> has all of it.
     text = re.sub(r'<rect [^>]*/><text [^>]*textLength="\d+">', "LABEL ", text)
     text = re.sub(r"(?<=LABEL NOTIFICATION)[^<]*", "", text)

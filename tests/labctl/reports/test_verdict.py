@@ -27,7 +27,19 @@ from labctl.pictures.entries import Entries
 from node.election.machine import RESEND_MAX_MS
 from node.events import LeaderLost, LearnerLost, Record, encode
 from node.members import JoinProgress
+from tests.support.messages import pattern_of, says, wording
 from tests.support.seeds import fresh_seeds
+
+HEADLINES = {
+    "yes": ("verdict.yes", "why.quorum"),
+    "stalled": ("verdict.stalled",),
+    "no": ("verdict.no", "why.no-quorum", "why.no-leader"),
+}
+NEXT = wording("suggest.next")
+N2_LEADS = {"leader": 2, "followers": "n1, n3"}
+RESUME_THEN_START = wording(
+    "repair.then", first="labctl resume 3", second="labctl start 1"
+)
 
 
 @pytest.fixture
@@ -57,15 +69,25 @@ def last_scene(box):
     return entries.frames.scene
 
 
+def headline_of(shown):
+    """Return what a view's first words say of the quorum."""
+    (headline,) = (
+        headline
+        for headline, keys in HEADLINES.items()
+        if any(re.match(f"(?:. )?{pattern_of(key)}", shown) for key in keys)
+    )
+    return headline
+
+
 def check_views_and_advice(box):
     """Compare the views with each other and with a write; then follow the advice."""
     status = json.loads(box.run("status --json").out)
     (answer,) = json.loads(box.run("why --json").out)["answers"]
     scene = last_scene(box)
-    headline = re.match(r". (quorum: \w+)", output(box, "status"))[1]
-    assert answer["state"].startswith(headline)
-    assert status["can_commit"] == scene["quorum"] == (headline == "quorum: yes")
-    assert scene["stalled"] == (headline == "quorum: stalled")
+    headline = headline_of(output(box, "status"))
+    assert headline_of(answer["state"]) == headline
+    assert status["can_commit"] == scene["quorum"] == (headline == "yes")
+    assert scene["stalled"] == (headline == "stalled")
     assert answer["waiting"] == (scene["waiting"] and scene["waiting"][0])
     assert (answer["waiting"] or "") in output(box, "status")
     if status["can_commit"]:
@@ -83,31 +105,49 @@ def check_views_and_advice(box):
 
 @pytest.mark.system(in_quick=["pause 2*"])
 @pytest.mark.parametrize(
-    ("faults", "sentence", "advice"),
+    ("faults", "key", "params", "advice"),
     [
         (
             "pause 2",
-            "n2 is silent. n1, n3 still follow it, so writes hang."
-            " They give up after syncLimit × tickTime = 3600 s.",
-            "Next labctl resume 2",
+            "waiting.SilentLeader",
+            {**N2_LEADS, "limit": 3600},
+            f"{NEXT} labctl resume 2",
         ),
-        ("partition 2 / rest", "n2 is silent. n1, n3 still", "Next labctl heal f1"),
-        ("pause 1,3", "n1, n3 are silent. n2 still leads", "labctl resume 1,3"),
-        ("pause 1;cut 3->2", "n1, n3 are silent.", "labctl heal --all"),
-        ("hold 2->1,2->3 --from PROPOSAL", "writes hang: their", "labctl heal f1"),
-        ("delay leader->* 2h", "n2 is silent. n1, n3 still", "Next labctl heal f1"),
-        ("delay 1-2,2-3 40m", "an ACK from n1, n3 takes longer", "labctl heal f1"),
-        ("hold 2->* --from COMMIT;do 'ls /'", "n2 is silent.", "labctl heal f1"),
-        ("kill 1,2;pause 3", "quorum: no", "resume 3, then labctl start 1"),
-        ("kill 1,2;partition 1 / 2,3", "quorum: no", "labctl start 2"),
+        (
+            "partition 2 / rest",
+            "waiting.SilentLeader",
+            N2_LEADS,
+            f"{NEXT} labctl heal f1",
+        ),
+        ("pause 1,3", "waiting.SilentFollowers", N2_LEADS, "labctl resume 1,3"),
+        ("pause 1;cut 3->2", "waiting.SilentFollowers", N2_LEADS, "labctl heal --all"),
+        ("hold 2->1,2->3 --from PROPOSAL", "waiting.HeldWrites", {}, "labctl heal f1"),
+        (
+            "delay leader->* 2h",
+            "waiting.SilentLeader",
+            N2_LEADS,
+            f"{NEXT} labctl heal f1",
+        ),
+        ("delay 1-2,2-3 40m", "waiting.SlowWrites", N2_LEADS, "labctl heal f1"),
+        (
+            "hold 2->* --from COMMIT;do 'ls /'",
+            "waiting.SilentLeader",
+            N2_LEADS,
+            "labctl heal f1",
+        ),
+        ("kill 1,2;pause 3", None, {}, RESUME_THEN_START),
+        ("kill 1,2;partition 1 / 2,3", None, {}, "labctl start 2"),
     ],
 )
-def test_status_and_why_name_the_wait_and_the_repair(box, faults, sentence, advice):
+def test_status_and_why_name_the_wait_and_the_repair(box, faults, key, params, advice):
     output(box, "up --patient")
     for line in faults.split(";"):
         inject(box, line)
     for view in ("status", "why"):
-        assert sentence in output(box, view)
+        if key:
+            assert says(output(box, view), key, **params)
+        else:
+            assert headline_of(output(box, view)) == "no"
         assert advice in output(box, view)
     check_views_and_advice(box)
 
@@ -123,13 +163,14 @@ def test_hold_stalls_nothing_before_its_first_commit(box):
 def test_slow_disks_are_named_before_and_after_the_leader_steps_down(box):
     output(box, "up --nodes 5")
     output(box, "disk followers --fsync-delay 60s")
-    for headline in ("quorum: stalled", "quorum: (no|stalled)"):
+    for headlines in (["stalled"], ["no", "stalled"]):
         for view in ("status", "why"):
             shown = output(box, view)
-            assert re.match(f"✗ {headline}", shown)
+            assert shown.startswith("✗ ")
+            assert headline_of(shown) in headlines
             assert "f1 (disk fsync-delay 60000 ms)" in shown
-            assert "Next labctl heal f1" in shown
-            assert "back-off" not in shown
+            assert f"{NEXT} labctl heal f1" in shown
+            assert not says(shown, "waiting.Backoff")
         assert box.run("do --node leader 'create /w 1'").code
         output(box, "wait no-quorum")
     check_views_and_advice(box)
@@ -190,10 +231,10 @@ def test_no_command_is_advised_for_a_server_on_a_silent_host(n1_runs, leader, ad
 def test_banner_about_two_crowns_follows_the_verdict(box):
     for line in ("up --nodes 5", "pause leader"):
         output(box, line)
-    assert "has a majority and can commit" in str(last_scene(box)["alarm"])
+    assert says(last_scene(box)["alarm"]["why"][0], "caption.deposed.why")
     inject(box, "partition leader / rest")
     assert last_scene(box)["stalled"]
-    assert "no write can commit" in str(last_scene(box)["alarm"])
+    assert says(last_scene(box)["alarm"]["why"][0], "caption.deposed.stalled")
 
 
 def reason_for(event, *peers):
@@ -242,7 +283,7 @@ def test_candidate_that_cannot_hear_its_voter_is_named(box):
     for line in ("up --nodes 5", "kill 5", "cut 1-4", "kill 3"):
         box.run(line)
     for view in ("status", "why"):
-        assert "n4 is cut off from n1, whose vote it needs" in output(box, view)
+        assert says(output(box, view), "waiting.UnheardVotes", candidate=4, voters="n1")
     check_views_and_advice(box)
 
 

@@ -6,6 +6,7 @@ from labctl.errors import TIMED_OUT
 from labctl.execution.sandbox import Sandbox
 from labctl.simlab import simulation
 from node.peer import Peer
+from tests.support.messages import says
 
 DIFF_ACROSS_A_GAP = (
     "def sync_mode(last, history):\n    return 'DIFF' if last else 'SNAP'"
@@ -40,7 +41,7 @@ def test_command_with_a_looping_server_names_it_and_is_undone(tmp_path, monkeypa
         before = sandbox.records()
         result = sandbox.run("start 1", mute=True)
         assert result.code == TIMED_OUT
-        assert "n1 kept retrying and never settled" in result.err
+        assert says(result.err, "sim.unsettled", nodes="n1")
         assert sandbox.records() == before
         assert sandbox.run('do "create /d 1"').code == 0
 

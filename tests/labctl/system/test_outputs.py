@@ -70,7 +70,7 @@ def assert_refused(desk, line, output, path):
     content = path.read_bytes()
     result = desk.run(f"{line} {output}")
     assert (result.code, path.read_bytes()) == (USAGE, content), f"{line} {output}"
-    assert "would overwrite" in result.err
+    assert result.error.message.key in ("output.is-input", "output.is-submission")
 
 
 @pytest.mark.system(in_quick=["grade in -f csv -o"])

@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from labctl.events.lab_events import LAB_EVENTS
+from tests.support.messages import pattern_of
 
 TABLE = Path(__file__).with_name("table.txt")
 ELLIPSIS = "…"
@@ -33,7 +34,7 @@ _LAB_FIELDS = ("verb", "fault", "sid", "how", "why", "op", "path", "value")
 _LAYOUT_PATTERN = re.compile(r"^  node +myid .*\n(?:.+\n)+", re.MULTILINE)
 _PLACEHOLDER_BY_PATTERN = {
     r"^t\+\S+": "t+",
-    r"^(Clients connect to|A simulated lab has no real ports).*": "CONNECT",
+    f"^({pattern_of('connect')}|{pattern_of('sim.connect')}).*": "CONNECT",
     r"\b\d+(\.\d+)? (m?s)\b": r"# \2",
     r"0x[0-9a-f]{12,}": "SESSION",
     r":\d{4,5}\b": ":PORT",

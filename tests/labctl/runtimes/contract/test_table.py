@@ -19,15 +19,19 @@ from tests.labctl.runtimes.contract.table import (
     run_rows,
     scenes,
 )
+from tests.support.messages import pattern_of, says, wording
 from tests.support.two_hosts import CLUSTERS, TwoHosts
 from tools.harness.forked import labctl as forked
 from tools.harness.labs import Cli, without_wait_notices
 
 SCENES = scenes()
 BUILD_OUTPUT_PATTERN = re.compile(
-    r"^  Building the image.*? is ready.\n", re.DOTALL | re.MULTILINE
+    rf"^  {pattern_of('docker.building')}.*?{pattern_of('docker.built')}\n",
+    re.DOTALL | re.MULTILINE,
 )
-PLACEMENT_PATTERN = re.compile(r"^  (Using the cluster|hosts) .*\n", re.MULTILINE)
+PLACEMENT_PATTERN = re.compile(
+    rf"^  ({pattern_of('cluster.at')}|{wording('label.hosts')} .*)\n", re.MULTILINE
+)
 # The other scenes ask nothing more of a runtime. Kubernetes has no `--dynamic`.
 CLUSTER_SCENES = {
     "swarm": ["life", "pauses", "disks", "members"],
@@ -121,13 +125,20 @@ def test_watch_shows_changes_made_from_another_terminal(runtime: str, cli: Cli) 
         try:
             assert "Ctrl-C" in watch.stdout.readline()
             cli.ok("kill", "leader")
-            assert any("leads epoch 2" in line for line in watch.stdout)
-            assert any("(2/3 voters) · leader n3" in line for line in watch.stdout)
+            assert any(
+                says(line, "short.LeaderEstablished", epoch=2) for line in watch.stdout
+            )
+            assert any(
+                says(line, "verdict.yes", have=2, voters=3, leader=3)
+                for line in watch.stdout
+            )
             if runtime == "sim":
                 cli.ok("undo")
                 assert any("Ctrl-C" in line for line in watch.stdout)
                 cli.ok("kill", "1")
-                assert any("lost n1" in line for line in watch.stdout)
+                assert any(
+                    says(line, "short.LearnerLost", sid=1) for line in watch.stdout
+                )
         finally:
             watch.kill()
 
