@@ -13,6 +13,7 @@ from contextlib import closing
 from pathlib import Path
 from typing import Any
 
+from labctl.i18n.text import LANGUAGES, Text, text
 from labctl.shipped import our_environment
 from labctl.system.ports import is_port_in_use
 from labctl.system.processes import table
@@ -38,12 +39,19 @@ def and_end(ledger, fault):
 Ledger.mark_applied = and_end
 main()
 """
+_WAIT_NOTICES = (
+    Text("long-wait", {"what": "ANY", "left": "ANY"}),
+    Text("engine.waiting", {"step": "ANY…", "seconds": "ANY"}),
+)
 
 
 def without_wait_notices(stderr: str) -> str:
     """Drop the notices of long waits, which depend on the machine's speed."""
-    notice = r"(waiting for|正在等待).*Ctrl-C.*|.*… \d+ (s|秒)"
-    return re.sub(rf"(?m)^({notice})\n", "", stderr)
+    for lang in LANGUAGES:
+        for notice in _WAIT_NOTICES:
+            pattern = re.escape(text(notice, lang)).replace("ANY", ".*")
+            stderr = re.sub(rf"(?m)^{pattern}\n", "", stderr)
+    return stderr
 
 
 class Cli:

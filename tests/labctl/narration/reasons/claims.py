@@ -312,11 +312,6 @@ def observer_heard(c, sender, leader):
     return was_heard and c.sid not in c.facts.voters
 
 
-@claim("<N>'s vote is the best it has seen")
-def holds_best_vote(c, _sender):
-    return c.election.vote == max(r.vote for r in c.election.received)
-
-
 @claim(r"votes for itself \(epoch <#>, zxid <Z>\): 1 of <#>, needs <#>")
 def is_own_vote(c, epoch, zxid, voters, need):
     sizes = (len(c.facts.voters), c.facts.need)

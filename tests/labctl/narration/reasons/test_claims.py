@@ -19,8 +19,7 @@ FILES = (
     "zab",
 )
 JOINED_FROM_TWO_MESSAGES = {"LEADING in epoch", "reaches none of the", "reaches only"}
-NO_LONGER_SAID = {
-    "'s vote is the best it has seen",
+PLANTED_BY_TESTS = {
     "it exited",
     "nobody may lead",
     "still a majority, it stays leader",
@@ -38,4 +37,4 @@ def test_every_claim_is_worded_as_in_the_catalog():
     english = without_markup("\n".join(re.findall(r"(?m)^en (.*)", "".join(sources))))
     phrases = {phrase for regex, *_ in CLAIMS for phrase in phrases_in(regex.pattern)}
     missing = {phrase for phrase in phrases if phrase not in english}
-    assert missing == JOINED_FROM_TWO_MESSAGES | NO_LONGER_SAID
+    assert missing == JOINED_FROM_TWO_MESSAGES | PLANTED_BY_TESTS
