@@ -16,6 +16,7 @@ from tests.browser.course import STEP_BUTTON, choose_view, open_chapter
 from tests.browser.storage import saved_files
 from tests.browser.test_exported_page import VIEWPORT_SIZES, screenshot_path
 from tests.released.test_browser import STORAGE, STORED_RECORD_JSON
+from tests.support.messages import says, wording
 from tools.harness.browser.site import (
     ALL_BROWSERS,
     BROWSERS,
@@ -68,7 +69,9 @@ def test_clicked_step_of_a_lesson_stays_in_view(any_reader, url):
     reader.click(".choice")
     reader.click("#last")
     reader.click("#steps button")
-    assert reader.texts("#steps [aria-current=true]") == ["n1, n2, n3 are down."]
+    assert reader.texts("#steps [aria-current=true]") == [
+        wording("caption.several-down", nodes=(1, 2, 3))
+    ]
     assert reader.page.evaluate("document.querySelector('#steps').scrollTop") == 0
 
 
@@ -80,12 +83,12 @@ def test_lesson_opens_in_the_lab_view_and_the_back_button_returns_to_it(
     reader = any_reader
     reader.visit(f"{url}#story=1")  # as a released site wrote it
     assert answer(reader, 1) == [
-        "The leader, n2, is down.",
-        "An election begins.",
-        "n1 changes its vote to n3.",
-        "n3 is elected.",
-        "n3 begins epoch 2.",
-        "n3 has established epoch 2.",
+        wording("caption.leader-down", node=2),
+        wording("caption.election"),
+        wording("caption.vote.id", node=1, new=3),
+        wording("caption.elected", node=3),
+        wording("caption.epoch", node=3, epoch=2),
+        wording("caption.ready", node=3, epoch=2),
     ]
     recorded_events = [(entry["ms"], entry.get("caption")) for entry in reader.events]
     reader.click("#story-explore")
@@ -95,21 +98,22 @@ def test_lesson_opens_in_the_lab_view_and_the_back_button_returns_to_it(
     )
     reader.page.evaluate("history.back()")
     reader.page.until("document.body.dataset.screen === 'stories'")
-    assert reader.texts("#telling h2") == ["Who leads next?"]
+    assert reader.texts("#telling h2") == [wording("tour.crash.question")]
 
 
 def test_first_screen_plays_a_write_and_lets_the_visitor_lose_it(url, tmp_path):
     with open_reader("chromium", tmp_path) as reader:
         reader.visit(url)
         reader.page.until("Boolean(document.querySelector('.receipt[data-status=ok]'))")
-        assert reader.texts(".choice") == ["Crash it and wipe its disk"]
-        assert reader.texts("#onward a")[0] == "Skip to three servers →"
+        assert reader.texts(".choice") == [wording("tour.dare.choice")]
+        assert reader.texts("#onward a")[0] == wording("tab.story.to-three")
         reader.click("[data-key=n1]")
         reader.click("#last")
+        client = wording("page.client.named", client=1)
         assert reader.texts(".receipt[data-status=lost]") == [
-            "client 1 · n1 x=1 ✕ lost"
+            f"{client} · n1 x=1 ✕ {wording('page.receipt.lost')}"
         ]
-        assert reader.texts("#telling h2") == ["One copy is not enough."]
+        assert reader.texts("#telling h2") == [wording("tour.alone.rule")]
 
 
 def test_caption_waits_for_the_timer_that_it_describes(animated_reader, url):
@@ -125,10 +129,12 @@ def test_caption_waits_for_the_timer_that_it_describes(animated_reader, url):
       const text = (selector) => document.querySelector(selector).textContent;
       return [text("#caption h2"), text(".silence"), text("#verdict")];
     })()""")
-    assert (caption, timer) == ("The network splits in two.", "n2 is silent")
-    assert state == "Writes hang", "nobody has timed out yet"
-    reader.page.until(
-        "document.querySelector('#caption').textContent.includes('times out')"
+    assert caption == wording("caption.partition")
+    assert timer == wording("page.silence", peer=2)
+    assert state == wording("page.verdict.stalled"), "nobody has timed out yet"
+    wait_for(
+        lambda: says(reader.texts("#caption")[0], "caption.leader-silent", peer=2),
+        "the caption of the timeout",
     )
 
 
@@ -142,9 +148,9 @@ def test_follower_only_tries_to_join_until_its_leader_answers(animated_reader, u
     })""")
     *_, vote, attempt, outcome = dict.fromkeys(roles)
     assert (vote, attempt, outcome) == (
-        "votes for n3",
-        "tries to join n3",
-        "follows n3",
+        wording("page.node.vote", vote=3),
+        wording("page.role.trying", leader=3),
+        wording("page.role.FOLLOWING", leader=3),
     )
 
 
@@ -155,7 +161,10 @@ def test_a_double_click_answers_no_second_question_and_makes_one_move(
     reader.visit(f"{url}#story=survive")
     second_click_js = "dispatchEvent(new MouseEvent('click', {detail: 2}))"
     reader.page.evaluate(f"document.querySelector('.choice').{second_click_js}")
-    assert reader.texts(".choice") == ["It survives", "It is gone"]
+    assert reader.texts(".choice") == [
+        wording("tour.survives.choice"),
+        wording("tour.survives.choice.none"),
+    ]
     reader.click("#to-lab")
     reader.click("[data-move=write]")
     write_js = "document.querySelector('[data-move=write]')"
@@ -200,7 +209,8 @@ def test_browser_submissions_get_the_same_grade_from_the_cli(reader):
         (graded_submission,) = json.loads(result.out)["submissions"]
         assert graded_submission["student"] == "Ada 李"
         assert graded_submission["score"] > 0
-        assert f" {graded_submission['score']:g} of " in reader.texts("#card h2")[0]
+        score = f"{graded_submission['score']:g}"
+        assert says(reader.texts("#card h2")[0], "tab.ex.step", score=score)
         reader.click("#ex-all")
 
 
@@ -211,11 +221,10 @@ def test_terminal_runs_every_command_with_completion_colour_and_prompts(reader):
     reader.type("labctl kill l", "Tab")
     reader.page.press("Enter")
     reader.page.until(f"{IS_IDLE_JS} && !quorumlab.player.playing")
-    assert reader.texts("#caption h2") == ["n3 has established epoch 2."], (
-        "it plays to the end"
-    )
+    last_caption = wording("caption.ready", node=3, epoch=2)
+    assert reader.texts("#caption h2") == [last_caption], "it plays to the end"
     assert reader.leader == 3
-    assert "? LOOKING" in reader.texts("#screen .yellow")
+    assert wording("ElectionStarted") in reader.texts("#screen .yellow")
     reader.click("#undo")
     assert reader.leader == 2
     reader.click(".server[data-key=n1]")
@@ -231,7 +240,7 @@ def test_terminal_runs_every_command_with_completion_colour_and_prompts(reader):
         assert reader.code != BUG, reader.output
         if reader.page.evaluate("Boolean(quorumlab.lab.waiting)"):
             reader.page.evaluate("quorumlab.lab.terminal.actions.endInput()")
-    assert reader.texts("#telling h2") == ["Who leads next?"]
+    assert reader.texts("#telling h2") == [wording("tour.crash.question")]
 
 
 @pytest.mark.full
@@ -270,7 +279,9 @@ def test_reopened_tab_restores_its_lab_offline(browser, site, tmp_path):
         assert reader.events == events
         assert "mine" in reader.type('do "get /kept"')
         reader.visit(f"{url}#course=election&section=how-they-vote")
-        assert reader.texts("#caption h2") == ["n1 changes its vote to n3."]
+        assert reader.texts("#caption h2") == [
+            wording("caption.vote.id", node=1, new=3)
+        ]
 
 
 def test_browser_storage_from_an_earlier_release_is_restored(still_reader, url):
@@ -283,12 +294,12 @@ def test_browser_storage_from_an_earlier_release_is_restored(still_reader, url):
     reader.visit(url)
     assert reader.leader == 3
     reader.click("#to-exercises")
-    assert "6 of 12 points" in reader.texts("#card h2")[0]
+    assert says(reader.texts("#card h2")[0], "tab.ex.step", score=6, most=12)
     reader.click("#ex-next")
     reader.click("#card form button[value=n1]")
     reader.run("#card .run")
     assert reader.code == 0, reader.output
-    assert "6 of 12 points" in reader.texts("#card h2")[0]
+    assert says(reader.texts("#card h2")[0], "tab.ex.step", score=6, most=12)
 
 
 @pytest.mark.full(in_system=["b47ec624"])
@@ -306,17 +317,18 @@ def test_progress_stored_by_a_released_site_is_shown(entry, still_reader, url):
     assert reader.leader == 5
     reader.click("#to-exercises")
     # An attempt keeps the scale on which it was begun.
-    points = "6 of 12" if entry in ("f3567cf8", "6bcbc3a2", "1ccadfda") else "3 of 6"
-    assert f"{points} points" in reader.texts("#card h2")[0]
+    score, most = (6, 12) if entry in ("f3567cf8", "6bcbc3a2", "1ccadfda") else (3, 6)
+    assert says(reader.texts("#card h2")[0], "tab.ex.step", score=score, most=most)
     reader.visit(f"{url}#levels")
     assert reader.texts(".tile[data-solved]") == [
-        "1Two of threetwo-of-three★ fewest moves"
+        f"1Two of threetwo-of-three★ {wording('tab.level.at-par')}"
     ]
     reader.visit(f"{url}#story=1")
     assert len(reader.texts("#progress [data-right=true]")) == 1
     reader.visit(f"{url}#code=counter")
-    assert "Counter ✓" in reader.texts("#tracks option")
-    assert "2.5 of 15 points" in reader.texts("#code-exercise summary")[0]
+    assert f"{wording('tab.code.track.counter')} ✓" in reader.texts("#tracks option")
+    (heading,) = reader.texts("#code-exercise summary")
+    assert says(heading, "tab.ex.step", score=2.5, most=15)
 
 
 @pytest.mark.full
@@ -327,15 +339,15 @@ def test_a_command_or_a_link_that_takes_too_long_is_stopped(reader):
     reader.type("kill leader")
     reader.page.evaluate(f"void quorumlab.lab.run('{endless_command}')")
     reader.click("#stop")
-    assert "Stopped" in reader.output
-    assert "leader n3" in reader.type("status")
+    assert says(reader.output, "tab.stopped")
+    assert says(reader.type("status"), "verdict.yes", leader=3)
     reader.page.evaluate(
         f"quorumlab.lab.linkLimitMs = 50, location.hash = 'do=up&do={endless_command}'"
     )
-    reader.page.until("quorumlab.lab.terminal.screen.textContent.includes('a minute')")
+    wait_for(lambda: says(reader.texts("#screen")[0], "tab.link.slow"), "the notice")
     # The next command first opens an empty link, which can take 50 ms as well.
     reader.page.evaluate("quorumlab.lab.linkLimitMs = 60_000")
-    assert "leader n2" in reader.type("up")
+    assert says(reader.type("up"), "verdict.yes", leader=2)
 
 
 @pytest.mark.full
@@ -351,9 +363,11 @@ def test_single_file_build_runs_without_a_web_server(browser, site, tmp_path):
     assert file.stat().st_size < 20e6
     with open_reader(browser, tmp_path) as reader:
         reader.visit(f"{file.as_uri()}#course=election&section=how-they-vote")
-        assert reader.texts("#caption h2") == ["n1 changes its vote to n3."]
+        assert reader.texts("#caption h2") == [
+            wording("caption.vote.id", node=1, new=3)
+        ]
         reader.click("#to-lab")
-        assert "leader n3" in reader.type("kill leader")
+        assert says(reader.type("kill leader"), "verdict.yes", leader=3)
 
 
 @pytest.mark.long
@@ -365,7 +379,7 @@ def test_site_serve_option_hosts_a_working_lab(tmp_path):
             with open_reader("chromium", tmp_path) as reader:
                 reader.visit(link)
                 reader.click("#to-lab")
-                assert "leader n3" in reader.type("kill leader")
+                assert says(reader.type("kill leader"), "verdict.yes", leader=3)
         finally:
             process.terminate()
             process.communicate()
@@ -409,15 +423,14 @@ def test_page_prompts_for_a_name_and_confirms_before_forfeiting_points(
     reader.fill("#student", "Ada")
     reader.click("#ex-begin")
     reader.type("up")
-    question = " ".join(reader.output.split())  # the terminal wraps it
-    assert "forfeits 2 points of kill-leader" in question
+    assert says(reader.output, "ex.forfeit.sure", points=2, id="kill-leader")
     reader.type("n")
     assert (
         reader.code,
         reader.page.evaluate("quorumlab.player.timeline.sids.length"),
     ) == (5, 0)
     reader.click("#card form button")
-    assert "locked" in reader.output
+    assert says(reader.output, "ex.locked")
 
 
 def test_failed_command_is_not_marked_as_done(still_reader, url):
@@ -442,7 +455,7 @@ def test_page_warns_of_data_loss_unless_browser_storage_is_persistent(url, tmp_p
             "[...document.querySelectorAll('p')].filter((p) => p.checkVisibility())"
         )
         texts = page.evaluate(f"{visible_paragraphs_js}.map((p) => p.textContent)")
-        return [text for text in texts if "may delete your work" in text]
+        return [text for text in texts if says(text, "tab.storage")]
 
     with open_reader("chromium", tmp_path) as reader:
         page = reader.page
@@ -484,7 +497,7 @@ def test_lessons_play_when_the_python_runtime_fails_to_load(site, tmp_path):
     ):
         reader.page.open(url)
         reader.page.until("document.body.dataset.status === 'failed'")
-        assert answer(reader, 0)[-1] == "A client asks n1 for x: not found."
+        assert answer(reader, 0)[-1] == wording("caption.missing", node=1, write="x")
         assert "404" in reader.page.console_errors.pop()
 
 
@@ -562,9 +575,9 @@ def test_page_reload_during_a_command_restores_the_last_saved_exercise(url, tmp_
         assert reader.texts("#card > *") == card_texts
         assert reader.page.evaluate("location.hash") == saved_address
         interrupted_command = reader.texts("#card .run")[1]
-        assert reader.texts("#notice")[0].startswith(
-            f'"{interrupted_command}" was interrupted'
-        )
+        assert reader.texts("#notice") == [
+            wording("tab.interrupted", line=interrupted_command)
+        ]
         reader.reload()
         assert reader.texts("#notice") == [""]
         reader.click("#labs")
@@ -576,7 +589,7 @@ def test_page_reload_during_a_command_restores_the_last_saved_exercise(url, tmp_
 def test_the_page_says_when_a_link_or_a_saved_lab_replays_differently(url, tmp_path):
     with open_reader("chromium", tmp_path) as reader:
         reader.visit(f"{url}#do=up&events=00000000")
-        assert "the events differ" in reader.texts("#notice")[0]
+        assert says(reader.texts("#notice")[0], "site.link.differs")
         record = json.loads(STORED_RECORD_JSON)
         name = "home/labs/default/sim/script.json"
         script = json.loads(saved_files(record["state"])[name])
@@ -587,11 +600,13 @@ def test_the_page_says_when_a_link_or_a_saved_lab_replays_differently(url, tmp_p
         save = f"(it) => it.saveLab({json.dumps(record)}, null)"
         reader.page.evaluate(f"{import_storage_js}.then({save})")
         reader.visit(f"{url}#lab")
-        assert "restarted from their disks" in reader.texts("dialog[open]")[0]
+        assert says(reader.texts("dialog[open]")[0], "sim.upgraded")
         reader.visit(f"{url}#{record['link']}")  # a bookmark from before the upgrade
         assert not reader.texts("dialog[open]")
-        assert "before the upgrade" in reader.type("undo")
-        assert "/pear = 1" in reader.type('do "get /pear"')
+        assert says(reader.type("undo"), "undo.upgraded")
+        assert says(
+            reader.type('do "get /pear"'), "data.done.get", path="/pear", value=1
+        )
 
 
 @pytest.mark.full(in_system=["chromium*"])
@@ -606,7 +621,7 @@ def test_second_visit_loads_python_from_a_memory_snapshot(browser, url, tmp_path
         reader.visit(link)
         assert reader.page.evaluate("quorumlab.session.python.restored")
         assert reader.events == events
-        assert "leader n3" in reader.type("start 2")
+        assert says(reader.type("start 2"), "verdict.yes", leader=3)
 
 
 CUT_CACHED_FILES_JS = """(async () => {

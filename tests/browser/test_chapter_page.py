@@ -19,12 +19,15 @@ from tests.browser.course import (
 )
 from tests.browser.test_exported_page import VIEWPORT_SIZES
 from tests.browser.test_small_screens import LAPTOP_SIZES, box_of
+from tests.support.messages import says, wording
 from tools.harness.browser.site import open_reader, serve_site
 
 pytestmark = [pytest.mark.browser, pytest.mark.site, pytest.mark.slow]
 
-VERDICT = "You predicted “None”. The answer is “One”."
+VERDICT = wording("tab.course.wrong", answer="None", right="One")
 EXPLANATION = "So one leader remains."
+SCORE = wording("tab.course.finished.score", right=0, made=1)
+TERM = wording("tab.course.term", term="herd effect", number=8)
 STORE_LAB_JS = """import('quorumlab/site/storage.js').then((storage) =>
   storage.saveLab({...quorumlab.lab.saved, %s}, null))"""
 STEP_FITS_JS = """(() => {
@@ -66,7 +69,7 @@ def test_page_stops_until_the_prediction_is_made_and_its_step_has_played(reader)
     assert "Cut the leader off" not in shown_text(reader)
     reader.click(".prediction button")
     assert has_focus(reader, "h3")
-    assert "Your prediction: None" in shown_text(reader, ".step")
+    assert says(shown_text(reader, ".step"), "tab.course.predicted", answer="None")
     assert reader.texts(".step :is(.right, .wrong)") == []
     reader.page.evaluate("quorumlab.player.play = () => {}, null")  # it stays paused
     reader.click(STEP_BUTTON)
@@ -77,7 +80,7 @@ def test_page_stops_until_the_prediction_is_made_and_its_step_has_played(reader)
     assert reader.page.evaluate("quorumlab.player.scene.leader") == 3
     assert has_focus(reader, ".evidence")
     assert shown_text(reader).count(VERDICT) == 1
-    assert reader.texts("#caption h2") == ["n2 steps down."]
+    assert reader.texts("#caption h2") == [wording("caption.resigned", node=2)]
     assert reader.page.evaluate(STEP_FITS_JS % 0)
 
     reader.reload()
@@ -85,17 +88,17 @@ def test_page_stops_until_the_prediction_is_made_and_its_step_has_played(reader)
     assert reader.leader == 3
     for part in (VERDICT, EXPLANATION, "t+10.88"):
         assert part in shown_text(reader)
-    assert "votes for n3" not in shown_text(reader, ".step")
+    assert not says(shown_text(reader, ".step"), "short.VoteChanged", new_leader=3)
     reader.click(".step summary")
     reader.page.until("Boolean(document.querySelector('.printout'))")
-    assert "votes for n3" in shown_text(reader, ".step")
+    assert says(shown_text(reader, ".step"), "short.VoteChanged", new_leader=3)
     load_axe(reader.page)
     assert axe_violations(reader.page) == []
 
     assert not is_shown(reader, "#chapter-finished")
     reader.click("#skip-question")
     scroll_to(reader, "#chapter-finished")
-    assert "predictions right: 0 of 1" in shown_text(reader, "#chapter-finished")
+    assert SCORE in shown_text(reader, "#chapter-finished")
     reader.click("#next-chapter")
     assert address(reader) == "#course=sessions"
     reader.click("#contents")
@@ -103,7 +106,7 @@ def test_page_stops_until_the_prediction_is_made_and_its_step_has_played(reader)
     assert ticked == ["6. Partitions ✓"]
     close = box_of(reader.page, "#dialog form button")
     assert close["bottom"] < box_of(reader.page, "#dialog")["bottom"]
-    reader.click("#terms a", reader.texts("#terms a").index("herd effect (ch. 8)"))
+    reader.click("#terms a", reader.texts("#terms a").index(TERM))
     reader.page.until("Boolean(document.querySelector('.looked-up'))")
     assert 0 < box_of(reader.page, ".looked-up")["top"] < 300
     assert address(reader).endswith("locks&section=a-queue-instead-of-a-crowd")
@@ -124,7 +127,7 @@ def test_picture_follows_the_reading_and_an_experiment_leaves_it_alone(reader):
     for _ in range(2):  # each begins at the chapter's run
         experiment(reader)
         assert reader.events == events
-        assert "not saved" in shown_text(reader, "#panel")
+        assert says(shown_text(reader, "#panel"), "tab.course.unsaved")
         reader.click("[data-move=kill-leader]")
         assert reader.leader is None
         reader.click("#aside")
@@ -136,7 +139,7 @@ def test_picture_follows_the_reading_and_an_experiment_leaves_it_alone(reader):
 
     open_chapter(reader, "election", "bring-n2-back")
     reader.click("[name=command]")
-    assert "n3 leads because" in reader.output
+    assert says(reader.output, "short.why.leads", sid=3)
 
 
 def test_gap_is_drawn_at_its_place_in_the_log(reader):
@@ -151,14 +154,14 @@ def test_gap_is_drawn_at_its_place_in_the_log(reader):
 def test_experiment_beside_a_figure_has_the_subject_of_the_last_lab(reader):
     open_chapter(reader, "watches-and-locks", "a-queue-instead-of-a-crowd")
     assert is_shown(reader, "#figure")
-    assert "not saved" not in shown_text(reader, "#panel")
+    assert not says(shown_text(reader, "#panel"), "tab.course.unsaved")
     reader.click("#aside")
     assert is_shown(reader, "#clients")
 
 
 def test_deeper_views_and_the_terminal_open_from_a_chapter(reader):
     open_chapter(reader, "election", "how-they-vote")
-    assert reader.texts("#caption h2") == ["n1 changes its vote to n3."]
+    assert reader.texts("#caption h2") == [wording("caption.vote.id", node=1, new=3)]
     open_chapter(reader, "election", "when-the-data-differs")
     assert reader.texts("[data-key=n1] .block b") == ["master=A", "plan=by-A"]
     reader.page.set_size(1200, 650)
@@ -193,14 +196,17 @@ def test_chapter_is_read_and_printed_without_python(site, tmp_path):
 
         open_chapter(reader, "client-faults", "the-fencing-token")
         reader.run(STEP_BUTTON, 2)
-        assert "write of client A refused" in shown_text(reader, "#clients")
+        refusal = wording("page.clients.znode.refused", client="A")
+        assert refusal in shown_text(reader, "#clients")
         assert len(reader.texts("#clients [data-wire=refused] .cut")) == 1
         load_axe(reader.page)
         assert axe_violations(reader.page) == []
         assert is_shown(reader, "#key-moment")
         reader.click("#last")
         assert not is_shown(reader, "#key-moment")
-        assert reader.texts("#caption h2") == ["n3 answers client B: get /plan"]
+        assert reader.texts("#caption h2") == [
+            wording("caption.clients.reply", node=3, client="B", request="get /plan")
+        ]
         first, wrapped = reader.page.evaluate(WRAPPED_LINE_JS)
         assert wrapped > first
 
@@ -264,7 +270,7 @@ def test_missing_recording_is_reported_and_the_chapter_goes_on(site, tmp_path):
         reader.page.until("document.body?.dataset.status === 'failed'")
         reader.click(".prediction button")
         reader.click(STEP_BUTTON)
-        assert "could not be loaded" in shown_text(reader, "#notice")
+        assert says(shown_text(reader, "#notice"), "tab.course.unavailable")
         assert EXPLANATION in shown_text(reader)
         for path in site.glob("*.dat"):
             shutil.copy(path, lab)
@@ -284,7 +290,7 @@ def test_phone_has_the_picture_in_the_step_that_plays(url, tmp_path):
         reader.click("#show-chapter")
         reader.click(STEP_BUTTON)
         reader.page.evaluate("quorumlab.player.pause()")
-        assert reader.texts(".step #invitation") == ["点击服务器，自己试试"]
+        assert reader.texts(".step #invitation") == [wording("page.invitation", "zh")]
         assert box_of(reader.page, "#picture")["top"] > 0
         assert box_of(reader.page, "#caption")["bottom"] <= height
         assert box_of(reader.page, "figure img")["width"] > 300
@@ -317,9 +323,11 @@ def test_chapter_opens_quietly_on_its_question_and_a_key_begins_an_experiment(re
     open_chapter(reader, "recovery")
     assert reader.texts("[data-key=n2] .disk b") == ["x=0", "x=1"]
     assert reader.texts("[data-key=n1] .disk b") == ["x=0"]
+    screens = ("stories", "course", "levels", "code", "exercises", "lab")
     assert reader.page.evaluate(CONTROLS_JS) == [
-        *("Stories", "Course", "Levels", "Code", "Exercises", "Lab", "中文", "?"),
-        *("client", "n1", "n2", "n3", "Contents · 5. Recovery"),
+        *(wording(f"tab.screen.{screen}") for screen in screens),
+        *("中文", "?", "client", "n1", "n2", "n3"),
+        f"{wording('tab.course.contents')} · 5. Recovery",
     ]
     reader.page.evaluate("document.querySelector('[data-key=n2]').focus()")
     for _ in ("n2", "Crash"):
@@ -336,12 +344,14 @@ def test_chapter_opens_quietly_on_its_question_and_a_key_begins_an_experiment(re
 @pytest.mark.full
 def test_output_is_folded_unless_the_text_discusses_it(reader):
     open_chapter(reader, "recovery", "a-new-case")
-    assert "sends 1 txn" in shown_text(reader)
-    assert "was in a later term" not in shown_text(reader)
+    assert says(shown_text(reader), "SyncPlanned.with-txns", sent_txns=1)
+    assert not says(shown_text(reader), "short.VoteChanged.newer-epoch")
     open_chapter(reader, "recovery", "why-the-epoch-comes-first")
     reader.run(STEP_BUTTON, 2)
     assert "ACK 0x200000000" in reader.texts("#view-diagram .plate")
-    assert {"discovery", "synchronization", "broadcast"} < {*reader.texts(".plate")}
+    phases = ("discovery", "synchronization", "broadcast")
+    labels = {wording(f"PhaseChanged.{phase}") for phase in phases}
+    assert labels < {*reader.texts(".plate")}
     load_axe(reader.page)
     assert axe_violations(reader.page) == []
 

@@ -7,6 +7,7 @@ import pytest
 from tests.browser.axe import axe_violations, load_axe
 from tests.browser.course import choose_view
 from tests.labctl.pictures.client_runs import QUEUE
+from tests.support.messages import says, wording
 from tools.harness.browser.site import open_reader
 
 pytestmark = pytest.mark.browser
@@ -28,22 +29,22 @@ def test_lock_passes_on_by_release_and_by_silence(url, tmp_path):
         choose_view(reader, "clients-0")
         reader.skip_playback()
         act("A", "release")
-        assert "does not know yet" in card("B")
+        assert says(card("B"), "page.clients.claim.queued.first")
         act("B", "look")
-        assert "holds the lock" in card("B")
+        assert says(card("B"), "page.clients.claim.holds")
         act("B", "cut-client")
         for seconds in (10, 5, 1):  # a command itself takes a moment
-            assert f" {seconds} s" in card("B")
+            assert says(card("B"), "page.clients.lease.silent", seconds=seconds)
             reader.run("[data-move=wait]")
-        assert "still believes" in card("B")
+        assert says(card("B"), "page.clients.claim.owns.outdated")
         load_axe(reader.page)
         assert axe_violations(reader.page) == []
-        assert "does not know yet" in card("C")
+        assert says(card("C"), "page.clients.claim.queued.first")
         act("C", "look")
-        assert "holds the lock" in card("C")
+        assert says(card("C"), "page.clients.claim.holds")
         act("B", "heal-client")
         reader.run("[data-move=wait]")
-        assert "still believes" not in card("B")
+        assert not says(card("B"), "page.clients.claim.owns.outdated")
         act("C", "expire")
         assert not reader.texts("[data-claim=holds]")
 
@@ -60,11 +61,12 @@ def test_crashed_holder_stays_crashed_and_loses_the_lock_in_time(still_reader, u
     reader.reload()
     choose_view(reader, "clients-0")
     reader.skip_playback()
-    assert reader.texts("[data-status=crashed] .lease") == ["session: about 5 s left"]
+    lease = "[data-status=crashed] .lease"
+    assert reader.texts(lease) == [wording("page.clients.lease.silent", seconds=5)]
     assert not reader.texts("#session-A, [data-claim=holds]")
     reader.type("wait 10s")
     reader.skip_playback()
-    assert "nobody to tell" in reader.texts("[data-status=crashed] .lease")[0]
+    assert reader.texts(lease) == [wording("page.clients.lease.ended")]
     assert not reader.texts("[data-claim=holds]")
     reader.click("#session-B")
     reader.run("[data-move=look]")

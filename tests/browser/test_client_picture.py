@@ -6,6 +6,7 @@ from labctl.execution.sandbox import Sandbox
 from tests.browser.axe import axe_violations, load_axe
 from tests.browser.course import choose_view, experiment
 from tests.labctl.pictures.client_runs import CROWD, QUEUE, STALE_READ, TWO_MASTERS
+from tests.support.messages import wording
 from tools.harness.browser.site import Reader, open_reader
 
 pytestmark = pytest.mark.browser
@@ -15,17 +16,34 @@ CASES = {
     "masters": (
         TWO_MASTERS,
         {
-            "[data-card=A]": "still believes it owns /master",
-            "[data-card=B]": "believes it owns /master",
-            "[data-path='/master']": "owner B",
+            "[data-card=A]": wording(
+                "page.clients.claim.owns.outdated", value="/master"
+            ),
+            "[data-card=B]": wording("page.clients.claim.owns", value="/master"),
+            "[data-path='/master']": wording("page.clients.znode.owner", owner="B"),
         },
     ),
     "queue": (
         QUEUE,
-        {"[data-card=A]": "holds the lock", "[data-card=C]": "waits for B"},
+        {
+            "[data-card=A]": wording("page.clients.claim.holds"),
+            "[data-card=C]": wording("page.clients.waits-for", waitsFor="B"),
+        },
     ),
-    "stale": (STALE_READ, {"[data-card=A]": "stale", ".copy": "serves A/x= old"}),
-    "crowd": (CROWD, {"[data-card=J]": "waits for I", "[data-path='/jobs/j7']": "7"}),
+    "stale": (
+        STALE_READ,
+        {
+            "[data-card=A]": wording("page.clients.stale", staleOn=1),
+            ".copy": wording("page.clients.copy.readers", readers="A") + "/x= old",
+        },
+    ),
+    "crowd": (
+        CROWD,
+        {
+            "[data-card=J]": wording("page.clients.waits-for", waitsFor="I"),
+            "[data-path='/jobs/j7']": "7",
+        },
+    ),
 }
 FITS_JS = """(({scrollWidth, clientWidth, scrollHeight, clientHeight}) =>
   scrollWidth <= clientWidth && scrollHeight <= clientHeight
@@ -70,7 +88,9 @@ def test_notification_reaches_one_client_and_the_servers_name_a_cut_one(
     assert len(reader.texts("#clients [data-wire=event]")) == 1
     assert reader.texts("#clients .parcel[data-client=C]")
     browser.press("c")
-    assert reader.texts("#legend .fault") == ["cut off from all servers · client A"]
+    fault = wording("page.fault.isolate")
+    client = wording("page.client.named", client="A")
+    assert reader.texts("#legend .fault") == [f"{fault} · {client}"]
 
 
 @pytest.mark.full

@@ -15,6 +15,7 @@ from tests.browser.course import choose, settle
 from tests.browser.solver import Edit, solve
 from tests.browser.storage import saved_files
 from tests.labctl.assignments.solutions import CORRECT_RULES
+from tests.support.messages import says, wording
 from tools.harness.browser.site import Reader, open_reader
 from tools.harness.waiting import wait_for
 
@@ -71,7 +72,8 @@ def test_browser_solution_of_each_exercise_earns_full_marks(
     assert result.code == 0, result
     (marks,) = json.loads(result.out)["submissions"]
     assert (marks["student"], marks["percent"]) == ("Ada", 100), marks
-    assert f" {marks['score']:g} of {marks['score']:g} points" in heading
+    points = f"{marks['score']:g}"
+    assert says(heading, "tab.ex.step", score=points, most=points)
 
 
 @pytest.mark.full
@@ -103,7 +105,7 @@ def test_browser_solution_of_a_code_exercise_earns_full_marks(name, url, tmp_pat
         wait_for(submission.exists, "the download")
         (heading,) = reader.texts("#code-exercise summary")
     points = sum(check.points for step in steps for check in step.checks)
-    assert heading.endswith(f" {points:g} of {points:g} points")
+    assert says(heading, "tab.ex.step", score=f"{points:g}", most=f"{points:g}")
     assert grade(submission, Console("en")).score == points
 
 
@@ -118,16 +120,17 @@ def test_goal_and_level_are_shown_after_their_predictions(still_reader, url):
     click(reader, "#ex-next")
     assert "/back" not in reader.texts("#card")[0]
     reader.type("ex predict 1")
-    assert reader.texts("#card .goal")[0] == "goal A client creates /back"
+    goal = f"{wording('label.goal')} A client creates /back"
+    assert reader.texts("#card .goal")[0] == goal
     for line in ("start 2", 'do "create /back x"'):
         reader.type(line)
     reader.skip_playback()
-    assert "6 of 6 points" in reader.texts("#card h2")[0]
+    assert says(reader.texts("#card h2")[0], "tab.ex.step", score=6, most=6)
 
     click(reader, "#ex-all")
     click(reader, ".exercise[data-id=asking]")
     click(reader, "#card .question button", 0)
-    assert "move labctl kill N" in reader.texts("#card .goal")[1]
+    assert f"{wording('label.move')} labctl kill N" in reader.texts("#card .goal")[1]
 
 
 def solution_source(track: str) -> str:
@@ -226,8 +229,9 @@ def test_card_marks_a_prediction_after_its_event(still_reader, url):
     for _ in reader.texts(".question"):
         click(reader, ".question button")  # "nothing" is right, "yes" is wrong
     assert reader.texts("#card .score") == []
-    assert " 0 of " in reader.texts("#card h2")[0]
+    assert says(reader.texts("#card h2")[0], "tab.ex.step", score=0)
     for index in range(len(reader.texts("#card .run"))):
         run_command(reader, index)
     assert reader.texts("#card .score b")[:2] == ["✓ 1/1", "✕ 0/2"]
-    assert 'You said "yes", and it was "no".' in reader.texts("#card .score small")
+    remark = wording("ex.said.and-was", said='"yes"', true='"no"')
+    assert remark in reader.texts("#card .score small")

@@ -11,6 +11,7 @@ from labctl.lab.runs import load
 from labctl.pictures.html import html
 from labctl.pictures.spacetime import full_scope
 from tests.support.goldens import is_rewriting
+from tests.support.messages import wording
 from tools.harness.browser.chromium import Page
 
 pytestmark = pytest.mark.browser
@@ -76,9 +77,9 @@ def test_page_can_be_played_and_rewound_with_the_keyboard(page: Page) -> None:
     page.press("Home")
     assert page.evaluate(POSITION_JS) == 0
     page.press("ArrowRight")
-    assert caption(page) == "n1 starts."
+    assert caption(page) == wording("caption.started", node=1)
     page.press("ArrowRight")
-    assert caption(page) == "No leader for n1."
+    assert caption(page) == wording("caption.minority", nodes="n1")
     position = page.evaluate(POSITION_JS)
     page.press("ArrowLeft")
     assert page.evaluate(POSITION_JS) < position
@@ -132,7 +133,8 @@ def test_the_language_can_be_changed(page: Page) -> None:
     page.press("End")
     page.press("l")
     assert page.evaluate("document.documentElement.lang") == "zh-CN"
-    assert page.evaluate(text_content_js("#verdict")) == "客户端只能等待"
+    verdict = page.evaluate(text_content_js("#verdict"))
+    assert verdict == wording("page.verdict.story.false", "zh")
 
 
 def test_captions_are_announced_and_controls_have_accessible_names(page: Page) -> None:

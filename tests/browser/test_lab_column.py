@@ -5,6 +5,7 @@ import pytest
 from tests.browser.course import address, open_chapter, shown_text
 from tests.browser.test_exported_page import VIEWPORT_SIZES
 from tests.browser.test_small_screens import LAPTOP_SIZES, box_of
+from tests.support.messages import says, wording
 
 pytestmark = [pytest.mark.browser, pytest.mark.site, pytest.mark.slow]
 
@@ -38,8 +39,8 @@ def test_saving_an_unfinished_exercise_says_so_on_its_card(reader):
     reader.click(".exercise[data-id=kill-leader]")
     reader.click(".question button")
     reader.click("#ex-submit")
-    assert "kill-leader-Ada.sub.gz" in shown_text(reader, "#card")
-    assert "not finished" in shown_text(reader, "#card")
+    notice = wording("tab.ex.saved.unfinished", file="kill-leader-Ada.sub.gz")
+    assert notice in shown_text(reader, "#card")
     assert is_inside(reader, "#ex-result", "#exercises")
 
 
@@ -50,7 +51,7 @@ def test_step_that_went_wrong_can_be_started_again_with_a_button(reader):
     reader.click(".question button")
     for index in (0, 2, 1):
         reader.run("#card .run", index)
-    assert "gone off course" in shown_text(reader, "#card")
+    assert says(shown_text(reader, "#card"), "tab.ex.obstacle")
     assert "labctl ex" not in shown_text(reader, "#card")
     reader.reload()
     assert is_inside(reader, "#ex-obstacle", "#exercises")
@@ -59,7 +60,7 @@ def test_step_that_went_wrong_can_be_started_again_with_a_button(reader):
     for index in range(3):
         reader.run("#card .run", index)
     reader.click("#ex-next")
-    assert "Step 2" in reader.texts("#card h2")[0]
+    assert says(reader.texts("#card h2")[0], "tab.ex.step", step=2)
     reader.click("#ex-all")
     assert reader.page.evaluate("document.querySelector('#student').value") == "Ada"
 
@@ -75,7 +76,7 @@ def test_verdicts_wait_for_the_picture_and_the_reader_may_skip_ahead(reader):
     reader.click(".exercise[data-id=first-quorum]")
     reader.click(".question button")
     reader.click("#card .run")
-    assert " 0 of " in reader.texts("#card h2")[0]
+    assert says(reader.texts("#card h2")[0], "tab.ex.step", score=0)
     while not reader.texts(".score[data-wrong]"):
         assert not reader.page.evaluate("quorumlab.player.atEnd")
         reader.click("#forward")
@@ -95,10 +96,11 @@ def test_finished_exercise_leads_on_and_the_name_is_asked_once(reader):
     reader.fill(".question input", "0")
     reader.click(".question button")
     reader.run("#card .run")
-    assert reader.texts("#ex-result") == ["✓ Finished: 1 of 7 points"]
-    assert reader.texts("#card .primary") == ["Save submission"]
+    result = wording("tab.ex.finished", score=1, most=7)
+    assert reader.texts("#ex-result") == [result]
+    assert reader.texts("#card .primary") == [wording("tab.do.ex.submit")]
     reader.click("#card .primary")
-    assert reader.texts("#card .primary") == ["Back to the course"]
+    assert reader.texts("#card .primary") == [wording("tab.ex.to-course")]
     reader.click("#card .primary")
     assert address(reader) == place
 
@@ -107,7 +109,7 @@ def test_finished_exercise_leads_on_and_the_name_is_asked_once(reader):
     for line in ("down --yes", "up --nodes 2"):  # playing on changes no mark
         reader.type(line)
     reader.skip_playback()
-    assert reader.texts("#ex-result") == ["✓ Finished: 1 of 7 points"]
+    assert reader.texts("#ex-result") == [result]
     reader.click("#terminal summary")
     reader.click("#ex-all")
     assert reader.texts(".exercise[data-finished] small") == ["✓ 1/7"]
@@ -131,7 +133,7 @@ def test_wrong_prediction_and_the_buttons_of_an_exercise_stay_in_view(reader):
     reader.click("#to-exercises")
     reader.fill("#student", "Ada")
     reader.click(".exercise[data-id=first-quorum]")
-    assert "Start three servers" not in shown_text(reader, "#stage")
+    assert wording("tab.empty.up") not in shown_text(reader, "#stage")
     assert reader.texts("#card .run:disabled") == ["labctl up --nodes 4"]
     reader.click(".question button")
     reader.run("#card .run")
@@ -140,7 +142,7 @@ def test_wrong_prediction_and_the_buttons_of_an_exercise_stay_in_view(reader):
     assert is_inside(reader, ".score[data-wrong]", "#exercises")
     assert "majority" in reader.texts("#ex-explanation")[0]
     assert reader.texts("#terminal[open]") == []
-    assert reader.texts("#card .primary") == ["Next step"]
+    assert reader.texts("#card .primary") == [wording("page.do.ex.next")]
     assert is_inside(reader, "#ex-next", "#exercises")
 
 
@@ -154,9 +156,7 @@ def test_refused_write_is_one_sentence(reader):
     reader.click("#terminal summary")
     reader.click("[data-key=n1]")
     reader.click("[data-move=write]")
-    assert reader.texts("#notice") == [
-        "n1 refuses the client, because it has no leader."
-    ]
+    assert reader.texts("#notice") == [wording("page.refused.node", node=1)]
 
 
 @pytest.mark.parametrize("size", [LAPTOP_SIZES[0], VIEWPORT_SIZES["phone"]])
@@ -209,7 +209,7 @@ def test_lab_opens_on_its_picture_and_shows_a_refused_undo_on_a_phone(reader):
     assert box_of(reader.page, "#exercises")["height"] == 0
     reader.click("#to-exercises")
     reader.click("#undo")
-    assert "cannot go back" in shown_text(reader, "#notice")
+    assert says(shown_text(reader, "#notice"), "undo.too-far")
     notice = box_of(reader.page, "#notice")
     assert 0 <= notice["top"] < notice["bottom"] <= 561
 
@@ -220,7 +220,8 @@ def test_lab_and_exercises_keep_their_own_servers(reader):
     reader.type("ex start kill-leader --student Ada")
     reader.page.until("Boolean(document.querySelector('#ex-submit'))")
     reader.click("#to-lab")
-    assert (reader.leader, reader.texts("#screens [aria-pressed=true]")) == (2, ["Lab"])
+    assert reader.leader == 2
+    assert reader.texts("#screens [aria-pressed=true]") == [wording("tab.screen.lab")]
     reader.type("kill 1")
     reader.click("#to-exercises")
     assert "The leader dies" in shown_text(reader, "#card")

@@ -14,6 +14,7 @@ import pytest
 from tests.browser.axe import axe_violations, load_axe
 from tests.labctl.classroom.handing_in import hand_in, solved
 from tests.support.goldens import is_rewriting
+from tests.support.messages import says, wording
 from tools.harness.browser.chromium import Page
 from tools.harness.labs import ROOT
 
@@ -68,12 +69,14 @@ def test_slides_count_phone_votes_and_raised_hands_before_the_answer(
     browser.picture(tmp_path / "ask.png")
     browser.press("ArrowRight")
     browser.evaluate("refresh()")
-    assert "closed" in post_form(link, phone="late", poll="copies", answer=2)["refusal"]
+    late_vote = post_form(link, phone="late", poll="copies", answer=2)
+    assert says(late_vote["refusal"], "slides.phone.closed")
     for row, key in enumerate("4x"):
         browser.evaluate(f"{VISIBLE_SLIDE_JS}.querySelectorAll('input')[{row}].focus()")
         browser.press(key)
     assert browser.evaluate(VOTE_COUNTS_JS) == "14,11,9"
-    assert browser.evaluate("$('wrong').innerText").startswith("x is not a number")
+    complaint = browser.evaluate("$('wrong').innerText")
+    assert complaint.startswith(f"x {wording('slides.no-count')}")
     assert "✓" not in browser.evaluate("document.body.innerText")
     browser.picture(tmp_path / "count.png")
     browser.press("PageDown")
@@ -81,9 +84,7 @@ def test_slides_count_phone_votes_and_raised_hands_before_the_answer(
     load_axe(browser)
     assert axe_violations(browser) == []
     browser.ask("Runtime.evaluate", expression="$('notes').click()", userGesture=True)
-    assert "one crash closes the shop" in browser.evaluate(
-        "notes.document.body.innerText"
-    )
+    assert says(browser.evaluate("notes.document.body.innerText"), "lesson.copies.note")
     assert browser.console_errors == []
 
 

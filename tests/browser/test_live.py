@@ -18,6 +18,7 @@ from tests.browser.test_exported_page import (
     text_content_js,
 )
 from tests.e2e.test_labctl_node_faults import stepped_client
+from tests.support.messages import says, wording
 from tests.vectors.client import CREATE, create
 from tools.harness.browser.chromium import Page, missing_chinese_font
 from tools.harness.browser.live import LiveServer, live_server
@@ -90,6 +91,13 @@ def is_narrated_js(words: str) -> str:
     return f"{TIMELINE_JS}.entries.some((it) => it.line?.what[0].includes('{words}'))"
 
 
+def wait_for_message(
+    page: Page, selector: str, key: str, lang: str = "en", **params: object
+) -> None:
+    text_js = f"document.querySelector({selector!r})?.innerText ?? ''"
+    wait_for(lambda: says(page.evaluate(text_js), key, lang, **params), key)
+
+
 def wait_for_command_output(page: Page) -> str:
     page.until("!document.getElementById('output').textContent.endsWith('…')")
     output: str = page.evaluate("document.getElementById('output').textContent")
@@ -100,13 +108,15 @@ def test_clicking_kill_on_the_leader_shows_the_new_leader(page: Page, cli: Cli) 
     click(page, "n2", "kill 2")
     page.until(f"{TIMELINE_JS}.latest.leader === 3")
     page.until("document.querySelector('.server[data-key=n2]').dataset.state==='DOWN'")
-    page.until(f"{text_content_js('#verdict')} === 'Majority: 2 of 3 · leader n3'")
+    verdict = wording("page.verdict.protocol.true", have=2, voters=3, leader=3)
+    page.until(f"{text_content_js('#verdict')} === {json.dumps(verdict)}")
     assert wait_for_command_output(page).splitlines()[1:] == ["✓"], "no narration"
     click(page, "n2", "start 2")
     page.until("quorumlab.player.timeline.latest.servers[2].serving")
     assert wait_for_command_output(page).splitlines()[1:] == ["✓"]
     page.evaluate("void quorumlab.run(['kill', '9'])")
-    assert "✗ there is no node 9" in wait_for_command_output(page)
+    error = wait_for_command_output(page).partition("✗")[2]
+    assert says(error, "target.unknown-id", term=9)
     replay = cli.ok("replay", "latest", "--speed", "0")
     assert "$ labctl kill 2" in replay
     assert "$ labctl start 2" in replay
@@ -152,7 +162,7 @@ def test_timer_runs_while_the_followers_wait_for_a_silent_leader(
         browser.until(f"{seconds_js} <= 3600")
         assert browser.evaluate(seconds_js) > 1800
         browser.until(f"{seconds_js} < {browser.evaluate(seconds_js)}")
-        browser.until(f"{text_content_js('#verdict')}.includes('n{leader} is silent.')")
+        wait_for_message(browser, "#verdict", "waiting.SilentLeader", leader=leader)
         seen(browser, tmp_path, f"silence-{size[0]}")
         assert browser.evaluate(MISPLACED_TIMERS_JS) == 0
         browser.evaluate(
@@ -161,7 +171,7 @@ def test_timer_runs_while_the_followers_wait_for_a_silent_leader(
         )
         browser.until(f"{text_content_js('#timers')} === ''")
         browser.evaluate("document.querySelector('#language').click()")
-        browser.until(f"{text_content_js('h1')}.includes('实时')")
+        wait_for_message(browser, "h1", "page.title.live", "zh")
         assert browser.evaluate("document.querySelector('h1').offsetHeight") < 30
         assert browser.console_errors == []
 
@@ -171,7 +181,7 @@ def test_live_page_plays_new_events_up_to_the_latest(page: Page) -> None:
         page.press(key)
     click(page, "n2", "kill 2")
     page.until("quorumlab.player.scene.leader === 3 && !quorumlab.player.playing")
-    assert caption(page) == "n3 has established epoch 2."
+    assert caption(page) == wording("caption.ready", node=3, epoch=2)
     wait_for_command_output(page)
 
 
@@ -248,18 +258,17 @@ def test_exercise_can_be_completed_on_the_live_page(browser: Page, cli: Cli) -> 
     with live_server(cli) as web:
         watch(browser, web)
         browser.evaluate("document.querySelector('#exercise summary').click()")
-        browser.until(
-            "document.getElementById('output').textContent.includes('step 2 of 2')"
-        )
+        wait_for_message(browser, "#output", "ex.head.step", number=2, steps=2)
         (path,) = re.findall(r"create (/\w+-2)", wait_for_command_output(browser))
         browser.evaluate(
             "{ const form = document.querySelector('#exercise form');"
             "form.querySelector('input').value = 'n1'; form.requestSubmit(); }"
         )
-        assert "locked in: n1" in wait_for_command_output(browser)
+        assert says(wait_for_command_output(browser), "ex.locked", said="n1")
         for line in ("start 2", "kill 3"):
             assert run(browser, *line.split()).endswith("✓")
-        assert "created" in run(browser, "do", "--node", "1", f"create {path} 1")
+        output = run(browser, "do", "--node", "1", f"create {path} 1")
+        assert says(output, "data.done.create", made=path)
         for line in ("kill 2", "kill 1", "start 1", "start 3"):
             assert run(browser, *line.split()).endswith("✓")
         assert "Who leads then?" in run(browser, "ex", "check")
@@ -276,8 +285,9 @@ def test_command_runs_once_when_its_request_or_its_answer_is_lost(page: Page) ->
             "if (args[0] !== 'do') return real(...args);"
             f"window.fetch = real; {delivery} throw new TypeError(); }}; }}"
         )
-        assert "created" in run(page, "do", "--node", "1", f"create {path} 1")
-    assert "exists" in run(page, "do", "--node", "1", "create /answer 1").lower()
+        output = run(page, "do", "--node", "1", f"create {path} 1")
+        assert says(output, "data.done.create", made=path)
+    assert "NODE_EXISTS" in run(page, "do", "--node", "1", "create /answer 1")
 
 
 def run(page: Page, *words: str) -> str:
@@ -389,7 +399,8 @@ def test_refused_request_gets_a_receipt(page: Page, cli: Cli) -> None:
     page.until(f"{TIMELINE_JS}.latest.servers[1].state === 'DOWN'")
     run(page, "do", "--node", "1", "create /x 1")
     page.press("End")
-    assert page.evaluate(text_content_js(".receipt")) == "a client · n1 x=1 ✕ refused"
+    client, status = wording("page.client.unnamed"), wording("page.receipt.refused")
+    assert page.evaluate(text_content_js(".receipt")) == f"{client} · n1 x=1 ✕ {status}"
 
 
 def test_read_only_page_has_no_controls_and_rejects_commands(
@@ -448,7 +459,7 @@ def test_page_names_no_winner_early_and_space_only_pauses(page: Page) -> None:
     run(page, "kill", "2")
     page.until(f"{TIMELINE_JS}.latest.leader === 3")
     shown = page.evaluate("document.body.innerText")
-    assert "n3 is elected" not in shown
+    assert not says(shown, "caption.elected", node=3)
     assert "kill 3" not in shown
     page.evaluate("delete quorumlab.player.play, quorumlab.player.play()")
     page.click_at(*page.evaluate(CRASH_BUTTON_JS))
@@ -457,7 +468,7 @@ def test_page_names_no_winner_early_and_space_only_pauses(page: Page) -> None:
     assert page.evaluate("quorumlab.player.playing") is False
     assert page.evaluate("commands") == ["kill 2", "kill 3"]
     page.press("End")
-    assert "n3 is elected" in page.evaluate("document.body.innerText")
+    assert says(page.evaluate("document.body.innerText"), "caption.elected", node=3)
 
 
 @pytest.mark.full
@@ -466,17 +477,16 @@ def test_finished_command_does_not_say_that_it_waits(page: Page) -> None:
 
 
 def test_picture_of_clients_shows_real_watches_and_an_expiry(page: Page, cli: Cli):
-    def shows(selector, text):
-        page.until(
-            f"document.querySelector('{selector}')?.innerText.includes('{text}')"
-        )
+    def shows(client, name, **params):
+        card = f"[data-card={client}]"
+        wait_for_message(page, card, f"page.clients.{name}", **params)
 
     page.press("c")
     cli.ok("do", "--client", "A", "--session-timeout", "40s", "create -e /master A")
     cli.ok("do", "--client", "B", "get -w /master")
-    shows("[data-card=B]", "waits for A")
+    shows("B", "waits-for", waitsFor="A")
     cli.ok("cut", "client:A")
-    shows("[data-card=A]", "cut off")
+    shows("A", "link.cut-off")
     cli.ok("expire", "client:A")
-    shows("[data-card=B]", "/master was deleted")
-    shows("[data-card=A]", "still believes it owns /master")
+    shows("B", "notice.NODE_DELETED", path="/master")
+    shows("A", "claim.owns.outdated", value="/master")

@@ -6,6 +6,7 @@ from tests.browser.course import choose_view, experiment
 from tests.browser.levels import click_move, wait_until_settled
 from tests.browser.test_exported_page import VIEWPORT_SIZES
 from tests.browser.test_playthrough import FIND_UNREADABLE_TEXT_JS
+from tests.support.messages import wording
 
 pytestmark = [pytest.mark.browser, pytest.mark.site, pytest.mark.slow]
 
@@ -30,6 +31,12 @@ def box_of(page, selector):
     return page.evaluate(
         f"document.querySelector('{selector}').getBoundingClientRect().toJSON()"
     )
+
+
+def side_label(count_key, have, verdict):
+    """Return the label of one side of a partition of seven servers."""
+    count = wording(f"page.side.{count_key}", have=have, voters=7)
+    return wording("page.side", count=count, verdict=wording(f"page.side.{verdict}"))
 
 
 def resize(page, size):
@@ -82,7 +89,7 @@ def test_partition_is_two_labelled_places_and_links_appear_when_wanted(
     reader.click(".server[data-key=n1]")
     assert len(reader.texts(".link:not([data-quiet])")) == 6
     reader.click("[data-key=l1-2]")
-    assert reader.texts("#moves .subject") == ["link n1–n2"]
+    assert reader.texts("#moves .subject") == [wording("page.link", a=1, b=2)]
     reader.click("#moves .plain")
 
     reader.type("partition leader,1,7 / rest")
@@ -91,12 +98,15 @@ def test_partition_is_two_labelled_places_and_links_appear_when_wanted(
     for size in (LAPTOP_SIZES[0], VIEWPORT_SIZES["phone"]):
         resize(browser, size)
         assert browser.evaluate(FIND_UNREADABLE_TEXT_JS) == [], size
-        assert reader.texts(".side") == ["3 of 7: no majority", "4 of 7: a majority"]
+        assert reader.texts(".side") == [
+            side_label("count", 3, "majority.false"),
+            side_label("count", 4, "majority.true"),
+        ]
         assert len(reader.texts(".wire.fault")) == 1
         assert browser.evaluate(SERVERS_BY_SIDE_JS) == ["n1 n4 n7", "n2 n3 n5 n6"]
     reader.type("kill 2")
     reader.skip_playback()
-    assert reader.texts(".side")[1] == "3 of 7 running: no majority"
+    assert reader.texts(".side")[1] == side_label("running", 3, "majority.false")
 
 
 def test_protocol_depth_and_the_answer_of_why_fit_a_laptop(animated_reader, url):
@@ -119,7 +129,7 @@ def test_short_window_shows_a_whole_story_and_a_level_s_move_count(
     reader, browser = animated_reader, animated_reader.page
     reader.visit(f"{url}#story=rivals", LAPTOP_SIZES[0])
     banner = browser.evaluate("document.querySelector('#verdict').innerText")
-    assert banner.strip() == "Two crowns: n2 still believes that it leads."
+    assert banner.strip() == wording("caption.deposed", old=2)
     browser.evaluate("quorumlab.app.navigate('story=silence')")
     reader.click(".choice")
     reader.click("#last")
@@ -145,4 +155,6 @@ def test_phone_shows_the_premise_the_changed_rule_and_undo_without_scrolling(
     reader.click("#level-brief-undo")
     assert reader.texts(".played li") == []
     browser.evaluate("quorumlab.app.navigate('level=any-one-crash')")
-    assert reader.texts("#level-brief .limits") == ["Crash ×1"]
+    assert reader.texts("#level-brief .limits") == [
+        f"{wording('tab.level.move.kill')} ×1"
+    ]
