@@ -24,6 +24,7 @@ from tests.docs import examples
 from tests.docs.examples import documented_command, documented_lines, scripts_of, words
 from tests.docs.shell import run, with_venv_on_path
 from tests.support.archives import extract
+from tests.support.messages import says
 from tools.harness.browser.site import open_reader
 from tools.harness.ensemble import Ensemble
 from tools.harness.pages import ROOT
@@ -40,6 +41,10 @@ def data_directory(cli, node):
     lines = cli.ok("config", str(node)).splitlines()
     (setting,) = (line for line in lines if line.startswith("dataDir="))
     return Path(setting.split()[0].removeprefix("dataDir="))
+
+
+def has_old_tree(cli):
+    return says(cli.run("do", "get /a").stdout, "data.done.get", path="/a", value="old")
 
 
 def backup_scripts():
@@ -62,7 +67,7 @@ def test_copied_data_directory_restores_the_old_tree(cli, tmp_path):
         current.rename(tmp_path / f"aside-{node}")
         shutil.copytree(tmp_path / "backup/version-2", current)
     cli.ok("start", "all")
-    assert "/a = old" in cli.ok("do", "get /a")
+    assert has_old_tree(cli)
 
 
 @pytest.mark.full
@@ -79,7 +84,7 @@ def test_copied_volume_restores_the_old_tree(cli, tmp_path):
     run(["bash", "-ec", copy], tmp_path, cli.environment)
     cli.ok("do", "set /a new")
     run(["bash", "-ec", restore], tmp_path, cli.environment)
-    assert "/a = old" in cli.ok("do", "get /a")
+    assert has_old_tree(cli)
 
 
 def test_downloaded_snapshot_restores_the_old_tree(cli, tmp_path):
@@ -90,8 +95,7 @@ def test_downloaded_snapshot_restores_the_old_tree(cli, tmp_path):
     run(words(download_command, **ports), tmp_path)
     cli.ok("do", "set /a new")
     run(words(upload_command, **ports), tmp_path)
-    is_restored = lambda: "/a = old" in cli.run("do", "get /a").stdout  # noqa: E731
-    wait_for(is_restored, "the restored tree")
+    wait_for(lambda: has_old_tree(cli), "the restored tree")
 
 
 @pytest.mark.full(in_system=["labctl limit 2 --cpus 0.1 --for 20s"])
@@ -283,7 +287,7 @@ def test_site_is_usable_from_a_plain_web_server(cli, tmp_path):
         with open_reader("chromium", tmp_path) as reader:
             reader.visit(f"http://127.0.0.1:{port}/#seed=1&do=up")
             reader.type("status")
-            assert "leader n2" in reader.output
+            assert says(reader.output, "verdict.yes", leader=2)
 
 
 def test_documented_play_command_runs_to_completion(cli):
@@ -292,4 +296,4 @@ def test_documented_play_command_runs_to_completion(cli):
     output = cli.ok(
         *words(line)[1:], "--answer", "n3", "--base-port", str(cli.base_port)
     )
-    assert "You predicted n3, and n3 leads." in output
+    assert says(output, "play.right", said=3, leader=3)

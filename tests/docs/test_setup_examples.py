@@ -10,6 +10,7 @@ import pytest
 from tests.docs import examples
 from tests.docs.examples import documented_lines, scripts_of, words
 from tests.docs.shell import installed, run
+from tests.support.messages import says
 from tools.harness.pages import ROOT
 
 pytestmark = pytest.mark.slow
@@ -41,7 +42,8 @@ def test_documented_setup_command_succeeds_and_labctl_still_runs(line, user):
 
 def test_documented_variable_selects_chinese(user):
     (line,) = documented_lines("language")
-    assert "达到法定人数" in run(["bash", "-c", f"{line} && labctl up"], ROOT, user)
+    output = run(["bash", "-c", f"{line} && labctl up"], ROOT, user)
+    assert says(output, "verdict.yes", "zh")
 
 
 def test_fish_finds_labctl_after_activation(user):
@@ -85,7 +87,8 @@ def test_powershell_passes_a_variable_to_programs(line, user, tmp_path):
 @pytest.mark.parametrize("line", documented_lines("tool_install"))
 def test_documented_install_command_gives_a_working_labctl(line, user, tmp_path):
     run(words(line), ROOT, user)
-    assert "leader n2" in run([tmp_path / ".local/bin/labctl", "up"], tmp_path, user)
+    output = run([tmp_path / ".local/bin/labctl", "up"], tmp_path, user)
+    assert says(output, "verdict.yes", leader=2)
 
 
 def test_uv_puts_its_tools_on_the_path(user, tmp_path):
@@ -119,7 +122,8 @@ def test_class_installs_one_release_from_a_fixed_commit(script, user, tmp_path):
     commit = run(["git", "rev-parse", "HEAD"], ROOT).strip()
     lines = " && ".join(script).replace("URL@COMMIT", f"{ROOT.as_uri()}@{commit}")
     run(["bash", "-c", lines], tmp_path, user)
-    assert "leader n2" in run([tmp_path / ".local/bin/labctl", "up"], tmp_path, user)
+    output = run([tmp_path / ".local/bin/labctl", "up"], tmp_path, user)
+    assert says(output, "verdict.yes", leader=2)
 
 
 def test_example_diffs_in_contributing_md_work_when_applied(user, tmp_path):

@@ -4,17 +4,23 @@ import re
 import subprocess
 import sys
 import zipfile
+from html import unescape
 from pathlib import Path
 
 import pytest
 
 from labctl.execution.sandbox import Sandbox
 from tests.docs.examples import blocks, documented_lines, words
+from tests.support.messages import says
 
 SOLUTION = (
     *("up --nodes 3", "kill 1 2", "ex next"),
     *("ex predict 1", "start 2", 'do "create /back x"', "ex check"),
 )
+
+
+def has_full_marks(report, points):
+    return says(report, "ex.points", score=points, most=points)
 
 
 @pytest.mark.slow
@@ -42,10 +48,10 @@ def test_commands_lead_from_an_exercise_to_its_feedback(tmp_path, monkeypatch):
         path.parent.mkdir()
         path.write_text(source, encoding="utf-8")
         run("export")
-        assert "no problems" in run("labctl ex lint")
+        assert says(run("labctl ex lint"), "lint.ok")
         run("labctl ex start")
         assert [box.run(line).code for line in SOLUTION] == [0] * len(SOLUTION)
-        assert "6 of 6" in run("labctl ex submit")
+        assert says(run("labctl ex submit"), "ex.sum", score=6, most=6)
         with zipfile.ZipFile("submissions.zip", "w") as archive:
             archive.write("ana.sub.gz")
         Path("gradebook.csv").write_text("Name\nAna Lima\n", encoding="utf-8")
@@ -53,14 +59,17 @@ def test_commands_lead_from_an_exercise_to_its_feedback(tmp_path, monkeypatch):
         path.write_text(source.replace("points: 3", "points: 5"), encoding="utf-8")
         refusal = box.run("grade submissions.zip").out
         copy = re.search(r"--accept (\w+)", refusal)[1]
-        assert "6 of 6" in run("labctl grade submissions.zip --accept", COPY=copy)
-        assert "8 of 8" in run("labctl grade submissions.zip --regrade")
-        assert "6 of 6" in run("labctl grade submissions.zip")
+        assert has_full_marks(
+            run("labctl grade submissions.zip --accept", COPY=copy), 6
+        )
+        assert has_full_marks(run("labctl grade submissions.zip --regrade"), 8)
+        assert has_full_marks(run("labctl grade submissions.zip"), 6)
         path.write_text(source.replace("/back", "/again"), encoding="utf-8")
-        assert "6 of 6" in box.run("grade submissions.zip --regrade").out  # a new goal
+        # The goal is new, so the marks stay.
+        assert has_full_marks(box.run("grade submissions.zip --regrade").out, 6)
         run("labctl grade submissions.zip --roster")
         run("labctl grade submissions.zip -o")
         run("python")
-        with zipfile.ZipFile("feedback.zip") as archive:
-            assert b"6 of 6 points" in archive.read("feedback/ana.html")
+        page = zipfile.Path("feedback.zip", "feedback/ana.html").read_text("utf-8")
+        assert says(unescape(page), "feedback.total", score=6, most=6)
     assert remaining == []

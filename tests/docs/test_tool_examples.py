@@ -3,6 +3,7 @@
 import json
 import os
 import platform
+import re
 import shlex
 import subprocess
 import sysconfig
@@ -18,6 +19,7 @@ from tests.docker.own_engine import DisposableEngine, host_bridge
 from tests.docker.test_own_compose_file import official
 from tests.docs.examples import documented_command, documented_lines, words
 from tests.docs.shell import installed, run, with_venv_on_path
+from tests.support.messages import pattern_of, says, wording
 from tools.harness.pages import ROOT
 from tools.harness.waiting import wait_for
 
@@ -205,13 +207,14 @@ def test_lab_runs_on_podman(cli, tmp_path):
     script += _PODMAN_SCRIPT.format(base=engine.base_image())
     output = run([*_UNSHARE, "bash", "-ec", script], tmp_path, cli.environment)
     assert output.count("running quorumlab-") == 3
-    assert "f1: unplug n1" in output
-    assert output.count("Nothing else needs healing") == 2
-    if "cannot change the limits" in output:  # Podman 4.3
-        assert "No fault is active" in output.partition("cannot change the limits")[2]
-    assert "leader n3 · epoch" in output
-    assert output.count("With 1 of 3 voters up, none can serve") == 2
-    assert "still running: app\nthe network is gone\nNothing is left over" in output
+    assert f"f1: {wording('unplug.set', nodes='n1')}" in output
+    assert output.count(wording("heal.whole")) == 2
+    if refusal := re.search(pattern_of("real.no-limits"), output):  # Podman 4.3
+        assert says(output[refusal.end() :], "fault.none")
+    assert says(output, "verdict.yes", leader=3)
+    assert len(re.findall(pattern_of("outcome.none", have=1, voters=3), output)) == 2
+    ending = f"still running: app\nthe network is gone\n{wording('prune.nothing')}"
+    assert ending in output
 
 
 _COMPOSE_ON_PODMAN_SCRIPT = """
@@ -247,9 +250,9 @@ def test_compose_project_is_a_lab_on_podman(cli, tmp_path):
     script = _START_PODMAN.format(service=service)
     script += _COMPOSE_ON_PODMAN_SCRIPT.format(compose=compose)
     output = run([*_UNSHARE, "bash", "-ec", script], tmp_path, cli.environment)
-    assert "servers  n4 alpha, n7 beta, n20 gamma" in output
-    assert "leads epoch" in output
-    assert "belong to the compose project p" in output
+    assert "n4 alpha, n7 beta, n20 gamma" in output
+    assert says(output, "short.LeaderEstablished")
+    assert says(output, "compose.down", project="p")
 
 
 @pytest.mark.full

@@ -5,6 +5,7 @@ import re
 import pytest
 
 from tests.interop.workload import servers, under_load
+from tests.support.messages import wording
 from tools.harness.kazoos import connected, written_numbers
 
 pytestmark = [pytest.mark.interop, pytest.mark.slow]
@@ -53,4 +54,4 @@ def test_random_kills_lose_no_writes(cli, duration_s):
             (log,) = cli.home.glob(f"labs/*/n{sid}/node.log")
             if has_logged_twice(log.read_text()):
                 wipe_and_resync(cli, load, sid)
-    assert story.count("SIGKILL") == duration_s // 3
+    assert story.count(wording("NodeEnded.killed")) == duration_s // 3

@@ -1,6 +1,7 @@
 """Java servers in a lab: `--impl`, and the commands that work with them."""
 
 import json
+import re
 import shutil
 import subprocess
 
@@ -9,6 +10,7 @@ import pytest
 from labctl.runtimes.java import container, distribution
 from tests.docker.engine import base_image
 from tests.interop.workload import servers
+from tests.support.messages import pattern_of, says, wording
 from tools.harness.java import classpath
 from tools.harness.kazoos import connected
 
@@ -33,15 +35,16 @@ def test_up_why_logs_and_partition_work_with_a_java_leader(cli, short_timeouts):
     assert servers(cli) == ["python", "java", "python"]
     assert "n1, n2" in cli.ok("why", "2")
     assert "org.apache.zookeeper" in cli.ok("logs", "2")
-    assert "leader n3 · epoch" in cli.ok("partition", "2", "/", "rest")
+    assert says(cli.ok("partition", "2", "/", "rest"), "verdict.yes", leader=3)
     assert states(cli) == ["FOLLOWING", "LOOKING", "LEADING"]
     assert cli.status()["faults"][0]["links"] == ["1>2", "2>1", "2>3", "3>2"]
     assert cli.run("swap", "1", "--impl", "java").returncode == 5
     cli.ok("heal", "--all")
-    assert "lost follower n2" in cli.ok("pause", "2", "--detail=story")
+    story = cli.ok("pause", "2", "--detail=story")
+    assert says(story, "LearnerLost", kind=wording("word.follower"), sid=2)
     cli.ok("resume", "2")
     cli.ok("kill", "2")
-    assert "syncs n2" in cli.ok("start", "2", "--detail=story")
+    assert says(cli.ok("start", "2", "--detail=story"), "SyncPlanned", sid=2)
     assert states(cli) == ["FOLLOWING", "FOLLOWING", "LEADING"]
 
 
@@ -56,7 +59,7 @@ def test_java_server_with_different_data_is_reported(cli):
     cli.ok("start", "1")
     cli.ok("do", "--node", "1", "create /more 1")
     assert cli.status()["diverged"] == [{"node": 1, "zxid": "0x100000004"}]
-    assert "n1 holds different data" in cli.ok("why", "1")
+    assert says(cli.ok("why", "1"), "diverged", sid=1)
     comparison = json.loads(cli.run("tree", "--diff", "1", "3", "--json").stdout)
     assert comparison["diverged"] == ["/new", "/old"]
     cli.ok("wipe", "1")
@@ -79,15 +82,15 @@ def test_commands_on_an_all_java_lab_work_or_fail_in_one_line(cli):
         result = cli.run(*line.split())
         assert result.returncode == 2, line
         (reason,) = result.stderr.splitlines()
-        assert "Java" in reason or "Apache" in reason
+        assert any(says(reason, f"java.{key}") for key in ("cannot", "cut", "chaos"))
     assert not cli.status()["faults"]
     with connected(cli.status()["connection"]) as client:
         client.create("/mine", ephemeral=True)
         (session,) = json.loads(cli.ok("sessions", "-o", "json"))["sessions"]
         assert (session["ephemerals"], session["timeout_ms"]) == (["/mine"], 40_000)
     story = cli.ok("kill", "leader", "--detail=story")
-    assert story.count("lost its leader n2") == 2
-    assert "epoch 1 → 2" in story
+    assert story.count(wording("LeaderLost", leader=2)) == 2
+    assert says(story, "outcome.new", old_epoch=1, epoch=2)
     assert "SIGKILL" in cli.ok("why", "leader")
 
 
@@ -153,10 +156,11 @@ def test_two_java_servers_in_containers_can_be_partitioned(
     cli.up("--impl", "1=java", "--impl", f"2=java:{java_image}", *short_timeouts)
     assert servers(cli) == ["java", "java", "python"]
     cli.ok("do", "create /kept yes")
-    assert "leads epoch" in cli.ok("partition", "2", "/", "rest")
+    assert says(cli.ok("partition", "2", "/", "rest"), "short.LeaderEstablished")
     assert states(cli)[1] == "LOOKING"
     cli.ok("heal", "--all")
-    assert "up to write 0x1" in cli.ok("swap", "2", "--impl", "python")
+    story = cli.ok("swap", "2", "--impl", "python")
+    assert re.search(pattern_of("short.Recovered.why") + r"\s*0x1", story)
     assert servers(cli) == ["java", "python", "python"]
     assert "kept = yes" in cli.ok("tree", "--node", "2")
     assert "FOLLOWING" in cli.ok("why", "1")

@@ -5,6 +5,7 @@ from random import Random
 import pytest
 
 from tests.labctl.assignments.elections import FOLLOWS_AT_ONCE, RIGHT, WRONG
+from tests.support.messages import says
 from tools.harness.kazoos import BackgroundWriter, connected, written_numbers
 from tools.harness.waiting import wait_for
 
@@ -54,7 +55,7 @@ def test_java_does_not_count_the_votes_of_an_election_without_rounds(cli, tmp_pa
     file = tmp_path / "mine.py"
     file.write_text(WRONG["no-rounds"][0])
     cli.up("--election", str(file), "--impl", "3=java")
-    assert "gave up waiting for n1, n3" in cli.run("kill", "2").stderr
+    assert says(cli.run("kill", "2").stderr, "election.stuck", nodes=(1, 3))
 
 
 def test_java_counts_a_followers_decision_as_a_vote(cli, tmp_path):

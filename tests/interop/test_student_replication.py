@@ -11,6 +11,7 @@ from random import Random
 
 import pytest
 
+from tests.support.messages import says
 from tests.support.student_zab import FOLDER
 from tools.harness.kazoos import BackgroundWriter, connected, written_numbers
 from tools.harness.waiting import wait_for
@@ -144,5 +145,5 @@ def test_leader_that_commits_alone_loses_writes_and_the_lab_says_so(cli):
         cli.ok("do", "create /later")  # the writer refuses a server with an older zxid
     assert lost_writes(cli, writers)
     for output in (story, cli.ok("status"), cli.ok("why"), cli.ok("log")):
-        assert "committed transactions were lost" in output
+        assert says(output, "replication.lost")
         assert "labctl code check" in output

@@ -12,6 +12,8 @@ from urllib.parse import urlsplit
 
 import pytest
 
+from tests.support.messages import says
+
 _STATUS_LINE = re.compile(rb"\AHTTP/1.1 .*\r\n")
 
 
@@ -45,8 +47,8 @@ def test_up_kill_and_down(pipe_url, cli):
     cli.environment["DOCKER_HOST"] = pipe_url
     cli.runtime = "docker"
     cli.name()
-    assert "leader n2" in cli.up()
+    assert says(cli.up(), "verdict.yes", leader=2)
     cli.ok("kill", "2")
     status = cli.status()
     assert (status["runtime"], status["leader"], status["epoch"]) == ("docker", 3, 2)
-    assert "Removed lab" in cli.ok("down", "--yes")
+    assert says(cli.ok("down", "--yes"), "down.done")

@@ -10,6 +10,7 @@ import pytest
 from labctl.errors import INTERRUPTED, TIMED_OUT, USAGE
 from labctl.simlab.checkpoint import read_files
 from tests.docs.examples import blocks
+from tests.support.messages import pattern_of, says
 from tools.harness.labs import ROOT, labs
 
 pytestmark = pytest.mark.e2e
@@ -29,6 +30,12 @@ MISTAKES = {  # the file, the line before which it is made, and the mistake
     "task": ("node/server.py", "self.handle(on.Listening())", "oops"),
     "import": ("node/peer.py", "GOLDEN_RATIO =", "oops"),
 }
+
+
+def stops(output, function):
+    """Count how often n3 has stopped in a function."""
+    pattern = pattern_of("break.stopped", sid=3, function=function)
+    return len(re.findall(pattern, output))
 
 
 class Checkout:
@@ -85,11 +92,11 @@ def test_lab_survives_quitting_at_a_breakpoint_in_the_source(checkout):
     checkout.insert("node/rules.py", 'return ("write", "fsync", "ack")', "breakpoint()")
     code, output = checkout.run("kill 2", "c\np a.peer_epoch + 41\nq\n")
     assert code == INTERRUPTED, output
-    assert output.count("n3 stopped in vote_beats") == 2
+    assert stops(output, "vote_beats") == 2
     assert "(Pdb) 42" in output
     assert checkout.lab_state() == before
     code, output = checkout.run("kill 2 --break new_epoch", "c\n" * 20)
-    assert (code, output.count("n3 stopped in new_epoch")) == (0, 1)
+    assert (code, stops(output, "new_epoch")) == (0, 1)
 
 
 @pytest.mark.full(in_system=["syntax", "replay"])
@@ -102,11 +109,11 @@ def test_mistake_is_cited_and_leaves_the_lab_as_it_was(checkout, name):
     code, output = checkout.run("kill 2")
     assert code == USAGE, output
     assert f"{place}: " in output
-    assert f"the line is: {mistake}" in output
+    assert says(output, "source.failed.hint", line=mistake)
     assert "Traceback" not in output
     assert checkout.lab_state() == before
     shutil.copyfile(ROOT / file, checkout.folder / file)
-    assert "leader n3 · epoch" in checkout.run("kill 2")[1]
+    assert says(checkout.run("kill 2")[1], "verdict.yes", leader=3)
 
 
 @pytest.mark.full
@@ -114,7 +121,7 @@ def test_lab_outlives_an_edit_that_elects_another_leader(checkout):
     checkout.run("up --runtime sim")
     checkout.run("do create /kept 42")
     checkout.replace("node/rules.py", COMPARISON, COMPARISON.replace(">", "<"))
-    assert "(the code has changed)" in checkout.run("wait 1s")[1]
+    assert says(checkout.run("wait 1s")[1], "sim.differs")
     shutil.copyfile(ROOT / "node/rules.py", checkout.folder / "node/rules.py")
     code, output = checkout.run("do get /kept")
     assert (code, "42" in output) == (0, True), output
@@ -126,14 +133,14 @@ def test_edit_that_makes_the_election_endless_is_reported(checkout, answer):
     checkout.run("up --runtime sim")
     before = checkout.lab_state()
     checkout.replace("node/rules.py", COMPARISON, f"return {answer}")
-    assert "never ends" in checkout.run("kill 2")[1]
+    assert says(checkout.run("kill 2")[1], "source.endless")
     assert checkout.lab_state() == before
 
 
 def test_failed_up_does_not_advise_a_command_on_the_removed_lab(checkout):
     checkout.replace("node/rules.py", COMPARISON, "return False")
     _, output = checkout.run("up --runtime sim")
-    assert "did not settle" in output
+    assert says(output, "start.slow")
     assert "labctl logs" not in output
 
 
@@ -149,8 +156,8 @@ def test_edit_of_the_course_page_elects_n1(checkout):
     (edit,) = blocks("docs/course/debugger.md", "python")
     checkout.replace("node/rules.py", COMPARISON, edit.strip())
     _, output = checkout.run("up --runtime sim")
-    assert "leader n1" in output
-    assert "changed rule" in output
+    assert says(output, "verdict.yes", leader=1)
+    assert says(output, "VoteChanged.changed-rule")
 
 
 @pytest.mark.full(in_system=["breakpoint()"])
@@ -161,7 +168,7 @@ def test_processes_that_cannot_start_cite_the_line(checkout, line):
     code, output = checkout.run(f"up --runtime process --base-port {port}")
     assert code != 0
     assert line in output.partition(f"{place}: ")[2], output
-    assert "did not settle" not in output
+    assert not says(output, "start.slow")
 
 
 @pytest.mark.full
@@ -176,15 +183,16 @@ def test_exception_in_a_process_ends_the_wait_and_can_be_corrected(checkout, nam
     checkout.run(f"up --runtime process --base-port {checkout.cli.base_port}")
     code, output = checkout.run("kill leader")
     assert code == TIMED_OUT, output
-    cited = f"raised an exception at {place}: AssertionError"
-    assert cited in output
+    why = f"{place}: AssertionError"
+    assert says(output, "source.raised", why=why)
     status = checkout.run("status")[1]
-    assert (cited in status) == ("quorum: no" in status) == (name == "command")
-    assert cited in checkout.run("why")[1]
+    assert says(status, "source.raised", why=why) == (name == "command")
+    assert says(status, "verdict.no") == (name == "command")
+    assert says(checkout.run("why")[1], "source.raised", why=why)
     shutil.copyfile(ROOT / file, checkout.folder / file)
     code, output = checkout.run("restart all")
     assert code == 0, output
-    assert "raised an exception at" not in checkout.run("why")[1]
+    assert not says(checkout.run("why")[1], "source.raised")
 
 
 @pytest.mark.full
@@ -198,9 +206,9 @@ def test_status_after_an_edit_shows_the_lab_of_the_next_command(checkout):
     checkout.run("up --runtime sim")
     checkout.replace("node/rules.py", COMPARISON, LOWER_ID_WINS)
     code, output = checkout.run("status")
-    assert (code, "(the code has changed)" in output) == (0, True), output
+    assert (code, says(output, "sim.differs")) == (0, True), output
     assert re.search(r"n1 .*LEADING", output), output
-    assert "(the code has changed)" not in checkout.run("status")[1]
+    assert not says(checkout.run("status")[1], "sim.differs")
 
 
 @pytest.mark.full

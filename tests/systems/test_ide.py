@@ -8,6 +8,7 @@ import pytest
 from labctl.debugger.locations import locate
 from tests.docs.examples import documented_lines, words
 from tests.support.debug_adapter import DebugSession
+from tests.support.messages import says
 from tools.harness.labs import ROOT, labs
 from tools.harness.waiting import wait_for
 
@@ -51,7 +52,7 @@ def test_simulated_election_stops_only_after_the_kill(cli, launch):
     session.set_breakpoints(location.path)
     session.resume()
     assert session.take(event="exited")["body"]["exitCode"] == 0
-    assert "leader n3 · epoch" in session.output()
+    assert says(session.output(), "verdict.yes", leader=3)
     assert not cli.home.exists()
 
 
@@ -75,9 +76,13 @@ def test_real_servers_stop_at_a_breakpoint_and_are_narrated(cli, launch, how):
     wait_for(lambda: "LEADING" in watch.output(), "a leader without n3", watch.output)
     servers[2].set_breakpoints(location.path)
     servers[2].resume()
-    wait_for(lambda: "3/3 voters" in cli.run("status").stdout, "n3", watch.output)
+    wait_for(
+        lambda: says(cli.run("status").stdout, "verdict.yes", have=3, voters=3),
+        "n3",
+        watch.output,
+    )
 
-    assert "simulated lab" in cli.run("kill", "2", "--break", "vote_beats").stderr
+    assert says(cli.run("kill", "2", "--break", "vote_beats").stderr, "break.real")
     config, down, status = (words(line)[1:] for line in documented_lines("ide"))
     assert "syncLimit=1800" in cli.ok(*config)
     assert "LEADING" in cli.ok(*status)
