@@ -51,7 +51,8 @@ def test_starter_code_fails_and_the_page_can_explain_and_undo_the_run(reader, ur
     heading = wording("tab.code.decision", numbers=5)
     assert decision.startswith(f"{heading} vote_beats(Vote(leader=1,")
     effect = decision.partition("→ False")[2]
-    assert says(effect, "rules.effect.vote_beats.no", held="n3")
+    held = wording("rules.effect.vote", sid=3, epoch=1, zxid="0x0")
+    assert says(effect, "rules.effect.vote_beats.no", held=held)
     assert reader.page.evaluate("document.querySelector('#picture').clientHeight") > 250
     line = wording("tab.code.line", line=17)
     assert lesson(reader).index(line) < lesson(reader).index("labctl up")
