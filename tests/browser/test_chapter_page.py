@@ -337,7 +337,7 @@ def test_chapter_opens_quietly_on_its_question_and_a_key_begins_an_experiment(re
     load_axe(reader.page)
     assert axe_violations(reader.page) == []
     reader.page.evaluate("history.back()")
-    reader.page.until("!quorumlab.app.screen.isAside")
+    reader.page.until("!quorumlab.app.screen.isExperimenting")
     assert reader.page.evaluate("location.hash").startswith("#course=recovery")
 
 
