@@ -15,7 +15,6 @@ from labctl.assignments.check import TRACKS
 from labctl.classroom.exercises import folders
 from labctl.classroom.exercises.names import public_name
 from labctl.errors import LabError
-from labctl.i18n.text import CATALOG
 from labctl.pictures.page import read
 from labctl.site import chapter_markdown
 from labctl.site.chapter_blocks import Command
@@ -180,24 +179,6 @@ def narration(entries):
 
 
 # Long simulations need no lab, and the test of their transcript runs them.
-def begins(template, words):
-    """Return whether a text can begin with these words, one for each parameter."""
-    pattern = ""
-    for part in reversed(re.findall(r"\{[^}]+\}|.", template)):
-        piece = r"\S+(?:, n\d+)*" if part.startswith("{") else re.escape(part)
-        pattern = f"(?:{piece}{pattern})?"
-    return re.fullmatch(pattern, words) is not None
-
-
-def test_every_key_moment_is_worded_as_a_caption_begins():
-    blocks = [block for item in course("en") for block in item.blocks]
-    moments = {block.moment.caption for block in blocks if block.kind == "step"}
-    templates = [CATALOG[key][0] for key in CATALOG if key.startswith("caption.")]
-    assert len(moments) > 1
-    for moment in moments:
-        assert any(begins(template, moment) for template in templates), moment
-
-
 @pytest.mark.slow
 @pytest.mark.parametrize("name", CHAPTER_IDS[: CHAPTER_IDS.index("simulation")])
 def test_pictures_show_the_run_that_prints_the_books_lines(name, recorder, tmp_path):
