@@ -4,11 +4,13 @@ import re
 
 from tests.docker.docker_run import SIDS
 from tests.docs.shell import run
+from tests.support.messages import pattern_of
 from tools.harness.pages import ROOT
 
 KINDS = {"rm": ["--rm"], "restart": ["--restart=always"], "fixed": []}
 MIXED = dict(zip(SIDS, KINDS, strict=True))
 TOKEN = "-eQUORUMLAB_TOKEN=s3"
+STOP = r"(docker stop( \S+\d\b)+)"  # a container's name ends with a number
 
 
 def create(ensemble, kind, *options, storage="anonymous", order=SIDS):
@@ -43,6 +45,11 @@ def follow(cli, hint, pattern, typed="", folder=ROOT):
     return run(["sh", "-c", without_terminal], folder, cli.environment, typed)
 
 
+def follow_removal(cli, hint, key):
+    """Run the commands that a message has as its parameter `removal`."""
+    follow(cli, hint, pattern_of(key, removal="§").replace("§", "(.+)"))
+
+
 def client(cli, line):
     """Run a command in the client that `do` advises without a published port."""
-    return follow(cli, hint_of(cli, "do", "ls /"), r"use (docker exec .*?),", line)
+    return follow(cli, hint_of(cli, "do", "ls /"), r"(docker exec .*? zkCli\.sh)", line)

@@ -15,6 +15,8 @@ import yaml
 from tests.docker import engine
 from tests.docker.checkout import fresh_checkout, with_plugins
 from tests.docs.examples import documented_command, documented_lines, words
+from tests.e2e.outside_actions import blames_the_outside
+from tests.support.messages import says
 from tools.harness.ensemble import ROOT, free_ports
 from tools.harness.waiting import wait_for
 
@@ -199,18 +201,19 @@ def test_compose_project_is_a_lab_that_labctl_never_removes(project, cli):
     project.run("up", "-d")
     wait_for(lambda: project.states().count("follower") == 2, "a quorum")
     leader = project.states().index("leader") + 1
-    assert f"n{leader} leads" in cli.ok("why")
+    assert says(cli.ok("why"), "short.why.leads", sid=leader)
     assert cli.status()["leader"] == leader
     cli.ok("do", "create /kept 1")
     containers = project.run("ps", "-q")
 
-    assert "quorum: yes (2/3 voters)" in cli.ok("kill", "2")
+    assert says(cli.ok("kill", "2"), "verdict.yes", have=2, voters=3)
     assert project.states()[1] == ""
     assert cli.run("wipe", "1", "--yes").returncode == 5
-    assert "quorum: yes (3/3 voters)" in cli.ok("start", "2")
-    assert "outside labctl" not in cli.ok("why", "2").partition("How it came")[0]
+    assert says(cli.ok("start", "2"), "verdict.yes", have=3, voters=3)
+    (answer,) = json.loads(cli.ok("why", "2", "--json"))["answers"]
+    assert not blames_the_outside(" ".join(answer["failures"]))
     project.run("stop", "zoo2")
-    assert "n2 was stopped outside labctl" in cli.ok("why", "2")
+    assert says(cli.ok("why", "2"), "outside.stopped", sid=2)
     cli.ok("start", "2")
 
     refusal = cli.run("down", "--yes")
@@ -225,4 +228,4 @@ def test_compose_project_is_a_lab_that_labctl_never_removes(project, cli):
     project.run("up", "-d")
     wait_for(lambda: project.states().count("follower") == 2, "a quorum")
     assert "kept" in cli.ok("do", "ls /")
-    assert "was killed" not in cli.ok("why", "2")
+    assert not says(cli.ok("why", "2"), "outside.killed")

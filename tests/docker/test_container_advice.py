@@ -5,8 +5,18 @@ import tarfile
 
 import pytest
 
-from tests.docker.advice import KINDS, TOKEN, client, follow, hint_of, start
+from tests.docker.advice import (
+    KINDS,
+    STOP,
+    TOKEN,
+    client,
+    follow,
+    follow_removal,
+    hint_of,
+    start,
+)
 from tests.docker.docker_run import SIDS, configuration, docker
+from tests.support.messages import says
 from tools.harness.waiting import wait_for
 
 pytestmark = [pytest.mark.docker, pytest.mark.slow]
@@ -22,9 +32,9 @@ def disconnect(ensemble, *sids):
 def test_advised_removal_keeps_the_data_on_named_volumes(kind, ensemble, cli):
     start(ensemble, kind, storage="named")
     client(cli, "create /kept")
-    follow(cli, hint_of(cli, "down"), r"(.*) removes them and keeps their data")
+    follow_removal(cli, hint_of(cli, "down"), "docker-run.down.hint")
     ensemble.wait_removed()
-    assert "repeat the docker run command" in hint_of(cli, "start", "all")
+    assert says(hint_of(cli, "start", "all"), "docker-run.missing.hint")
     cli.ok("down")
     start(ensemble, kind, storage="named")
     assert "kept" in client(cli, "ls /")
@@ -35,7 +45,9 @@ def test_advised_removal_keeps_the_data_on_named_volumes(kind, ensemble, cli):
 def test_advised_stop_keeps_the_data_on_anonymous_volumes(kind, ensemble, cli):
     start(ensemble, kind)
     client(cli, "create /kept")
-    follow(cli, hint_of(cli, "down"), r"(.*) stops them and keeps their data")
+    hint = hint_of(cli, "down")
+    assert says(hint, "docker-run.down.loses")
+    follow(cli, hint, STOP)
     ensemble.wait_serving(())
     cli.ok("start", "all")
     assert "kept" in client(cli, "ls /")
@@ -47,11 +59,11 @@ def test_advised_pause_keeps_data_that_a_stop_deletes(kind, storage, ensemble, c
     start(ensemble, kind, storage=storage)
     client(cli, "create /kept")
     hint = hint_of(cli, "down")
-    follow(cli, hint, r"(.*) halts them and keeps their data")
+    follow(cli, hint, r"(labctl pause all)")
     cli.ok("resume", "all")
     ensemble.wait_serving()
     assert "kept" in client(cli, "ls /")
-    follow(cli, hint, r"no longer need their data, run (.*) and repeat")
+    follow_removal(cli, hint, "docker-run.down.volatile")
     ensemble.wait_removed()
     cli.ok("down")
 
@@ -64,11 +76,11 @@ def test_advice_to_create_containers_again_says_if_that_loses_data(
     start(ensemble, "mixed", storage=storage)
     client(cli, "create /kept")
     hints = hint_of(cli, "cut", "1-2"), hint_of(cli, "do", "ls /")
-    options = [re.search(r"again with (-\w \S+)", hint)[1] for hint in hints]
+    options = [re.search(r" (-[ep] \S+)", hint)[1] for hint in hints]
     ensemble.remove_containers()
     start(ensemble, "mixed", *" ".join(options).split(), storage=storage)
     is_lost = "kept" not in cli.ok("do", "ls /")
-    assert ["start without the data" in hint for hint in hints] == [is_lost] * 2
+    assert [says(hint, "compose.replacing") for hint in hints] == [is_lost] * 2
     cli.ok("cut", "1-2")
 
 
@@ -113,8 +125,10 @@ def test_advised_backup_has_the_data_that_a_restart_can_delete(
     start(ensemble, kind, storage="anonymous" if kind == "rm" else "tmpfs")
     client(cli, "create /kept")
     name = ensemble.names[1]
-    hint = hint_for_new_addresses(ensemble, cli).replace("CONTAINER", name)
-    follow(cli, hint, r"(docker exec .*)\. Then \w+ restart", folder=tmp_path)
+    hint = hint_for_new_addresses(ensemble, cli)
+    assert says(hint, "compose.restarting")
+    backup_command = r"(docker exec .*\.tgz).*labctl restart"
+    follow(cli, hint.replace("CONTAINER", name), backup_command, folder=tmp_path)
     with tarfile.open(tmp_path / f"{name}.tgz") as backup:
         assert "data/version-2/currentEpoch" in backup.getnames()
         logs = [member for member in backup if "/log." in member.name]
@@ -160,7 +174,7 @@ def test_no_fault_ends_a_container_that_the_engine_would_remove(ensemble, cli):
         "limit 1 --memory 8m",
         "chaos --faults kill --for 10s",
     ]:
-        assert "without --rm" in hint_of(cli, *fault.split()), fault
+        assert says(hint_of(cli, *fault.split()), "docker-run.rm.hint"), fault
     ensemble.wait_serving()
 
 
@@ -184,9 +198,10 @@ def test_container_that_shares_a_myid_is_named_with_its_error(
 
     status = cli.ok("status")
     assert re.search(rf"{name} .*a server runs there already", status), status
-    assert "no container" not in status
+    for key in ("status.removed", "docker-run.missing", "docker-run.duplicates"):
+        assert not says(status, key)
     assert name in hint_of(cli, "down")
-    assert hint_of(cli, "start", "3").startswith(f"replace {name}")
+    assert says(hint_of(cli, "start", "3"), "docker-run.duplicates.hint", names=name)
     ensemble.run(3, *options)
     ensemble.wait_serving()
-    assert f"{name} has another server's id" in cli.ok("status")
+    assert says(cli.ok("status"), "compose.duplicate", name=name)

@@ -12,6 +12,7 @@ from tests.docker.own_engine import machine_lock
 from tests.docker.silent_network import REGISTRY
 from tests.docs.examples import documented_lines
 from tests.docs.shell import clean_environment, installed, run
+from tests.support.messages import pattern_of, says, wording
 from tests.support.swarm import own_swarm
 from tools.harness.pages import ROOT
 
@@ -84,17 +85,19 @@ def test_advised_copy_of_the_image_works_between_image_stores(
         cli.runtime = "swarm"
         cli.environment |= {"DOCKER_HOST": manager.url, "LABCTL_IMAGE": image}
         hint = cli.run("up", "--runtime", "swarm").stderr
-        save, load = re.search(r"docker (.*) here, docker (.*) on host2", hint).groups()
+        assert says(hint, "swarm.no-image.hint", host="host2")
+        save = re.search(r"docker (save -o node\.tar \S+)", hint)[1]
+        load = re.search(r"docker (load -i node\.tar)", hint)[1]
         monkeypatch.chdir(tmp_path)
         manager.docker(*save.split())
         worker.docker(*load.split())
         assert worker.docker("images", "-q") not in manager.docker("images", "-q")
 
-        assert "differs" not in cli.up()
+        assert not says(cli.up(), "code.mixed")
         assert "host2: n2" in cli.ok("status")
         cli.ok("stop", "2")
-        assert "(3/3 voters)" in cli.ok("start", "2")
-        assert "left on host" not in cli.ok("down", "--yes")
+        assert says(cli.ok("start", "2"), "verdict.yes", have=3, voters=3)
+        assert not says(cli.ok("down", "--yes"), "swarm.left")
 
 
 def test_offline_steps_never_ask_a_registry_or_a_package_index(tmp_path):
@@ -126,8 +129,10 @@ def test_offline_steps_never_ask_a_registry_or_a_package_index(tmp_path):
         compose_up,
         ".venv/bin/labctl wait quorum",
     )
-    before_edit, _, after_edit = output.partition("Rebuilding")
-    assert "3 servers in Docker" in before_edit
-    assert "Building" not in before_edit
-    assert "leader n3 · epoch 2" in before_edit
-    assert "(3/3 voters)" in after_edit
+    before_edit, after_edit = re.split(
+        pattern_of("docker.rebuilding"), output, maxsplit=1
+    )
+    assert says(before_edit, "plan.start", servers=3, where=wording("plan.in.docker"))
+    assert not says(before_edit, "docker.building")
+    assert says(before_edit, "verdict.yes", leader=3, epoch=2)
+    assert says(after_edit, "verdict.yes", have=3, voters=3)

@@ -4,7 +4,9 @@ import re
 
 import pytest
 
+from tests.docker.advice import STOP
 from tests.docker.docker_run import SIDS, docker
+from tests.support.messages import says
 from tools.harness.waiting import wait_for
 
 pytestmark = [pytest.mark.docker, pytest.mark.slow]
@@ -15,7 +17,7 @@ def test_failover_is_narrated_and_a_repair_restores_address_and_aliases(ensemble
         ensemble.run(sid)
     ensemble.wait_serving(SIDS)
     assert "compose" not in cli.ok("status")
-    assert "leads epoch" in cli.ok("kill", "leader")
+    assert says(cli.ok("kill", "leader"), "short.LeaderEstablished")
     cli.ok("start", "down")
 
     follower = next(sid for sid in SIDS if sid != cli.status()["leader"])
@@ -46,11 +48,12 @@ def test_looping_server_shows_its_refusal_and_rm_protects_a_container(
     ensemble.wait_serving((2, 3))
     for _ in range(3):
         status = " ".join(cli.ok("status").split())
-        assert "n1 refuses to start" in status
+        assert says(status, "status.refused", sid=1)
         assert "user: root" in status
     assert "user: root" in " ".join(cli.ok("logs", "1").split())
-    advice = re.search(r"docker (.*) ends the loop", cli.run("stop", "1").stderr)
-    docker(*advice[1].split())
+    refusal = cli.run("stop", "1").stderr
+    assert says(refusal, "compose.looping.hint")
+    docker(*re.search(STOP, refusal)[1].split()[1:])
     state = docker("inspect", "-f", "{{.State.Status}}", f"{ensemble.name}-1")
     assert state.strip() == "exited"
     assert "--rm" in cli.run("kill", "2").stderr

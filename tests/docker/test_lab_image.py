@@ -10,6 +10,7 @@ from tests.docker.checkout import copy_tag, use_edited_copy
 from tests.docker.engine import base_image
 from tests.docs.examples import documented_lines
 from tests.docs.shell import run
+from tests.support.messages import says
 from tools.harness.pages import ROOT
 
 pytestmark = pytest.mark.docker
@@ -51,12 +52,12 @@ def up_options(cli, runtime="docker"):
 @pytest.mark.parametrize("runtime", ["docker", "process"])
 def test_started_servers_run_the_edited_source(cli, copy, runtime):
     rules, labctl = copy
-    assert "differs" not in labctl(*up_options(cli, runtime))
+    assert not says(labctl(*up_options(cli, runtime)), "code.mixed")
     rules.write_text(rules.read_text() + LOWER_ID_WINS)
-    assert "The code on n3 differs from that on n1" in labctl("restart", "3")
-    assert "The code on n3 differs" in cli.ok("status")
+    assert says(labctl("restart", "3"), "code.mixed", nodes="n3", others="n1, n2")
+    assert says(cli.ok("status"), "code.mixed", nodes="n3")
     cli.ok("stop", "all")
-    assert "differs" not in labctl("start", "all")
+    assert not says(labctl("start", "all"), "code.mixed")
     assert cli.status()["leader"] == 1
 
 
@@ -93,13 +94,13 @@ def test_lab_keeps_the_chosen_image(cli, image):
 def test_chosen_image_must_be_one_of_our_server(cli):
     result = cli.run(*up_options(cli), LABCTL_IMAGE=base_image())
     assert result.returncode == 2
-    assert "not an image of quorumlab's server" in result.stderr
+    assert says(result.stderr, "docker.foreign-image")
 
 
 @pytest.mark.full
 def test_saved_image_is_used_without_a_build(cli, copy, tmp_path):
     _, labctl = copy
-    assert "Building" in labctl(*up_options(cli))
+    assert says(labctl(*up_options(cli)), "docker.building")
     cli.ok("down", "--yes")
     lines = "\n".join(documented_lines("image_offline"))
     lines = lines.replace(IMAGE, copy_tag(cli)).replace(
@@ -107,7 +108,9 @@ def test_saved_image_is_used_without_a_build(cli, copy, tmp_path):
     )
     load, save = sorted(lines.splitlines())
     run(["sh", "-ec", f"{save}\ndocker rmi {copy_tag(cli)}\n{load}"], tmp_path)
-    assert "building" not in labctl(*up_options(cli)).lower()
+    output = labctl(*up_options(cli))
+    assert not says(output, "docker.building")
+    assert not says(output, "docker.rebuilding")
 
 
 def test_fixture_works_in_a_container_with_the_engines_socket(cli):

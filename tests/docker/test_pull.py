@@ -10,6 +10,7 @@ from threading import Event, Thread
 import pytest
 
 from tests.docker.checkout import use_edited_copy
+from tests.support.messages import says
 from tools.harness.ensemble import free_ports
 
 pytestmark = pytest.mark.docker
@@ -99,34 +100,34 @@ def registry():
 
 @pytest.mark.parametrize(
     ("status", "reason"),
-    [(403, "refuses it"), (404, "has no such image"), (429, "download limit")],
+    [(403, "denied"), (404, "unknown"), (429, "limit")],
 )
 def test_refused_pull_is_explained(cli, registry, status, reason):
     image = f"{registry.image}:{status}"
     result = cli.run("up", "--runtime", "docker", LABCTL_IMAGE=image)
     assert result.returncode == 3
-    assert reason in result.stderr
+    assert says(result.stderr, f"pull.why.{reason}")
 
 
 def test_unreachable_registry_is_explained(cli):
     image = f"127.0.0.1:{free_ports().client}/python"
     result = cli.run("up", "--runtime", "docker", LABCTL_IMAGE=image)
-    assert "its registry cannot be reached" in result.stderr
+    assert says(result.stderr, "pull.why.unreachable")
 
 
 def test_slow_download_starts_processes_and_is_not_repeated(cli, registry, tmp_path):
     _, labctl = use_edited_copy(cli, tmp_path)
     cli.environment["BASE_IMAGE"] = image = f"{registry.image}:slow"
     first = labctl("up", "--base-port", str(cli.base_port))
-    assert f"Downloading the image {image}" in first
+    assert says(first, "pull.started", image=image)
     assert "--runtime process" in first
-    assert "would take minutes" in first
-    assert f"After docker pull {image}" in first
+    assert says(first, "pull.why.slow")
+    assert says(first, "pull.later", image=image)
     assert cli.status()["runtime"] == "process"
 
     cli.ok("down", "--yes")
     registry.requests.clear()
-    assert "the last download" in labctl("up", "--base-port", str(cli.base_port))
+    assert says(labctl("up", "--base-port", str(cli.base_port)), "pull.earlier")
     assert "slow" not in registry.requests
 
 

@@ -4,16 +4,17 @@ import pytest
 
 from labctl.runtimes.docker.build_context import build_context
 from tests.docker import engine
-from tests.docker.advice import TOKEN, client, create, follow, hint_of, start
+from tests.docker.advice import STOP, TOKEN, client, create, follow, hint_of, start
 from tests.docker.compose_project import NAMES, with_fixed_addresses
 from tests.docker.docker_run import configuration, docker, subnet_of
+from tests.support.messages import says
 from tools.harness.waiting import wait_for
 
 pytestmark = [pytest.mark.compose, pytest.mark.docker, pytest.mark.full]
 
 COMPOSE_UP = r"(docker.compose .*?up -d( --[\w-]+)?)"
 BUILD = r"(docker build .*? \.) "
-MOVE_MYID = r"(docker exec .*?),"
+MOVE_MYID = r"(docker exec .*?\.old)"
 
 
 @pytest.fixture
@@ -66,7 +67,7 @@ def test_of_two_ensembles_the_one_that_survives_a_stop_is_stopped(
 ):
     create(ensemble, "mixed")  # the newer one, but a stop would delete data
     hint = hint_of(cli, "status")
-    follow(cli, hint, r"(docker stop .*?) stops")
+    follow(cli, hint, STOP)
     ensemble.wait_serving()
 
     other_lab = f"{project.name}x"
@@ -81,7 +82,7 @@ def test_of_two_ensembles_the_one_that_survives_a_stop_is_stopped(
 @pytest.mark.usefixtures("document")
 def test_of_two_ensembles_the_newer_is_stopped(ensemble, cli):
     create(ensemble, "restart")
-    follow(cli, hint_of(cli, "status"), r"(docker stop .*?) stops")
+    follow(cli, hint_of(cli, "status"), STOP)
     assert member_ids(cli) == list(NAMES)
     assert "kept" in cli.ok("do", "ls /")
 
@@ -95,7 +96,7 @@ def test_service_with_the_same_id_is_stopped_or_gets_another(project, document, 
     gamma = project.container("gamma")
     wait_started(gamma)
     hint = hint_of(cli, "status").replace("CONTAINER", gamma)
-    follow(cli, hint, r"(docker stop .*?)\. ")
+    follow(cli, hint, f"(docker stop {gamma})")
     cli.ok("wait", "quorum")
 
     docker("start", gamma)
@@ -163,7 +164,7 @@ def test_invalid_settings_of_a_project_are_corrected(project, document, cli):
         variables["ZOO_SERVERS"] += " server.9=x"
     project.up(document)
     hint = hint_of(cli, "status")
-    assert hint.startswith("correct the compose file")
+    assert says(hint, "compose.invalid.hint")
     for variables in environments:
         variables["ZOO_SERVERS"] = variables["ZOO_SERVERS"].removesuffix(" server.9=x")
     follow_up(project, document, hint)
@@ -173,10 +174,10 @@ def test_containers_get_other_members_after_an_invalid_attempt(ensemble, cli):
     start(ensemble, "mixed", storage="named")
     client(cli, "create /kept")
     hint = hint_of(cli, "reconfig", "remove", "3")
-    assert "another ZOO_SERVERS and the same volumes" in hint
+    assert says(hint, "docker-run.members.hint")
     ensemble.remove_containers()
     create(ensemble, "mixed", "-eZOO_SERVERS=server.2=x", storage="named", order=(2,))
-    assert "corrected options and the same volumes" in hint_of(cli, "status")
+    assert says(hint_of(cli, "status"), "docker-run.invalid.hint")
     ensemble.remove_containers()
     servers = "-eZOO_SERVERS=server.1=zk1:2888:3888;2181 server.2=zk2:2888:3888;2181"
     create(ensemble, "mixed", servers, storage="named", order=(1, 2))
@@ -200,7 +201,7 @@ def test_own_limits_are_changed_and_nothing_else(ensemble, cli):
         name = ensemble.names[sid - 1]
         before = configuration(name)
         hint = hint_of(cli, "limit", str(sid), "--cpus=0.5")
-        follow(cli, hint, r"(docker update .*) or ")
-        follow(cli, hint, r" or (docker update .*)")
+        follow(cli, hint, f"(docker update --cpu.*? {name})")
+        follow(cli, hint, f"(docker update --memory .*? {name})")
         assert configuration(name) == before | cpu | memory
     ensemble.wait_serving()

@@ -24,15 +24,27 @@ from kazoo.handlers.threading import KazooTimeoutError
 from labctl.lab.runs import load
 from tests.docker.engine import base_image
 from tests.labctl.pictures.recorded_frames import check_frames
+from tests.support.messages import pattern_of, says
 from tools.harness.kazoos import connected
 from tools.harness.waiting import wait_for
 
 SIDS = (1, 2, 3)
-KILLED = "was killed outside labctl (SIGKILL)"
-STOPPED = "was stopped outside labctl"
-STARTED = "was started outside labctl"
-PAUSED = "was paused outside labctl"
-RESUMED = "was resumed outside labctl"
+KILLED = "outside.killed"
+STOPPED = "outside.stopped"
+STARTED = "outside.NodeStartedOutside"
+PAUSED = "outside.NodePaused"
+RESUMED = "outside.NodeResumed"
+REMOVED = "outside.removed"
+DISCONNECTED = "outside.FaultSet"
+RECONNECTED = "outside.FaultHealed"
+GONE = "outside.gone"
+# The messages that attribute a change to something other than labctl.
+OUTSIDE_KEYS = (
+    *(KILLED, STOPPED, STARTED, PAUSED, RESUMED, REMOVED, DISCONNECTED, RECONNECTED),
+    *("outside.timed", "outside.estimated", "FaultHealed.outside"),
+    *(f"NodeEnded.outside.{how}.why" for how in ("killed", "stopped", "removed")),
+)
+GONE_KEYS = (GONE, "NodeEnded.outside.gone.why")
 # For each condition: the action, the new condition, what `why` says, and the events.
 LABCTL_ACTIONS = {
     "up": [
@@ -48,18 +60,18 @@ DOCKER_ACTIONS = {
     "up": [
         ("kill", "down", KILLED, ["NodeEnded"]),
         ("stop", "down", STOPPED, ["NodeEnded"]),
-        ("rm -f", "removed", "container was removed outside labctl", ["NodeEnded"]),
+        ("rm -f", "removed", REMOVED, ["NodeEnded"]),
         ("restart", "up", STARTED, ["NodeEnded", "NodeStartedOutside"]),
         ("pause", "paused", PAUSED, ["NodePaused"]),
-        ("network disconnect", "disconnected", "was disconnected from the lab", []),
+        ("network disconnect", "disconnected", DISCONNECTED, []),
     ],
     "down": [("start", "up", STARTED, ["NodeStartedOutside"])],
     "paused": [("unpause", "up", RESUMED, ["NodeResumed"])],
-    "disconnected": [("network connect", "up", "was reconnected outside labctl", [])],
+    "disconnected": [("network connect", "up", RECONNECTED, [])],
 }
 PROCESS_ACTIONS = {
     "up": [
-        ("SIGKILL", "down", "process ended; labctl did not stop it", ["NodeEnded"]),
+        ("SIGKILL", "down", GONE, ["NodeEnded"]),
         ("SIGTERM", "down", STOPPED, ["NodeEnded"]),
         ("SIGSTOP", "paused", PAUSED, ["NodePaused"]),
     ],
@@ -139,6 +151,10 @@ class Processes:
             if self._config(sid) in (process.info["cmdline"] or ()):
                 return process
         return None
+
+
+def blames_the_outside(text):
+    return any(says(text, key) for key in OUTSIDE_KEYS + GONE_KEYS)
 
 
 def srvr_state(port):
@@ -221,17 +237,19 @@ class Game:
     def _agreed_verdict(self):
         """Return whether a write can commit, which all views must say alike."""
         can_commit = self.cli.status()["can_commit"]
-        headline = "quorum: yes" if can_commit else "quorum: stalled"
+        verdict = pattern_of("verdict.yes" if can_commit else "verdict.stalled")
         answer = self._why()
         status = self.cli.ok("status")
-        assert status.startswith(("✓ " if can_commit else "✗ ") + headline), status
-        assert answer["state"].startswith(headline), answer
+        assert re.match(("✓ " if can_commit else "✗ ") + verdict, status), status
+        state_key = "why.quorum" if can_commit else "verdict.stalled"
+        assert says(answer["state"], state_key), answer
         assert (answer["waiting"] or "") in " ".join(status.split()), (answer, status)
-        assert not re.search("pause-n|unplug|no answer", status), "it is said twice"
+        assert not re.search("pause-n|unplug", status), "it is said twice"
+        assert not says(status, "status.silent"), "it is said twice"
         with self.cli.popen("watch") as watch:
             try:
-                _heading, _gap, verdict = islice(watch.stdout, 3)
-                assert verdict.strip() == status.splitlines()[0]
+                _heading, _gap, first_line = islice(watch.stdout, 3)
+                assert first_line.strip() == status.splitlines()[0]
             finally:
                 watch.kill()
         path = self.cli.home.parent / "run.jsonl"
@@ -247,9 +265,7 @@ class Game:
 
     def step(self, action, sid):
         sys.stdout.write(f"{action} {sid}\n")
-        _, condition, sentence, kinds = next(
-            a for a in self._actions(sid) if a[0] == action
-        )
+        _, condition, key, kinds = next(a for a in self._actions(sid) if a[0] == action)
         leader = self._leader(self._settled_states())
         if action == "labctl heal":
             faults = self.cli.status()["faults"]
@@ -267,11 +283,11 @@ class Game:
             lambda: self.servers.condition(sid) == condition, f"n{sid} {condition}"
         )
         states = self._settled_states()
-        if self.watched is None and sentence:
+        if self.watched is None and key:
             self.servers.forget()
         self._check_status(states)
         self._check_write(states)
-        self._check_why(action, sid, sentence)
+        self._check_why(action, sid, key)
         if sid == leader and condition != "up" and self._leader(states):
             self._check_election_cause(action)
         if self.watched is not None:
@@ -337,15 +353,15 @@ class Game:
         (answer,) = json.loads(self.cli.ok("why", *args, "--json"))["answers"]
         return answer
 
-    def _check_why(self, action, sid, sentence):
+    def _check_why(self, action, sid, key):
         answer = self._why(str(sid))
         text = " ".join(answer["failures"])
-        if action == "rm -f" and self.watched is not None and KILLED in text:
+        if action == "rm -f" and self.watched is not None and says(text, KILLED):
             return  # `watch` saw it between its kill and its removal
-        if sentence:
-            assert sentence in text, answer
+        if key:
+            assert says(text, key, sid=sid), answer
         else:
-            assert not re.search("outside labctl|did not stop it", text), answer
+            assert not blames_the_outside(text), answer
 
     def _check_election_cause(self, action):
         answer = self._why()
@@ -353,9 +369,7 @@ class Game:
         if action.startswith("labctl"):
             assert root["what"].startswith(f"$ {action}"), answer
         else:
-            assert re.search("outside labctl|did not stop it", root["why"] or ""), (
-                answer
-            )
+            assert blames_the_outside(root["why"] or ""), answer
 
     def _check_watch(self):
         def shown():

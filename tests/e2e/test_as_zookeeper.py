@@ -5,6 +5,7 @@ import re
 import pytest
 
 from labctl.narration.narrator.java import WORDINGS
+from tests.support.messages import says, wording
 from tools.harness.labs import ROOT, Cli
 
 pytestmark = pytest.mark.e2e
@@ -26,8 +27,14 @@ def test_live_narration_is_interleaved_with_zookeeper_log_lines(cli: Cli) -> Non
         "LOOKING",
         "New election. My id = 1, proposed zxid=0x0",
     ]
-    assert "n.leader:2" in log_lines_below(narration, "vote n1 → n2")[0]
-    assert log_lines_below(narration, "▲ leads epoch 1")[0].startswith(
+    assert (
+        "n.leader:2"
+        in log_lines_below(
+            narration, wording("VoteChanged", old_leader=1, new_leader=2)
+        )[0]
+    )
+    established = wording("LeaderEstablished", epoch=1)
+    assert log_lines_below(narration, established)[0].startswith(
         "Have quorum of supporters"
     )
     watcher = cli.popen("watch", "--columns", "--as", "zookeeper")
@@ -50,11 +57,11 @@ def test_live_narration_is_interleaved_with_zookeeper_log_lines(cli: Cli) -> Non
 
 def test_replay_supports_every_log_style(cli: Cli) -> None:
     logged = {}
-    for wording in WORDINGS:
-        narration = cli.ok("replay", RECORDING, "--speed", "0", "--as", wording)
-        is_long_layout = wording in ("zookeeper", "zookeeper-3.8", "zookeeper-3.9")
-        logged[wording] = len(_LOG_LINE_PATTERN.findall(narration))
-        assert logged[wording] > 40
+    for style in WORDINGS:
+        narration = cli.ok("replay", RECORDING, "--speed", "0", "--as", style)
+        is_long_layout = style in ("zookeeper", "zookeeper-3.8", "zookeeper-3.9")
+        logged[style] = len(_LOG_LINE_PATTERN.findall(narration))
+        assert logged[style] > 40
         assert ("o.a.z.s.q.QuorumPeer - LEADING" in narration) == is_long_layout
         assert "Truncating log to get in sync with the leader 0x100000005" in narration
     full_text = cli.ok("replay", RECORDING, "--speed", "0", "--as", "zookeeper", "-v")
@@ -78,6 +85,6 @@ def test_plain_mode_prints_full_log_lines(cli: Cli) -> None:
 def test_unknown_log_style_is_a_usage_error(cli: Cli) -> None:
     process = cli.run("replay", RECORDING, "--as", "etcd")
     assert process.returncode == 2
-    assert "there is no log style 'etcd'" in process.stderr
+    assert says(process.stderr, "as.unknown", style="etcd")
     assert "zookeeper-3.4" in process.stderr
     assert "Traceback" not in process.stderr

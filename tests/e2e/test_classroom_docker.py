@@ -9,6 +9,7 @@ from labctl.classroom.exercises import library
 from tests.docs.examples import documented_command
 from tests.e2e.solving import solve
 from tests.labctl.classroom.students import commands
+from tests.support.messages import says
 from tools.harness.labs import Cli
 
 pytestmark = [pytest.mark.docker, pytest.mark.slow]
@@ -47,7 +48,7 @@ def test_plain_docker_earns_the_marks_also_in_a_rerun(cli: Cli, verb: str) -> No
     docker(verb, 2, 1)
     docker("start", 3, 1)
     cli.ok("wait", "leader")
-    assert "6 of 6" in cli.ok("ex", "check")
+    assert says(cli.ok("ex", "check"), "ex.sum", score=6, most=6)
     file = str(cli.home / "work.sub.gz")
     cli.ok("ex", "submit", "-o", file)
     report = json.loads(cli.ok("grade", file, "--seed", "1", "-f", "json"))

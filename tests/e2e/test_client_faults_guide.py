@@ -13,6 +13,7 @@ from labctl.api.fault import FaultNotFiredError
 from labctl.errors import LabError
 from labctl.testing.lab import ZooKeeperLab
 from tests.docs.examples import documented_lines, words
+from tests.support.messages import pattern_of, says
 
 pytestmark = pytest.mark.e2e
 
@@ -50,7 +51,8 @@ def test_buggy_examples_fail_with_a_timeline_and_fixed_ones_pass(tmp_path):
         assert f"test_{name}[right] PASSED" in output
     assert "3 failed, 4 passed" in output
     assert "create /hits/n-0000000001 → OK" in output
-    page = Path(re.findall("the page of this run: (.*)", output)[0])
+    page = Path(re.findall(r"\S+\.html", output)[0])
+    assert says(output, "testing.page", path=str(page))
     assert "<html" in page.read_text("utf-8")
 
 
@@ -69,7 +71,7 @@ def test_dropping_each_reply_in_turn_exposes_an_unsafe_retry(tmp_path):
     )
     output = run_pytest(tmp_path, files, *each_reply_args)
     assert "test_counter[right] PASSED" in output
-    assert "the reply to write 2 of 2 is lost" in output
+    assert says(output, "testing.lost-reply", number=2, writes=2)
     assert "1 failed, 1 passed" in run_pytest(tmp_path, files, *one_reply_args)
 
 
@@ -99,7 +101,7 @@ def test_lose_replies_option_works_with_a_user_defined_fixture(tmp_path):
     output = run_pytest(
         tmp_path, {"test_own.py": CUSTOM_FIXTURE_SOURCE}, "--zk-lose-replies"
     )
-    assert "the reply to write 1 of 1 is lost" in output
+    assert says(output, "testing.lost-reply", number=1, writes=1)
 
 
 LOCK_THAT_STARTS_OVER = """
@@ -133,7 +135,8 @@ def test_replies_to_reads_are_lost_only_on_request(tmp_path):
     assert "3 passed" in run_pytest(tmp_path, files, "--zk-lose-replies")
     output = run_pytest(tmp_path, files, "--zk-lose-replies", "--zk-lose-op=read")
     assert "1 failed, 2 passed in" in output  # and no warning
-    command = re.findall(r"the reply to read 2 is lost; to repeat: (.*)", output)[0]
+    command = re.findall(r"pytest \S+ --zk-lose-reply=[ \w=-]+", output)[0]
+    assert says(output, "testing.lost-reply.read", number=2, command=command)
     assert "1 failed" in run_pytest(tmp_path, files, *words(command)[1:])
 
 
@@ -161,7 +164,7 @@ def test_cut_route_stops_new_sessions_of_its_program_only():
 
 def test_fixture_reports_typos_and_unfired_faults_and_faults_outlast_restarts():
     with (
-        pytest.raises(LabError, match="did you mean tickTime"),
+        pytest.raises(LabError, match=pattern_of("testing.setting", near="tickTime")),
         ZooKeeperLab(runtime="process", settings={"tickTme": 1}),
     ):
         pass

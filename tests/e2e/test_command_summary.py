@@ -8,6 +8,7 @@ import pytest
 from kazoo.client import KazooClient
 from kazoo.exceptions import KazooException
 
+from tests.support.messages import says, wording
 from tools.harness.labs import Cli
 
 pytestmark = pytest.mark.slow
@@ -44,8 +45,8 @@ def test_immediate_exit_on_a_full_disk_is_reported_as_such(lab_cli: Cli) -> None
     with background_writer(lab_cli):
         output = lab_cli.ok("disk", "leader", "--full")
     assert "No space left on device" in output
-    assert "leads epoch" in output
-    assert "n2 had to write right away and exited" in output
+    assert says(output, "short.LeaderEstablished")
+    assert says(output, "fault.struck", nodes="n2")
     result = lab_cli.run("start", "down")
     assert (result.returncode, "labctl heal f" in result.stderr) == (1, True)
     lab_cli.ok("heal", "--all")
@@ -58,6 +59,6 @@ def test_heal_is_not_suggested_once_a_message_loss_fault_is_used_up(
     """The fault drops one PING, so it is used up before the next command runs."""
     lab_cli.ok("cut", "leader->1", "--lose", "PING", "--out-of-model")
     output = lab_cli.ok("cut", "1->3", "--for", "1s")
-    assert "its time is up" in output
-    assert "Next  labctl kill 2" in output
-    assert "No fault is active" in lab_cli.ok("heal", "--all")
+    assert says(output, "fault.over")
+    assert f"{wording('suggest.next')}  labctl kill 2" in output
+    assert says(lab_cli.ok("heal", "--all"), "heal.nothing")

@@ -8,6 +8,7 @@ from labctl.errors import INTERRUPTED
 from tests.docs.examples import documented_lines
 from tests.docs.shell import with_venv_on_path
 from tests.e2e.terminal import Terminal
+from tests.support.messages import says
 
 pytestmark = [pytest.mark.e2e, pytest.mark.terminal]
 
@@ -19,8 +20,10 @@ def test_readme_stops_at_the_deciding_comparison(tmp_path):
         assert terminal.run(up)[0] == 0
         terminal.type(kill)
         terminal.wait_until("(Pdb)")
-        for text in ("lost leader n2", "n1 stopped in vote_beats", "message  from n3"):
-            assert text in terminal.shown()
+        shown = terminal.shown()
+        assert says(shown, "short.LeaderLost", leader=2)
+        assert says(shown, "break.stopped", sid=1, function="vote_beats")
+        assert says(shown, "break.message", sid=3)
         assert [line for line in terminal.cut() if str(tmp_path) not in line] == []
         terminal.type("p no_such_name")
         terminal.wait_until("NameError")
@@ -33,4 +36,4 @@ def test_readme_stops_at_the_deciding_comparison(tmp_path):
         terminal.type("disable 1")
         code, shown = terminal.run("c")
         assert code == 0
-        assert "leader n3 · epoch" in shown
+        assert says(shown, "verdict.yes", leader=3)

@@ -6,6 +6,7 @@ from labctl.console.console import Console
 from labctl.errors import ENVIRONMENT, LabError
 from labctl.operations.down import down
 from tests.support.failing_disk import FailingDisk
+from tests.support.messages import says
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow]
 
@@ -14,9 +15,12 @@ def test_down_stops_the_servers_and_finishes_once_there_is_space(cli, monkeypatc
     cli.up()
     monkeypatch.setenv("LABCTL_HOME", str(cli.home))
     disk = FailingDisk(cli.home, 0, stays_full=True)
-    with disk.installed(), pytest.raises(LabError, match="are stopped") as raised:
+    with disk.installed(), pytest.raises(LabError) as raised:
         down("default", Console("en"), sure=True)
-    assert raised.value.code == ENVIRONMENT
-    assert "0/3 voters" in cli.run("status").stdout
+    assert (raised.value.message.key, raised.value.code) == (
+        "down.unsaved",
+        ENVIRONMENT,
+    )
+    assert says(cli.run("status").stdout, "verdict.no", have=0, voters=3)
     cli.ok("down", "--yes")
-    assert "leads epoch 1" in cli.ok("replay", "latest")
+    assert says(cli.ok("replay", "latest"), "short.LeaderEstablished", epoch=1)

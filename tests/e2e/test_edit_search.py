@@ -10,7 +10,9 @@ from kazoo.client import KazooClient
 from kazoo.exceptions import KazooException
 from kazoo.handlers.threading import KazooTimeoutError
 
+from tests.e2e.outside_actions import OUTSIDE_KEYS
 from tests.support.config_edits import SIDS, draw
+from tests.support.messages import says
 from tests.support.seeds import fresh_seeds
 from tools.harness.waiting import WAIT_LIMIT_S, wait_for
 
@@ -22,7 +24,8 @@ STATE_BY_MODE = {
     "observer": "OBSERVING",
     "standalone": "STANDALONE",
 }
-UNTRUTHS = "another process|outside labctl|back-off|breaks the rule|Traceback"
+UNTRUTHS = ("stranger", "act.bind", "waiting.Backoff", *OUTSIDE_KEYS)
+QUORUM_KEYS = ("why.quorum", "why.quorum.changed-rule")
 HANG_S = 3  # after this, a write that the lab says will hang has hung
 
 
@@ -66,7 +69,7 @@ def claims(cli):
         "states": {sid: node["state"] for sid, node in serving.items()},
         "addresses": {sid: node["client"] for sid, node in serving.items()},
         "can_commit": status["can_commit"],
-        "why_yes": answer["state"].startswith("quorum: yes"),
+        "why_yes": any(says(answer["state"], key) for key in QUORUM_KEYS),
         "epoch": status["epoch"],
     }
 
@@ -94,12 +97,13 @@ def run_case(cli, seed, *up_options):
         result = cli.run("restart", str(sid))
         assert result.returncode in (0, 1, 2, 6), result
         if result.returncode != 2:  # else the lab has refused a Java server's file
-            assert re.search(f"n{sid}'s \\S+ has changed", result.stdout), result
+            assert says(result.stdout, "edit.since-start", sid=sid), result
         assert len(result.stdout.splitlines()) < 70, result.stdout
         output += result.stdout + result.stderr
     output += cli.ok("kill", str(case.victim)) + cli.ok("status") + cli.ok("why")
     print(case, output)  # noqa: T201  (shown with a failure)
-    assert not re.search(UNTRUTHS, output)
+    assert [key for key in UNTRUTHS if says(output, key)] == []
+    assert "Traceback" not in output
 
     said, states, writes = wait_for(lambda: observe(cli, folder), "a steady moment")
     assert said["states"] == states

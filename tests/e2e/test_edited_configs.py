@@ -1,6 +1,7 @@
 """A command keeps the user's edit of a zoo.cfg, or shows the lines that it replaces."""
 
 import os
+import re
 import shutil
 from contextlib import closing
 from functools import partial
@@ -10,6 +11,7 @@ import pytest
 
 from labctl.errors import ENVIRONMENT, USAGE
 from tests.support.config_edits import replace
+from tests.support.messages import pattern_of, says, wording
 from tools.harness.labs import sample_config_files, without_wait_notices
 from tools.harness.waiting import wait_for
 
@@ -35,7 +37,7 @@ def remarks(cli, *args):
 
 
 def replaced(sid, *changes):
-    return [f"n{sid}'s zoo.cfg was replaced, which changes these lines:", *changes]
+    return [wording("config.rewritten", node=f"n{sid}"), *changes]
 
 
 def assert_refuses_the_malformed_file(result, path, exit_code):
@@ -68,7 +70,7 @@ def test_java_server_with_a_malformed_edit_starts_once_it_is_corrected(cli, runt
     exit_code = USAGE if runtime == "process" else ENVIRONMENT
     assert_refuses_the_malformed_file(cli.run("start", "2"), path, exit_code)
     path.write_text(original)
-    assert "3/3 voters" in cli.ok("up")
+    assert says(cli.ok("up"), "verdict.yes", have=3, voters=3)
 
 
 def test_wipe_refuses_a_malformed_config_and_keeps_the_data(lab_cli):
@@ -84,7 +86,7 @@ def test_up_writes_a_deleted_config_and_myid_again(lab_cli):
     lab_cli.ok("kill", "1,3")
     (lab_cli.home / "labs/default/n1/zoo.cfg").unlink()
     shutil.rmtree(lab_cli.home / "labs/default/n3/data")
-    assert "3/3 voters" in lab_cli.ok("up")
+    assert says(lab_cli.ok("up"), "verdict.yes", have=3, voters=3)
 
 
 @pytest.mark.parametrize("runtime", RUNTIMES[1:])
@@ -96,7 +98,7 @@ def test_restart_without_the_config_discards_its_edit(cli, runtime):
     path.unlink()
     output = cli.ok("restart", "1")
     assert f"- {EDIT}" in output
-    assert "3/3 voters" in output
+    assert says(output, "verdict.yes", have=3, voters=3)
     assert EDIT not in path.read_text()
 
 
@@ -161,9 +163,9 @@ def test_container_refuses_another_port_and_its_errors_name_the_copy(cli, contai
     replace(folder, 1, "^clientPort=2181", "clientPort=2191")
     refused = cli.run("restart", "1")
     assert refused.returncode == USAGE
-    assert "cannot use clientPort=2191" in refused.stderr
+    assert says(refused.stderr, "edit.container.port", key="clientPort", value=2191)
     status = cli.ok("status")
-    assert "cannot use clientPort=2191" in status
+    assert says(status, "edit.container.port", key="clientPort", value=2191)
     assert "labctl restart" not in status
     assert cli.status()["nodes"][0]["serving"]
 
@@ -179,13 +181,13 @@ def test_edit_inside_a_container_is_believed_and_then_saved(cli, containers):
     container().restart()
     wait_for(lambda: cli.status()["nodes"][0]["state"] == "STANDALONE", "n1 is alone")
     status = cli.ok("status")
-    assert "n1's zoo.cfg, as it last read it, disagrees with n2's" in status
-    assert f"n1 is not running with what {folder / 'n1/zoo.cfg'} says" in status
+    assert says(status, "files.disagree", sid=1, other=2)
+    assert says(status, "edit.unapplied", sid=1, path=folder / "n1/zoo.cfg")
 
     run_inside(container, "echo 3 > /data/myid")
     told = " ".join(remarks(cli, "restart", "1"))
-    assert "was changed in the container" in told
-    assert "myid in n1's container was changed to 3" in told
+    assert says(told, "edit.kept")
+    assert says(told, "edit.myid-reset", sid=1, id=3)
     assert "server.2" not in (folder / "n1/zoo.cfg.container").read_text()
     assert cli.status()["nodes"][0]["state"] == "FOLLOWING"
 
@@ -200,16 +202,16 @@ def test_advice_discards_an_edit_inside_a_dynamic_container_and_keeps_data(cli):
         container = partial(client.containers.get, f"quorumlab-{name}-1")
         run_inside(container, "sed -i 's/^syncLimit=.*/syncLimit=5s/' /conf/zoo.cfg")
     copy = cli.home / "labs" / name / "n1/zoo.cfg"
-    advice = f"delete {copy}, then labctl start 1"
-    assert advice in cli.run("restart", "1").stderr
-    assert advice in cli.ok("status")
-    assert advice in cli.ok("why", "1")
+    advice = pattern_of("start.died.edited.inside", copy=copy, sid=1)
+    assert re.search(advice, cli.run("restart", "1").stderr)
+    assert re.search(advice, cli.ok("status"))
+    assert re.search(advice, cli.ok("why", "1"))
     copy.unlink()
     result = cli.run("restart", "1")
-    assert "3/3 voters" in result.stdout, result
+    assert says(result.stdout, "verdict.yes", have=3, voters=3), result
     assert "- syncLimit=5s" in result.stdout
-    assert "it holds no writes" not in result.stdout
-    assert "starts without the edit" not in result.stderr
+    assert not says(result.stdout, "short.Recovered.no-writes")
+    assert not says(result.stderr, "edit.unread.dynamic")
 
 
 @pytest.mark.parametrize("name", ["zoo.cfg", "data/myid"])
@@ -219,7 +221,7 @@ def test_utf16_file_is_shown_and_stops_no_server(lab_cli, name):
     assert "tickTime=2000" in lab_cli.ok("config", "1")
     refused = lab_cli.run("restart", "1")
     assert refused.returncode == USAGE
-    assert f"{path} is saved as UTF-16" in refused.stderr
+    assert says(refused.stderr, "edit.utf-16", path=path)
     status = lab_cli.ok("status")
-    assert "3/3 voters" in status
-    assert f"{path} is saved as UTF-16" in status
+    assert says(status, "verdict.yes", have=3, voters=3)
+    assert says(status, "edit.utf-16", path=path)

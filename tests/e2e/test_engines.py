@@ -9,6 +9,7 @@ import pytest
 
 from labctl.config.config_files import IMAGE
 from tests.docker.own_engine import DisposableEngine, host_bridge
+from tests.support.messages import says
 from tools.harness.kazoos import connected
 from tools.harness.labs import Cli, labs
 from tools.harness.waiting import wait_for
@@ -45,7 +46,7 @@ def remote_cli(cli: Cli, engine: DisposableEngine) -> Cli:
 def test_lab_handles_a_remote_engine_that_restarts_fills_up_and_disappears(
     remote_cli: Cli, engine: DisposableEngine
 ) -> None:
-    assert f"The engine is on {engine.host}" in remote_cli.up("--brief")
+    assert says(remote_cli.up("--brief"), "docker.remote", host=engine.host)
     connection = str(remote_cli.status()["connection"])
     assert connection.startswith(f"{engine.host}:")
     with connected(connection) as client:
@@ -54,12 +55,12 @@ def test_lab_handles_a_remote_engine_that_restarts_fills_up_and_disappears(
     # Another lab: the engine has no subnet left for its network.
     result = remote_cli.run("up", "--runtime", "docker", "--lab", "second", "--brief")
     assert (result.returncode, len(result.stderr.splitlines())) == (3, 2)
-    assert "no subnet left" in result.stderr
+    assert says(result.stderr, "docker.no-subnet")
 
     engine.stop()
     status = remote_cli.run("status")
     assert (status.returncode, len(status.stderr.splitlines())) == (3, 2)
-    assert "no Docker engine answers" in status.stderr
+    assert says(status.stderr, "docker.no-engine")
     engine.start()
     del remote_cli.environment[
         "DOCKER_HOST"
@@ -79,8 +80,8 @@ def test_lab_handles_a_remote_engine_that_restarts_fills_up_and_disappears(
     result = remote_cli.run("up", "--runtime", "docker", "--brief")
     filler_file.unlink()
     assert (result.returncode, len(result.stderr.splitlines())) == (3, 2)
-    assert "disk is full" in result.stderr
-    assert "Rolled back" in result.stdout
+    assert says(result.stderr, "docker.no-space")
+    assert says(result.stdout, "up.rolled-back.no-logs")
 
 
 def test_engine_crash_during_up_is_reported_and_down_recovers(
@@ -96,9 +97,9 @@ def test_engine_crash_during_up_is_reported_and_down_recovers(
     engine.stop(signal.SIGKILL)
     output, stderr = command.communicate(timeout=120)
     assert (command.returncode, len(stderr.splitlines())) == (3, 2), stderr
-    assert "Not rolled back" in output
+    assert says(output, "up.half")
     engine.start()
-    assert "Removed lab" in remote_cli.ok("down", "--yes")
+    assert says(remote_cli.ok("down", "--yes"), "down.done")
 
 
 def test_docker_lab_survives_a_lost_folder_and_rejects_another_home(

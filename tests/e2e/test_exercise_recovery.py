@@ -10,6 +10,7 @@ import pytest
 from labctl.classroom.journal import read_records
 from node.events import encode
 from tests.labctl.classroom.students import Student, commands
+from tests.support.messages import says
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow]
 
@@ -28,7 +29,11 @@ def student(cli):
 
 @pytest.mark.parametrize(
     ("turn", "cause"),
-    [("leftover", "older than"), ("as-is", ""), ("skip:3", "have not been run")],
+    [
+        ("leftover", "blocked.old-lab"),
+        ("as-is", "blocked.files"),
+        ("skip:3", "blocked.remaining"),
+    ],
 )
 def test_broken_ensemble_exercise_is_recoverable_after_mistakes(student, turn, cause):
     if turn == "leftover":
@@ -38,13 +43,13 @@ def test_broken_ensemble_exercise_is_recoverable_after_mistakes(student, turn, c
     assert ignored == (["labctl down --yes"] if turn == "leftover" else [])
     if turn == "as-is":
         assert "myid" in student.type(up_command)
-        assert "edit the line it names" in student.type(kill_command, "labctl ex check")
+        assert says(student.type(kill_command, "labctl ex check"), "blocked.files")
     folder = Path(re.search(r"^ +(/.*ensemble1)$", console, re.MULTILINE)[1])
     (folder / "data3" / "myid").write_text("3\n")
     if turn != "as-is":
         student.type(up_command)
     student.finish_step()
-    assert cause in student.causes[0]
+    assert says(student.causes[0], cause)
 
 
 def test_exercise_tolerates_a_slow_student_and_a_removed_lab(student):
@@ -64,4 +69,4 @@ def test_setting_the_clock_back_costs_no_points(cli, student):
     records = read_records(journal.read_text("utf-8").splitlines())
     ahead = [record._replace(at_ms=record.at_ms + 3_600_000) for record in records]
     journal.write_text("".join(f"{encode(record)}\n" for record in ahead), "utf-8")
-    assert "3 of 6 points" in student.type("labctl up", "labctl ex check")
+    assert says(student.type("labctl up", "labctl ex check"), "ex.sum", score=3, most=6)

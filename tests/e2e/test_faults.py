@@ -9,6 +9,7 @@ import pytest
 from kazoo.client import KazooClient
 from kazoo.exceptions import KazooException
 
+from tests.support.messages import says
 from tools.harness.kazoos import SESSION_TIMEOUT_S
 from tools.harness.labs import Cli, sample_config_files
 from tools.harness.waiting import wait_for
@@ -86,8 +87,8 @@ def test_held_commits_cause_a_stale_read_until_healed(lab_cli: Cli) -> None:
     fast_client.create("/x", b"old")
     lagging_client.sync("/x")
     output = lab_cli.ok("hold", "leader->3", "--from", "COMMIT")
-    assert "hold n2→n3" in output
-    assert "a read on n3 still shows the old value" in output
+    assert says(output, "hold.set-from", links="n2→n3", type="COMMIT")
+    assert says(output, "hold.stale", nodes="n3")
     fast_client.set("/x", b"new")
     assert fast_client.get("/x")[0] == b"new"
     assert lagging_client.get("/x")[0] == b"old"
@@ -104,15 +105,17 @@ def test_held_commits_cause_a_stale_read_until_healed(lab_cli: Cli) -> None:
 @pytest.mark.slow
 def test_one_way_cut_is_detected_by_the_receiving_side(lab_cli: Cli) -> None:
     story = lab_cli.ok("cut", "3->2", "--detail=story")
-    assert "one way only" in story
-    assert "noticed  n2 after" in story
-    assert "(2/3 voters) · leader n2 · epoch 1" in story
-    assert "n3: a fault blocks the way" in story
+    assert says(story, "cut.one-way")
+    assert says(story, "noticed", sid=2)
+    assert says(story, "verdict.yes", have=2, voters=3, leader=2, epoch=1)
+    assert says(story, "partial.out", out="n3")
     links = json.loads(lab_cli.ok("net", "-o", "json"))["links"]
     states = {(item["from"], item["to"]): item["state"] for item in links}
     assert states[3, 2] == "cut"
     assert states[2, 3] == "open"
-    assert "quorum: yes (3/3 voters)" in lab_cli.ok("heal", *fault_ids(lab_cli))
+    assert says(
+        lab_cli.ok("heal", *fault_ids(lab_cli)), "verdict.yes", have=3, voters=3
+    )
 
 
 def test_timed_pause_expires_even_if_labctl_is_killed(lab_cli: Cli) -> None:
@@ -133,7 +136,7 @@ def test_a_partition_outlives_the_restart_of_its_nodes(lab_cli: Cli) -> None:
     lab_cli.ok("start", "1")
     assert lab_cli.status()["nodes"][0]["state"] == "LOOKING"
     story = lab_cli.ok("heal", "--all")
-    assert "quorum: yes (3/3 voters)" in story
+    assert says(story, "verdict.yes", have=3, voters=3)
 
 
 @pytest.mark.slow
@@ -142,7 +145,7 @@ def test_dropping_a_commit_needs_the_out_of_model_flag_and_is_temporary(
 ) -> None:
     result = lab_cli.run("cut", "2->3", "--lose", "COMMIT")
     assert result.returncode == 2
-    assert "reliable FIFO channels" in result.stderr
+    assert says(result.stderr, "model.fifo")
     lab_cli.ok("cut", "2->3", "--lose", "COMMIT", "--out-of-model")
     client = client_of(lab_cli, 1)
     for number in range(4):
@@ -168,16 +171,14 @@ def test_a_leader_in_the_minority_loses_no_acknowledged_write(lab_cli: Cli) -> N
     writer.start()
     writer.wait_for_more()
     story = lab_cli.ok("partition", "leader", "/", "rest", "--detail=story")
-    assert re.search(r"f\d+: partition n2 / n1 n3", story)
-    rule = "within the timeout that zoo.cfg sets (syncLimit × tickTime = 2 s)"
-    assert f"no word from n2 {rule}" in story
-    assert "leader n3 · epoch 2" in story
-    assert "n2: 1 of 3 voters, need 2: looks for a leader, serves nobody" in story
+    assert says(story, "partition.set", groups="n2 / n1 n3")
+    assert says(story, "rule.silent", peer=2, limit=2)
+    assert says(story, "verdict.yes", leader=3, epoch=2)
+    assert says(story, "side.mute", part="n2", have=1, voters=3, need=2)
     writer.wait_for_more()
     assert [fault["kind"] for fault in list_faults(lab_cli)] == ["partition"]
-    assert "quorum: yes (3/3 voters) · leader n3 · epoch 2" in lab_cli.ok(
-        "heal", "--all"
-    )
+    story = lab_cli.ok("heal", "--all")
+    assert says(story, "verdict.yes", have=3, voters=3, leader=3, epoch=2)
     writer.done.set()
     writer.join()
     for sid in (1, 2, 3):
@@ -197,6 +198,6 @@ def test_chaos_plan_is_reproducible_from_its_seed(lab_cli: Cli) -> None:
     assert plans[0] == plans[1]
     assert all(1 not in step["nodes"] for step in json.loads(plans[0])["steps"])
     story = lab_cli.ok(*words)
-    assert "chaos ends: all faults healed" in story
-    assert "quorum: yes (3/3 voters)" in story
+    assert says(story, "chaos.heals")
+    assert says(story, "verdict.yes", have=3, voters=3)
     assert fault_ids(lab_cli) == []

@@ -11,6 +11,8 @@ from typing import NamedTuple
 
 import pytest
 
+from labctl.clients.background import running
+from tests.support.messages import says
 from tools.harness.labs import Cli, sample_config_files
 from tools.harness.waiting import wait_for
 
@@ -95,7 +97,8 @@ def wait_for_writes(cli: Cli) -> None:
 
 @pytest.mark.full
 def test_tolerated_faults_violate_no_guarantee_under_load(cli: Cli) -> None:
-    load_output = cli.ok("load", "--background", "--rate", "40", "--for", "5m")
+    cli.ok("load", "--background", "--rate", "40", "--for", "5m")
+    (load,) = running(cli.home / "labs" / "default")
     for case in CASES:
         wait_for_writes(cli)
         process = cli.popen(*case.verb.split())
@@ -108,14 +111,13 @@ def test_tolerated_faults_violate_no_guarantee_under_load(cli: Cli) -> None:
     wait_for_writes(cli)
     for plan in (("--seed", "7"), ("--seed", "3", "--faults", "crash,disk,clock")):
         chaos_output = cli.ok("chaos", *plan, "--every", "2s", "--for", "6s")
-        assert "chaos ends: all faults healed" in chaos_output
+        assert says(chaos_output, "chaos.heals")
         assert is_healthy(cli)
         wait_for_writes(cli)
-    pid = load_output.split("process ")[1].split(";")[0]
-    subprocess.run(["kill", pid], check=True)
+    subprocess.run(["kill", str(load.pid)], check=True)
     clients_dir = cli.home / "labs" / "default" / "clients"
     wait_for(lambda: not list(clients_dir.glob("*.json")), "the load ends")
-    assert "verdict: every guarantee held" in cli.ok("check", "history")
+    assert says(cli.ok("check", "history"), "data.check.good")
 
 
 def test_every_fault_set_by_a_killed_labctl_is_listed_and_healed(cli: Cli) -> None:

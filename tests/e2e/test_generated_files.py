@@ -1,6 +1,7 @@
 """`up`, `config` and `status` describe containers as the engine has them."""
 
 import json
+import re
 import subprocess
 
 import pytest
@@ -8,12 +9,17 @@ import pytest
 from labctl.config.topology import load
 from labctl.runtimes.registry import make_runtime
 from labctl.system.lock import locked
+from tests.support.messages import pattern_of, says
 
 pytestmark = [pytest.mark.docker, pytest.mark.slow]
 
 
 def docker(*args):
     return subprocess.check_output(["docker", *args], text=True)
+
+
+def uncommented(output):
+    return output.replace("\n#", "\n")
 
 
 def test_rows_and_files_are_those_of_the_containers(cli):
@@ -25,20 +31,24 @@ def test_rows_and_files_are_those_of_the_containers(cli):
         config = docker("exec", container, "cat", "/conf/zoo.cfg")
         assert f"server.{myid}=n{myid}:{quorum}:{election}\n" in config
         explained = cli.ok("config", myid)
-        for key, cell in (("clientPort", client), ("admin.serverPort", admin)):
+        for key, cell, kind in (
+            ("clientPort", client, "client"),
+            ("admin.serverPort", admin, "admin"),
+        ):
             outside, inside = cell.split("→")
             address = docker("port", container, inside).strip()
             assert address == f"127.0.0.1:{outside}"
             assert f"{key}={inside}\n" in config
-            assert f"{key} {inside} is published as {address}\n" in explained
+            ports = {"inside": inside, "host": "127.0.0.1", "outside": outside}
+            assert says(explained, f"config.published.{kind}", **ports)
 
     copy = cli.home / "labs" / cli.environment["LABCTL_LAB"] / "n3" / "zoo.cfg"
     assert explained.endswith(f"{copy}\n")
     copy.write_text(config + "snapCount=500\n")
     shown = cli.ok("config", "3", "--no-comments")
     assert shown.startswith(f"# {container}:/conf/zoo.cfg\n{config}\n")
-    assert "has been edited" in cli.ok("config", "3")
-    assert "has been edited" not in explained
+    assert says(uncommented(cli.ok("config", "3")), "config.source.edited")
+    assert not says(uncommented(explained), "config.source.edited")
     cli.ok("restart", "3")
     assert "\nn3: snapCount=500\n" in cli.ok("config")
 
@@ -59,7 +69,7 @@ def test_status_does_not_blame_the_ports_of_a_container_that_waits_its_turn(
 
     with locked(folder, "up"):
         status = cli.ok("status")
-    assert status.startswith("! Starting: labctl up is running")
+    assert re.match(f"! {pattern_of('status.starting')}", status)
     assert "? STARTING" in status
     assert "(docker)" in status
 

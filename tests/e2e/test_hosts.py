@@ -6,36 +6,40 @@ from pathlib import Path
 
 import pytest
 
-from labctl.i18n.text import CATALOG
+from labctl.i18n.text import Text, pieces
 from tests.docker import engine
 from tests.support.kubernetes.own_cluster import kubectl, replace_disks
+from tests.support.messages import pattern_of, says, wording
 from tests.support.two_hosts import CLUSTERS, TwoHosts
 from tools.harness.labs import Cli
 from tools.harness.waiting import wait_for
 
 pytestmark = [pytest.mark.docker, pytest.mark.full]
-SILENT = "host host2 is silent: n2 cannot be reached"
+SILENT = pattern_of("host.silent", host="host2", nodes="n2")
 
 
 def up_and_cut(cli: Cli, hosts: TwoHosts) -> None:
-    assert "leader n2" in cli.up()
+    assert says(cli.up(), "verdict.yes", leader=2)
     assert "host1: n1 n3 · host2: n2" in cli.ok("status")
     hosts.set_link_state("down")
 
 
 def await_silence(cli: Cli) -> None:
-    wait_for(lambda: SILENT in cli.run("status").stderr, "host2 is missed")
+    wait_for(lambda: re.search(SILENT, cli.run("status").stderr), "host2 is missed")
 
 
 def assert_election_is_narrated(cli: Cli, hosts: TwoHosts) -> None:
-    assert "leader n2" in cli.up()
+    assert says(cli.up(), "verdict.yes", leader=2)
     with cli.popen("watch") as watch:
         try:
-            assert "Ctrl-C" in watch.stdout.readline()
+            assert says(watch.stdout.readline(), "watch.head")
             hosts.set_link_state("down")
-            awaited = {"leads epoch 2", "its host host2 fell silent"}
+            awaited = {
+                pattern_of("short.LeaderEstablished", epoch=2),
+                pattern_of("FaultSet.host.why", host="host2"),
+            }
             for line in watch.stdout:
-                awaited = {text for text in awaited if text not in line}
+                awaited = {text for text in awaited if not re.search(text, line)}
                 if not awaited:
                     return
             pytest.fail(watch.stderr.read())
@@ -46,13 +50,16 @@ def assert_election_is_narrated(cli: Cli, hosts: TwoHosts) -> None:
 def assert_commands_go_on(cli: Cli) -> None:
     for command in ("status", "logs all", "log", "do 'create /kept 1'", "up"):
         result = cli.run(*shlex.split(command))
-        assert (result.returncode, result.stderr.count(SILENT)) == (0, 1), result
+        assert result.returncode == 0, result
+        assert len(re.findall(SILENT, result.stderr)) == 1, result
     answer = cli.ok("why")
-    assert "n3 leads because" in answer
-    assert "n2's host host2 fell silent" in answer
-    assert "not running" not in answer.lower()
+    assert says(answer, "short.why.leads", sid=3)
+    assert says(answer, "outside.silent-host", sid=2, host="host2")
+    assert not says(answer, "why.absent.DOWN")
+    assert not says(answer, "short.why.absent")
     result = cli.run("start", "down", "--yes")
-    assert (result.returncode, "n2 cannot move" in result.stderr) == (5, True), result
+    assert result.returncode == 5, result
+    assert any(says(result.stderr, key, sid=2) for key in ("host.stuck", "host.pinned"))
 
 
 def bring_back(cli: Cli, hosts: TwoHosts) -> None:
@@ -76,10 +83,14 @@ def test_lab_survives_losing_the_host_of_its_leader(
     assert_commands_go_on(cli)
     bring_back(cli, two_hosts)
     assert "/kept = 1" in cli.ok("do", "--node", "2", "get /kept")
-    assert "left on host" not in cli.ok("down", "--yes")
+    output = cli.ok("down", "--yes")
+    assert not says(output, "swarm.left")
+    assert not says(output, "cluster.forced")
     assert two_hosts.leftovers() == []
     story = cli.ok("replay", "latest", "--detail", "story")
-    assert story.index("host2 fell silent") < story.index("host2 is back")
+    silent = wording("FaultSet.host.why", host="host2")
+    back = wording("FaultHealed.host.why", host="host2")
+    assert story.index(silent) < story.index(back)
     if cli.runtime == "swarm":
         assert_volume_is_left_on_a_silent_worker(cli, two_hosts)
         assert_new_lab_does_not_inherit_a_left_volume(cli, two_hosts)
@@ -92,10 +103,9 @@ def test_lab_survives_losing_the_host_of_its_leader(
 def assert_volume_is_left_on_a_silent_worker(cli: Cli, hosts: TwoHosts) -> None:
     up_and_cut(cli, hosts)  # `down` begins before the swarm has noticed
     output = cli.ok("down", "--yes", "-v")
-    assert "stopped  n1, n3\n" in output
-    (command,) = re.findall(
-        r"left on host host2: the data of n2.*: docker (.*)", output
-    )
+    assert f"{wording('label.stopped')}  n1, n3\n" in output
+    assert says(output, "swarm.left", host="host2", nodes="n2")
+    (command,) = re.findall(r"docker (volume rm .*)", output)
     hosts.set_link_state("up")
     wait_for(lambda: len(hosts.leftovers()) == 1, "only n2's volume is left")
     hosts.docker_on_host2(*command.split())
@@ -106,7 +116,7 @@ def assert_new_lab_does_not_inherit_a_left_volume(cli: Cli, hosts: TwoHosts) -> 
     cli.up()
     cli.ok("do", "create /old 1")
     hosts.set_link_state("down")
-    assert "left on host host2" in cli.ok("down", "--yes")
+    assert says(cli.ok("down", "--yes"), "swarm.left", host="host2")
     hosts.set_link_state("up")
     wait_for(lambda: len(hosts.leftovers()) == 1, "only n2's volume is left")
     cli.up()
@@ -120,7 +130,8 @@ def assert_missing_image_is_named(cli: Cli, hosts: TwoHosts) -> None:
     hosts.docker_on_host2("rmi", "--force", engine.IMAGE)
     result = cli.run("up", "--runtime", "swarm", "--base-port", str(cli.base_port))
     assert (result.returncode, "docker load" in result.stderr) == (3, True), result
-    assert "killed" not in result.stdout
+    assert not says(result.stdout, "short.NodeEnded.killed")
+    assert not says(result.stdout, "outside.killed")
 
 
 def assert_pod_is_forced_off_a_silent_host(
@@ -129,7 +140,7 @@ def assert_pod_is_forced_off_a_silent_host(
     hosts.renew_disks()
     up_and_cut(cli, hosts)
     assert_hints_work_under_the_role(cli, folder)
-    assert "left on host host2: the pods of n2" in cli.ok("down", "--yes")
+    assert says(cli.ok("down", "--yes"), "cluster.forced", host="host2", nodes="n2")
     assert hosts.leftovers() == []
     hosts.set_link_state("up")
     kubectl(folder, "wait", "--for=condition=Ready", "--timeout=120s", "node/host2")
@@ -137,11 +148,11 @@ def assert_pod_is_forced_off_a_silent_host(
 
 def assert_hints_work_under_the_role(cli: Cli, folder: Path) -> None:
     pod = f"quorumlab-{cli.environment['LABCTL_LAB']}-1"
+    params = {"place": "school", "namespace": "class", "pod": pod}
     for key in ("unheard", "refused", "waits", "not-removed"):
-        hint = CATALOG[f"cluster.{key}.hint"][0].replace("typed place", "place")
-        text = hint.format(place="school", namespace="class", pod=pod)
-        (command,) = re.findall(r"kubectl (.*?)(?: shows| has|$)", text)
-        kubectl(folder, *command.split(), kubeconfig="config")
+        hint = pieces(Text(f"cluster.{key}.hint", params), "en")
+        (command,) = (piece.text for piece in hint if piece.text.startswith("kubectl "))
+        kubectl(folder, *command.split()[1:], kubeconfig="config")
 
 
 def assert_shared_volume_moves(cli: Cli, hosts: TwoHosts, folder: Path) -> None:
@@ -156,6 +167,6 @@ def assert_shared_volume_moves(cli: Cli, hosts: TwoHosts, folder: Path) -> None:
     result = cli.run("start", "down")
     assert (result.returncode, "--yes" in result.stderr) == (5, True), result
     story = cli.ok("start", "down", "--yes")
-    assert "pod deleted by force" in story
-    assert "(3/3 voters)" in story
+    assert says(story, "NodeEnded.abandoned")
+    assert says(story, "verdict.yes", have=3, voters=3)
     assert "host1: n1 n2 n3" in cli.ok("status")

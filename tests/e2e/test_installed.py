@@ -13,6 +13,7 @@ from pathlib import Path
 
 import pytest
 
+from tests.support.messages import says
 from tools.harness.labs import ROOT, Cli, labs
 from tools.harness.waiting import wait_for
 
@@ -146,7 +147,7 @@ def smoke_test_lab(installed: InstalledProject, cli: Cli) -> None:
         finally:
             page.terminate()
     assert code == 0, output
-    assert "quorum: yes (2/3 voters)" in output
+    assert says(output, "verdict.yes", have=2, voters=3)
     labctl("down", "--yes")
 
 

@@ -1,5 +1,7 @@
 """A server that cannot join says why, in its log and in `labctl why`."""
 
+import re
+
 import pytest
 
 from labctl.events.recording import parse
@@ -7,6 +9,7 @@ from labctl.narration.timeline import Timeline
 from labctl.reports.why import document, reasons
 from tests.e2e.procedures import configure
 from tests.support.certificates import CertificateAuthority
+from tests.support.messages import pattern_of
 from tools.harness.ensemble import Ensemble, ours
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow]
@@ -27,7 +30,7 @@ def assert_cannot_join(servers, sid, logged, shown):
     server = servers[sid]
     server.start()
     servers.wait_for(lambda: logged in server.log(), f"the log says {logged}")
-    servers.wait_for(lambda: shown in why(servers, sid), f"why says {shown}")
+    servers.wait_for(lambda: re.search(shown, why(servers, sid)), f"why says {shown}")
     assert not server.mode()
 
 
@@ -41,7 +44,7 @@ def test_join_failure_explains_a_newer_accepted_epoch(tmp_path):
             servers,
             3,
             "is less than accepted epoch, 7",
-            "it has accepted epoch 7 and may not follow",
+            pattern_of("lost.older-epoch", accepted=7),
         )
 
 
@@ -56,8 +59,8 @@ def test_join_failure_explains_an_expired_certificate(tmp_path, sid):
     with Ensemble(tmp_path, [ours] * 3, settings=settings) as servers:
         expired_pem = authority.sign("zk", days=-1).pem(tmp_path / "expired")
         configure(servers[sid], {"ssl.quorum.keyStore.location": expired_pem})
-        reason = "says that our certificate has expired"
-        assert_cannot_join(servers, sid, reason, reason)
+        logged = "says that our certificate has expired"
+        assert_cannot_join(servers, sid, logged, pattern_of("TlsRefused.ours-expired"))
         peer = servers[2]
         expected_log_text = "the peer's certificate has expired"
         servers.wait_for(lambda: expected_log_text in peer.log(), expected_log_text)
@@ -78,7 +81,10 @@ def test_join_failure_explains_a_wrong_sasl_password(tmp_path):
     with Ensemble(tmp_path, [ours] * 3, settings=settings) as servers:
         configure(servers[1], jaas_config("wrong"))
         assert_cannot_join(
-            servers, 1, "rejected our user name or password", "rejected our SASL user"
+            servers,
+            1,
+            "rejected our user name or password",
+            pattern_of("lost.sasl.refused"),
         )
 
 
@@ -92,7 +98,7 @@ def test_join_failure_explains_a_tls_mismatch(tmp_path):
     with Ensemble(tmp_path, [ours] * 3) as servers:
         configure(servers[3], settings)
         assert_cannot_join(
-            servers, 3, "during the handshake", "during the TLS handshake"
+            servers, 3, "during the handshake", pattern_of("TlsRefused.closed")
         )
         expected_log_text = "the peer uses TLS, but sslQuorum is off here"
         servers.wait_for(

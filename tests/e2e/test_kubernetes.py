@@ -12,6 +12,7 @@ from tests.docker import engine
 from tests.docs.examples import documented_command
 from tests.support.kubernetes.own_cluster import kubectl, own_cluster, replace_disks
 from tests.support.kubernetes.role import documented_role
+from tests.support.messages import says, wording
 from tools.harness.kazoos import connected
 from tools.harness.labs import Cli
 
@@ -47,16 +48,16 @@ def assert_pod_log_is_read(cli: Cli, cluster: Path) -> None:
 def test_lab_and_rendered_manifests_run_on_real_kubernetes(
     cli: Cli, cluster: Path
 ) -> None:
-    assert "n2 leads epoch 1" in " ".join(cli.up("--observers", "1").split())
+    assert says(cli.up("--observers", "1"), "verdict.yes", leader=2, epoch=1)
     with connected(str(cli.status()["connection"])) as client:
         client.create("/kept", b"through other pods")
-        assert "leader n3 · epoch" in cli.ok("kill", "leader")
+        assert says(cli.ok("kill", "leader"), "verdict.yes", leader=3)
         assert client.retry(client.get, "/kept")[0] == b"through other pods"
     assert_pod_log_is_read(cli, cluster)
     cli.ok("wipe", "2", "--yes")
     rmtree(cli.home / "labs" / cli.environment["LABCTL_LAB"])
-    assert "Starting n2 in lab" in cli.up()
-    assert "No election" in cli.ok("pause", "1")
+    assert says(cli.up(), "up.missing", nodes="n2")
+    assert says(cli.ok("pause", "1"), "outcome.same")
     cli.ok("resume", "1")
     cli.ok("restart", "all", "--rolling")
     with connected(str(cli.status()["connection"]).split(",")[1]) as client:
@@ -66,10 +67,10 @@ def test_lab_and_rendered_manifests_run_on_real_kubernetes(
         cluster, "delete", "pod", f"quorumlab-{cli.environment['LABCTL_LAB']}-{leader}"
     )
     cli.ok("wait", "leader")
-    answer, _, chain = cli.ok("why").partition("How it came to this")
-    assert f"n{leader}'s container was removed outside labctl" in answer
-    assert "container removed" in chain
-    assert "quorum: yes (3/3 voters)" in cli.ok("start", str(leader))
+    answer, _, chain = cli.ok("why").partition(wording("short.why.chain"))
+    assert says(answer, "outside.removed", sid=leader)
+    assert says(chain, "NodeEnded.outside.removed")
+    assert says(cli.ok("start", str(leader)), "verdict.yes", have=3, voters=3)
     cli.ok("render", "kubernetes", "-o", str(cluster))
     cli.ok("down", "--yes")
     resource_args = ("pods,services,pvc,networkpolicies", "-o", "name")

@@ -3,6 +3,7 @@
 The pods are real node processes. Requests beyond the documented role are rejected.
 """
 
+import re
 from collections.abc import Iterator
 from pathlib import Path
 from shutil import rmtree
@@ -14,6 +15,7 @@ from node.system.packages import install_command
 from tests.docs.examples import documented_lines, words
 from tests.support.kubernetes.role import documented_role
 from tests.support.kubernetes.server import ApiServer, api_server
+from tests.support.messages import pattern_of, says, wording
 from tools.harness.kazoos import connected
 from tools.harness.labs import ROOT, Cli
 
@@ -38,25 +40,27 @@ def test_kubernetes_lab_supports_faults_and_leaves_no_resources(
     variable, image = export_args[0].split("=")
     cli.environment[variable] = image
     story = " ".join(cli.ok(*up_args, "--base-port", str(cli.base_port)).split())
-    assert "school, namespace class" in story
-    assert "n2 leads epoch 1" in story
+    assert says(story, "cluster.at", place="school", namespace="class")
+    assert f"n2 {wording('short.LeaderEstablished', epoch=1)}" in story
     peer = "server.2=quorumlab-default-2.quorumlab-default-peers:2888:3888"
     assert peer in cli.ok("config", "1")
     with connected(str(cli.status()["connection"])) as client:
         client.create("/kept", b"through two pods")
-        assert "leader n3 · epoch" in cli.ok("kill", "leader")
+        assert says(cli.ok("kill", "leader"), "verdict.yes", leader=3)
         assert client.retry(client.get, "/kept")[0] == b"through two pods"
     assert cli.status()["nodes"][1]["state"] == "DOWN", "nobody starts it again"
-    assert "n3 leads because" in cli.ok("why", "leader")
+    assert says(cli.ok("why", "leader"), "short.why.leads", sid=3)
     assert "n2" in cli.ok("wipe", "2", "--yes")
     rmtree(cli.home / "labs" / "default")  # what the cluster knows suffices
-    assert "Starting n2 in lab" in cli.up()
-    assert "3: 1 of 3 voters" in cli.ok("partition", "3 / rest")
+    assert says(cli.up(), "up.missing", nodes="n2")
+    assert says(
+        cli.ok("partition", "3 / rest"), "side.mute", part="n3", have=1, voters=3
+    )
     assert cli.status()["leader"] == 2
     cli.ok("heal", "--all")
     assert "PAUSED" in cli.ok("pause", "1") + cli.ok("status")
     cli.ok("resume", "1")
-    assert "the leader" in cli.ok("restart", "all", "--rolling")
+    assert says(cli.ok("restart", "all", "--rolling"), "short.was.LEADING")
     assert all(node["serving"] for node in cli.status()["nodes"])
     assert "n1" in cli.ok("log")
     assert cli.run("cut", "1-2", "--real").returncode == 2
@@ -74,18 +78,18 @@ def test_kubernetes_lab_supports_faults_and_leaves_no_resources(
 def test_cluster_errors_are_one_line_and_rolled_back(
     cli: Cli, server: ApiServer, tmp_path: Path
 ) -> None:
-    def refused(code: int, text: str, *words: str, **kwargs: str) -> None:
+    def refused(code: int, pattern: str, *words: str, **kwargs: str) -> None:
         options = ("--runtime", "kubernetes", "--base-port", str(cli.base_port))
         process = cli.run("up", *options, *words, **kwargs)
         assert (process.returncode, process.stderr.count("✗")) == (code, 1), (
             process.stderr
         )
-        assert text in process.stderr
+        assert re.search(pattern, process.stderr)
         assert server.names() == []
         assert not [*cli.home.glob("labs/*/lab.json")]
 
-    refused(2, "--dynamic needs a zoo.cfg", "--dynamic")
-    refused(3, "no Kubernetes cluster is configured", KUBECONFIG=str(tmp_path / "none"))
+    refused(2, pattern_of("cluster.static"), "--dynamic")
+    refused(3, pattern_of("cluster.none"), KUBECONFIG=str(tmp_path / "none"))
     refused(3, "nowhere/node: pull access denied", LABCTL_IMAGE="nowhere/node")
     (services_rule,) = (rule for rule in server.role if "services" in rule["resources"])
     services_rule["verbs"].remove("create")

@@ -3,6 +3,7 @@
 import pytest
 
 from labctl.errors import USAGE
+from tests.support.messages import says
 
 
 @pytest.mark.parametrize("runtime", ["sim", "process", "docker", "swarm", "kubernetes"])
@@ -17,5 +18,7 @@ def test_one_server_too_many_is_refused_before_anything_starts(cli, runtime):
 def test_largest_simulated_lab_survives_its_leader(cli):
     """As many real servers need an idle machine, or they miss their timeouts."""
     cli.ok("up", "--runtime", "sim", "--nodes", "100", "--yes")
-    assert "(99/100 voters) · leader n100" in cli.ok("kill", "leader")
-    assert "Removed lab" in cli.ok("down", "--yes")
+    assert says(
+        cli.ok("kill", "leader"), "verdict.yes", have=99, voters=100, leader=100
+    )
+    assert says(cli.ok("down", "--yes"), "down.done", count=100)

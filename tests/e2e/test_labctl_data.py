@@ -1,6 +1,7 @@
 """labctl's client, load and history commands, on real node processes."""
 
 import json
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -10,6 +11,7 @@ import pytest
 from labctl.clients.background import BackgroundClient, running
 from labctl.errors import NO_MATCH
 from labctl.system.processes.local import is_alive
+from tests.support.messages import pattern_of, says, wording
 from tools.harness.forked import labctl
 from tools.harness.labs import ROOT, Cli
 from tools.harness.waiting import wait_for
@@ -31,21 +33,30 @@ def test_write_by_one_client_is_readable_on_every_node(lab_cli: Cli) -> None:
     narration = lab_cli.ok(
         "do", "create /a 1", "create -e /e x", "get /a", "ls /", "stat /a"
     )
-    assert "created /a, persistent" in narration
-    assert "(zxid) is 0x100000002" in narration
-    assert "forwarded the write to the leader, n2" in narration
+    assert says(
+        narration, "data.done.create", made="/a", kind=wording("data.mode.plain")
+    )
+    assert says(narration, "data.zxid.write", zxid="0x100000002")
+    assert says(narration, "data.how.forwarded", leader=2)
     assert "/: a  e  zookeeper" in narration
     result = lab_cli.run("do", "create /a 1")
     assert (result.returncode, "NODE_EXISTS" in result.stdout) == (1, True)
     failed_multi = lab_cli.run("do", "multi 'set /a 2' 'rm /nothing'", "get /a")
-    assert "NO_NODE at “delete /nothing”: no part of the multi" in failed_multi.stdout
+    assert says(
+        failed_multi.stdout,
+        "data.failed.multi",
+        result="NO_NODE",
+        part="delete /nothing",
+    )
     assert "/a = 1" in failed_multi.stdout
-    assert "nobody" not in lab_cli.ok("call", "get /a")
+    assert not says(lab_cli.ok("call", "get /a"), "data.call.nobody")
     document = json.loads(lab_cli.ok("call", "get /a", "-o", "json"))
     assert document["same"] is True
     assert [document["nodes"][str(n)]["value"] for n in (1, 2, 3)] == ["1"] * 3
     assert "  a = 1  v0" in lab_cli.ok("tree", "--node", "3")
-    assert "hold the same" in lab_cli.ok("tree", "--diff", "1", "3")
+    assert says(
+        lab_cli.ok("tree", "--diff", "1", "3"), "data.diff.same", one=1, other=3
+    )
     journal_text = (lab_cli.home / "labs/default/lab.jsonl").read_text()
     assert journal_text.count("ClientDid") >= 9
 
@@ -55,9 +66,9 @@ def test_piped_shell_input_is_executed_line_by_line(lab_cli: Cli) -> None:
     lines += "quit\nrm /p\n"
     process = run_with_stdin(lab_cli, lines, "sh", "--node", "3")
     assert process.returncode == 1, process.stderr
-    assert "watch: /p has new data" in process.stdout
+    assert says(process.stdout, "data.event.changed", path="/p")
     assert process.stdout.count("/p = 2") == 2
-    assert "fly is not a command" in process.stderr
+    assert says(process.stderr, "data.unknown-verb", verb="fly")
     assert run_with_stdin(lab_cli, "get /p\n", "sh").returncode == 0
 
 
@@ -74,18 +85,27 @@ def test_piped_shell_sends_nothing_more_after_its_session_has_expired(
     ) as shell:
         shell.stdin.write("create /x old\ncreate -e /boss 1\n")
         shell.stdin.flush()
-        assert any("created /boss" in line for line in shell.stdout)
+        assert any(
+            says(line, "data.done.create", made="/boss") for line in shell.stdout
+        )
         lab_cli.ok("expire", "owner:/boss")
         output, _ = shell.communicate("get /x\nset /x late\n")
     assert (shell.returncode, "SESSION_EXPIRED" in output) == (1, True)
-    assert "its ephemeral znodes and its watches are gone" in output
+    assert says(output, "data.client.expired")
     assert "/x = old" in lab_cli.ok("do", "sync /x", "get /x")
 
 
 def test_verbose_write_shows_every_ack_of_real_servers(lab_cli: Cli) -> None:
     output = lab_cli.ok("do", "-v", "create /a 1")
-    steps = ("sends PROPOSAL", "own ACK", "sends ACK", "sends COMMIT", "gets COMMIT")
-    assert [output.count(step) for step in steps] == [1, 1, 2, 1, 2]
+    counts = {
+        "TxnsProposed.leader": 1,
+        "TxnsLogged.leader": 1,
+        "TxnsLogged.follower": 2,
+        "TxnsCommitted.leader": 1,
+        "TxnsCommitted.follower": 2,
+    }
+    for step, count in counts.items():
+        assert len(re.findall(pattern_of(f"write-step.{step}"), output)) == count, step
 
 
 def test_naive_lock_causes_a_herd_effect_and_the_correct_lock_does_not(
@@ -130,7 +150,7 @@ def test_watches_and_sessions_are_listed_on_the_connected_node(lab_cli: Cli) -> 
     assert session["known_to"] == [1, 2, 3]
     assert "/me" in lab_cli.ok("sessions")
     watcher.communicate("quit\n", timeout=60)
-    assert "no watches are set" in lab_cli.ok("watches")
+    assert says(lab_cli.ok("watches"), "data.watches.none")
 
 
 def corrupt_history(path: Path) -> None:
@@ -153,8 +173,9 @@ def test_history_check_passes_after_a_kill_and_detects_a_tampered_history(
 ) -> None:
     assert lab_cli.run("check", "history").returncode == 4
     load_output = lab_cli.ok("load", "--background", "--for", "5m", "--rate", "80")
-    pid = int(load_output.split("process ")[1].split(";")[0])
-    assert "load" in lab_cli.ok("status")
+    (load,) = clients_of(lab_cli)
+    assert says(load_output, "data.load.behind", pid=load.pid)
+    assert says(lab_cli.ok("status"), "data.clients", what="load", pid=load.pid)
     assert lab_cli.run("check", "history").returncode == 5
 
     def session_count() -> int:
@@ -163,29 +184,26 @@ def test_history_check_passes_after_a_kill_and_detects_a_tampered_history(
     wait_for(lambda: session_count() == 4, "four clients connect", session_count)
     lab_cli.ok("kill", "leader")
     lab_cli.ok("start", "down")
-    subprocess.run(["kill", str(pid)], check=True)
+    subprocess.run(["kill", str(load.pid)], check=True)
     wait_for(lambda: not clients_of(lab_cli), "no client is left")
     output = (lab_cli.home / "labs/default/load.log").read_text
-    wait_for(lambda: "acknowledged" in output(), "the load's last words", output)
+    wait_for(lambda: says(output(), "data.load.done"), "the load's last words", output)
     verdict = lab_cli.ok("check", "history")
-    assert "✓ zxids: " in verdict
-    assert "✓ linearizability" in verdict
-    assert "verdict: every guarantee held" in verdict
+    for check in ("zxid_order.good", "linear.good", "good"):
+        assert says(verdict, f"data.check.{check}")
 
     (path,) = lab_cli.home.glob("labs/default/histories/*.jsonl")
     corrupt_history(path)
     process = lab_cli.run("check", "history")
-    assert (process.returncode, "BROKEN" in process.stdout) == (8, True), process.stdout
+    assert process.returncode == 8, process.stdout
+    assert says(process.stdout, "data.check.bad")
 
 
 def test_client_command_fails_clearly_when_no_node_is_serving(cli: Cli) -> None:
     cli.up()
     cli.ok("kill", "1,2")
     process = cli.run("do", "get /")
-    assert (process.returncode, "no node is serving clients" in process.stderr) == (
-        4,
-        True,
-    )
+    assert (process.returncode, says(process.stderr, "data.nobody")) == (4, True)
     assert cli.run("call", "get /").returncode == 7
 
 
@@ -193,7 +211,7 @@ def test_client_command_fails_clearly_when_no_node_is_serving(cli: Cli) -> None:
 def test_async_write_keeps_a_background_session_until_down(cli: Cli) -> None:
     cli.up()
     narration = cli.ok("do", "--async", "create /ghost 1", "--session-timeout", "4s")
-    assert "the outcome is unknown" in narration
+    assert says(narration, "data.async.unknown")
     assert len(clients_of(cli)) == 1
     assert "async" in cli.ok("status")
     assert "/ghost = 1" in cli.ok("call", "get /ghost")
@@ -201,7 +219,7 @@ def test_async_write_keeps_a_background_session_until_down(cli: Cli) -> None:
     assert cli.run("send").returncode == NO_MATCH
     cli.ok("do", "--async", "create /later 1", "--later")
     assert "NO_NODE" in cli.ok("call", "get /later")
-    assert "the outcome is unknown" in cli.ok("send")
+    assert says(cli.ok("send"), "data.async.unknown")
     assert cli.run("send").returncode == NO_MATCH
     expected = "/later = 1"
     wait_for(lambda: expected in cli.ok("call", "get /later"), "it is written")

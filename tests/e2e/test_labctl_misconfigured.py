@@ -6,6 +6,7 @@ from pathlib import Path
 import pytest
 
 from tests.support.certificates import CertificateAuthority
+from tests.support.messages import says
 from tools.harness.labs import Cli
 from tools.harness.waiting import wait_for
 
@@ -22,11 +23,11 @@ def append(cli: Cli, sid: int, *lines: str) -> None:
         file.writelines(f"{line}\n" for line in lines)
 
 
-def start_and_wait_for_diagnosis(cli: Cli, words: str) -> None:
+def start_and_wait_for_diagnosis(cli: Cli, key: str, **params: object) -> None:
     """Start n1, which cannot join, and interrupt the command that waits for it."""
     with cli.popen("start", "1") as start:
         try:
-            wait_for(lambda: words in cli.ok("why", "1"), words)
+            wait_for(lambda: says(cli.ok("why", "1"), key, **params), key)
         finally:
             start.terminate()
 
@@ -42,8 +43,8 @@ def test_wrong_quorum_port_is_explained_and_the_server_can_be_stopped(
     unused = port + 3
     path.write_text(text.replace(f":{port}:", f":{unused}:"))
 
-    start_and_wait_for_diagnosis(cli, f":{unused} refused the connection")
-    assert f"n2 listens on port {port}" in cli.ok("why")
+    start_and_wait_for_diagnosis(cli, "LeaderLost.refused.at", port=unused)
+    assert says(cli.ok("why"), "LeaderLost.refused.elsewhere", leader=2, port=port)
     wait_for(lambda: cli.status()["nodes"][0]["state"] == "FOLLOWING", "it dials")
     cli.ok("stop", "1")
 
@@ -85,5 +86,5 @@ def test_tls_is_enabled_by_rolling_restart_and_a_wrong_host_is_explained(
     cli.ok("stop", "1")
     wrong = authority.sign("elsewhere", hosts=False).pem(tmp_path / "elsewhere.pem")
     append(cli, 1, f"ssl.quorum.keyStore.location={wrong}")
-    start_and_wait_for_diagnosis(cli, "its certificate does not match the host")
+    start_and_wait_for_diagnosis(cli, "TlsRefused.wrong-host")
     assert "our certificate does not name 127.0.0.1" in log.read_text()

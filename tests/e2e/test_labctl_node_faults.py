@@ -11,6 +11,8 @@ from typing import Any
 import pytest
 from kazoo.client import KazooClient
 
+from tests.e2e.narration import assert_in_order, shows_lost_writes, shows_sync
+from tests.support.messages import pattern_of, says, wording
 from tests.vectors.client import CREATE, Client, create
 from tools.harness.labs import Cli
 from tools.harness.waiting import wait_for
@@ -94,11 +96,15 @@ def test_power_cut_loses_only_unacknowledged_writes(
         story = lab_cli.ok("crash", "1", "--lose-unsynced")
         stop_event.set()
         writer.result(60)
-        lost = re.search(r"(\d+) txns? \(\d+ bytes\) written but not yet synced", story)
-        assert lost is not None, story
-        assert int(lost[1]) > 0
-        assert "No election: n2 stays the leader" in story
-        assert "syncs n1 by DIFF" in lab_cli.ok("start", "1", "--detail=story")
+        assert shows_lost_writes(story), story
+        assert not says(story, "PowerLost.txns", txns=0)
+        assert says(story, "outcome.same", new=2)
+        assert says(
+            lab_cli.ok("start", "1", "--detail=story"),
+            "SyncPlanned.with-txns",
+            sid=1,
+            mode="DIFF",
+        )
         first_client = client_of(lab_cli, 1)
         try:
             first_client.sync("/")
@@ -114,16 +120,16 @@ def test_node_recovers_from_a_torn_log_and_from_a_wipe(lab_cli: Cli) -> None:
     client = client_of(lab_cli, 2)
     try:
         client.create("/kept", b"x")
-        assert "half a record is left" in lab_cli.ok("crash", "1", "--torn-tail")
-        assert "last record was half written" in lab_cli.ok("start", "1")
+        assert says(lab_cli.ok("crash", "1", "--torn-tail"), "PowerLost.torn")
+        assert says(lab_cli.ok("start", "1"), "Recovered.torn")
 
         result = lab_cli.run("wipe", "1,3")
         assert result.returncode == 5
-        assert "a majority that may have forgotten" in result.stderr
+        assert says(result.stderr, "wipe.majority")
         story = lab_cli.ok("wipe", "1")
-        assert "Killing n1" in story
-        assert re.search(r"n1: \d+ files deleted", story)
-        assert re.search(r"syncs n1 by (SNAP|DIFF)", lab_cli.ok("start", "1"))
+        assert says(story, "wipe.kills", nodes="n1")
+        assert says(story, "wiped", sid=1)
+        assert shows_sync(lab_cli.ok("start", "1"), 1, "SNAP", "DIFF")
         first_client = client_of(lab_cli, 1)
         try:
             assert first_client.get("/kept")[0] == b"x"
@@ -142,12 +148,12 @@ def check_paused_node_recovers(cli: Cli) -> None:
     """Check that a paused n1 recovers from a crash, and then from a wipe."""
     cli.ok("pause", "1")
     story = cli.ok("crash", "1")
-    assert story.index("resumes for an instant") < story.index("power cut")
+    assert story.index(wording("crash.resumed")) < story.index(wording("PowerLost"))
     assert cli.status()["nodes"][0]["state"] == "DOWN"
     cli.ok("start", "1")
     cli.ok("pause", "1")
-    assert "Killing n1" in cli.ok("wipe", "1")
-    assert re.search(r"syncs n1 by (SNAP|DIFF)", cli.ok("start", "1", "--detail=story"))
+    assert says(cli.ok("wipe", "1"), "wipe.kills", nodes="n1")
+    assert shows_sync(cli.ok("start", "1", "--detail=story"), 1, "SNAP", "DIFF")
     status = cli.status()
     assert status["faults"] == []
     assert all(node["serving"] for node in status["nodes"])
@@ -162,7 +168,7 @@ def test_full_disk_stops_one_node_while_the_others_serve(lab_cli: Cli) -> None:
         lab_cli.ok("wait", "n1=DOWN", "--timeout", "60")
         assert lab_cli.status()["quorum"]
         lab_cli.ok("heal", "--all")
-        assert "syncs n1 by" in lab_cli.ok("start", "1", "--detail=story")
+        assert shows_sync(lab_cli.ok("start", "1", "--detail=story"), 1)
         assert lab_cli.status()["nodes"][0]["serving"]
     finally:
         client.stop()
@@ -190,7 +196,7 @@ def test_clock_skew_affects_only_ctime(lab_cli: Cli) -> None:
 
 @pytest.mark.slow
 def test_write_can_be_stepped_from_proposal_to_commit(lab_cli: Cli) -> None:
-    assert "hold their messages" in lab_cli.ok("step")
+    assert says(lab_cli.ok("step"), "step.entered")
     with stepped_client(lab_cli, 2) as client:
         client.ask("create", CREATE, create("/by-hand", b""), wait=False)
         proposal = wait_for_held_message(lab_cli, "PROPOSAL")
@@ -214,8 +220,8 @@ def test_write_can_be_stepped_from_proposal_to_commit(lab_cli: Cli) -> None:
         )
         second_message = next(m for m in held_messages(lab_cli) if not m["first"])
         result = lab_cli.run("deliver", second_message["id"])
-        assert (result.returncode, "not first in line" in result.stderr) == (5, True)
-        assert "Step mode is off" in lab_cli.ok("go")
+        assert (result.returncode, says(result.stderr, "deliver.order")) == (5, True)
+        assert says(lab_cli.ok("go"), "step.gone")
         assert b"/behind" in client.read_reply("create")
         assert lab_cli.status()["stepping"] is False
 
@@ -223,14 +229,14 @@ def test_write_can_be_stepped_from_proposal_to_commit(lab_cli: Cli) -> None:
 @pytest.mark.slow
 def test_election_can_be_stepped_vote_by_vote(lab_cli: Cli) -> None:
     lab_cli.ok("step")
-    assert "The lab is stepping" in lab_cli.ok("kill", "leader")
+    assert says(lab_cli.ok("kill", "leader"), "step.stands")
     assert {m["type"] for m in held_messages(lab_cli)} == {"NOTIFICATION"}
     story = lab_cli.ok("step", "30")
-    expected_phrases = [
-        *("votes for n3", "the wait for a better vote ends", "n3  ? → ▲ LEADING"),
+    assert_in_order(
+        story,
+        pattern_of("step.vote", leader=3),
+        pattern_of("timer.finalize"),
+        r"n3  \? → ▲ LEADING",
         *("FOLLOWERINFO", "LEADERINFO", "ACKEPOCH", "NEWLEADER", "UPTODATE"),
-    ]
-    positions = [story.find(words) for words in expected_phrases]
-    assert -1 not in positions, story
-    assert positions == sorted(positions)
-    assert "leader n3 · epoch 2" in lab_cli.ok("heal", "--all")
+    )
+    assert says(lab_cli.ok("heal", "--all"), "verdict.yes", leader=3, epoch=2)

@@ -1,12 +1,13 @@
 """Crashes, wiped volumes and step mode, in containers."""
 
 import json
-import re
 
 import pytest
 from kazoo.client import KazooClient
 
+from tests.e2e.narration import shows_sync
 from tests.e2e.test_labctl_node_faults import check_paused_node_recovers
+from tests.support.messages import says
 from tools.harness.labs import Cli
 
 pytestmark = [pytest.mark.docker, pytest.mark.slow]
@@ -19,13 +20,14 @@ def test_crash_wipe_and_step_work_in_containers(cli: Cli) -> None:
     client.start(timeout=60)
     try:
         client.create("/kept", b"in a volume")
-        assert "half a record is left" in cli.ok("crash", "1", "--torn-tail")
-        assert "last record was half written" in cli.ok("start", "1")
+        assert says(cli.ok("crash", "1", "--torn-tail"), "PowerLost.torn")
+        assert says(cli.ok("start", "1"), "Recovered.torn")
 
         story = cli.ok("wipe", "1")
-        assert re.search(r"n1: [1-9]\d* files deleted", story), story
+        assert says(story, "wiped", sid=1), story
+        assert not says(story, "wiped", count=0)
         story = cli.ok("start", "1", "--detail=story")
-        assert re.search(r"syncs n1 by (SNAP|DIFF)", story)
+        assert shows_sync(story, 1, "SNAP", "DIFF")
 
         check_paused_node_recovers(cli)
 
@@ -36,7 +38,7 @@ def test_crash_wipe_and_step_work_in_containers(cli: Cli) -> None:
             document = json.loads(cli.ok("step", "1", "-o", "json"))
             kinds += [message["type"] for message in document["waiting"]]
         assert pending_create.get(timeout=60) == "/by-hand"
-        assert "Step mode is off" in cli.ok("go")
+        assert says(cli.ok("go"), "step.gone")
     finally:
         client.stop()
         client.close()

@@ -8,6 +8,9 @@ from pathlib import Path
 import pytest
 
 from tests.docs.examples import documented_command, documented_lines, words
+from tests.e2e.narration import assert_in_order
+from tests.e2e.outside_actions import GONE_KEYS, KILLED
+from tests.support.messages import pattern_of, says
 from tests.support.swarm import own_swarm
 from tools.harness.kazoos import connected
 from tools.harness.labs import Cli
@@ -58,17 +61,19 @@ def test_swarm_lab_lifecycle_leaves_no_resources(cli: Cli, tmp_path: Path) -> No
     cli.runtime = "swarm"
     up_args, restart_args = (words(line)[1:] for line in documented_lines("swarm"))
     story = cli.ok(*up_args, "--base-port", str(cli.base_port))
-    assert "n2 leads epoch 1" in " ".join(story.split())
+    assert says(story, "verdict.yes", leader=2, epoch=1)
     assert_config_is_that_of_the_service(cli, lab)
     connection = str(cli.status()["connection"])
     with connected(connection) as client:
         client.create("/kept", b"through three tasks")
-        assert "leads epoch" in cli.ok("kill", "leader")
+        assert says(cli.ok("kill", "leader"), "short.LeaderEstablished")
         wait_for(lambda: cli.status()["nodes"][1]["serving"], "Docker starts n2 again")
         leader = cli.status()["leader"]
         story = cli.ok(*restart_args, "--detail=story")
-        assert story.rindex("starts") > story.index(f"n{leader} is the leader")
-        assert story.count("leads epoch") == 1
+        assert_in_order(
+            story, pattern_of("is.LEADING", sid=leader), pattern_of("NodeStarted")
+        )
+        assert len(re.findall(pattern_of("LeaderEstablished"), story)) == 1
         assert client.retry(client.get, "/kept")[0] == b"through three tasks"
     assert all(node["serving"] for node in cli.status()["nodes"])
     boot = cli.status()["nodes"][0]["boot"]
@@ -80,8 +85,8 @@ def test_swarm_lab_lifecycle_leaves_no_resources(cli: Cli, tmp_path: Path) -> No
 
     wait_for(has_returned, "Docker starts n1 again")
     answer = cli.ok("why", "1")
-    assert re.search("n1 was killed outside labctl|labctl did not stop it", answer)
-    assert "n1 was started outside labctl" in answer
+    assert any(says(answer, key) for key in (KILLED, *GONE_KEYS))
+    assert says(answer, "outside.NodeStartedOutside", sid=1)
     assert len(swarm_resources(lab)) >= 3 * 3 + 1
     cli.ok("render", "swarm", "-o", str(tmp_path))
     cli.ok("down", "--yes")

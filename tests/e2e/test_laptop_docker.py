@@ -13,11 +13,14 @@ from tests.docker.engine import base_image, resource_ids
 from tests.e2e.test_leftovers import delete_lab_folder, lab_name
 from tests.e2e.test_up_kill_start_docker import lab_resources
 from tests.released.trees import OldCli
+from tests.support.messages import pattern_of, says
 from tools.harness.labs import ROOT, without_wait_notices
 
 pytestmark = [pytest.mark.docker, pytest.mark.slow]
 NO_RESOURCES = {"containers": set(), "networks": set(), "volumes": set()}
-VARYING_TEXT_PATTERN = r"t\+[\d.]+ *|\be\d+ +|\d{8}-\d{6}|\d+ events in [\d.]+ s"
+VARYING_TEXT_PATTERN = (
+    rf"{pattern_of('replay.head')}|t\+[\d.]+ *|\be\d+ +|\d{{8}}-\d{{6}}"
+)
 RENAME_HOST_CODE = "import platform; platform.node = lambda: 'renamed.local'"
 
 
@@ -61,7 +64,10 @@ def without_redials(output):
     Which of the two ends the election first is a race between real processes.
     """
     lines = output.splitlines()
-    for refusal in [line for line in lines if ":2888 refused the connection" in line]:
+    refusals = [
+        line for line in lines if says(line, "LeaderLost.refused.at", port=2888)
+    ]
+    for refusal in refusals:
         node = refusal.split()[0]
         before = lines[: lines.index(refusal)]
         following = f"  {node}  ? → ● FOLLOWING"
@@ -75,7 +81,9 @@ def test_narration_is_unaffected_by_docker_engine_clock_skew(cli):
     cli.up()  # builds the image, which is narrated only once
     cli.ok("down", "--yes")
     expected, _ = narration(cli, 0)
-    assert "  New leader: n2 → n3, epoch 1 → 2." in expected[1]
+    assert says(
+        "\n".join(expected[1]), "outcome.new", old=2, new=3, old_epoch=1, epoch=2
+    )
     for shift_s in (300, -300):
         lines, times = narration(cli, shift_s)
         assert lines == expected
@@ -85,8 +93,10 @@ def test_narration_is_unaffected_by_docker_engine_clock_skew(cli):
 def test_lab_survives_a_change_of_host_name(cli):
     cli.runtime = "docker"
     cli.up()
-    assert "leader n3 · epoch" in output_of(cli, RENAME_HOST_CODE, "kill", "2")
-    assert "quorum: yes (3/3" in output_of(cli, RENAME_HOST_CODE, "start", "2")
+    assert says(output_of(cli, RENAME_HOST_CODE, "kill", "2"), "verdict.yes", leader=3)
+    assert says(
+        output_of(cli, RENAME_HOST_CODE, "start", "2"), "verdict.yes", have=3, voters=3
+    )
     output_of(cli, RENAME_HOST_CODE, "down", "--yes")
     assert lab_resources(cli) == NO_RESOURCES
 
@@ -94,7 +104,9 @@ def test_lab_survives_a_change_of_host_name(cli):
 def test_lab_from_an_older_release_is_recognized_after_a_host_rename(cli):
     options = ("--lab", lab_name(cli), "--base-port", str(cli.base_port))
     OldCli("7d925a5f", cli.home).ok("up", "--runtime", "docker", *options)
-    assert "quorum: yes (3/3" in output_of(cli, RENAME_HOST_CODE, "status")
+    assert says(
+        output_of(cli, RENAME_HOST_CODE, "status"), "verdict.yes", have=3, voters=3
+    )
     output_of(cli, RENAME_HOST_CODE, "down", "--yes")
     assert lab_resources(cli) == NO_RESOURCES
 
@@ -141,7 +153,7 @@ def test_image_is_built_although_the_credential_helper_is_missing(cli, tmp_path)
     options = ("--runtime", "docker", "--base-port", str(cli.base_port))
     process = run_patched(cli, force_build_code, "up", *options)
     assert (process.returncode, without_wait_notices(process.stderr)) == (0, "")
-    assert "Building the image" in process.stdout
+    assert says(process.stdout, "docker.building")
     assert "Step 1/" not in process.stdout
     cli.ok("down", "--yes")
     subprocess.run(["docker", "rmi", copy_tag(cli)], capture_output=True, check=True)
@@ -155,9 +167,7 @@ def test_up_uses_processes_when_containers_do_not_start(cli):
     port = ("--base-port", str(cli.base_port))
     assert run_patched(cli, broken, "up", "--runtime", "docker", *port).returncode
     output = output_of(cli, broken, "up", *port)
-    (reason,) = [
-        line for line in output.splitlines() if "instead of containers:" in line
-    ]
+    (reason,) = [line for line in output.splitlines() if says(line, "up.processes")]
     assert "No module named" in reason
     assert (cli.status()["runtime"], cli.status()["leader"]) == ("process", 2)
     assert lab_resources(cli) == NO_RESOURCES

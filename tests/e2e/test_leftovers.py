@@ -8,6 +8,7 @@ import pytest
 
 from labctl.system.processes import local
 from tests.docs.examples import documented_command
+from tests.support.messages import says, wording
 from tools.harness.labs import Cli
 
 pytestmark = pytest.mark.e2e
@@ -54,35 +55,37 @@ def test_down_stops_processes_whose_lab_folder_is_gone(cli: Cli) -> None:
     assert {(resource["kind"], resource["whose"]) for resource in remaining} == {
         ("process", "left-over")
     }
-    assert "left over  process" in cli.ok("ls", "-a")
+    assert f"{wording('label.left-over')}  {wording('kind.process')}" in cli.ok(
+        "ls", "-a"
+    )
     result = cli.run("down")
     assert result.returncode == 2
     assert result.stderr.count("\n") == 1
     assert "--yes" in result.stderr
     assert alive(running_pids) == running_pids
-    assert "Removed 3" in cli.ok("down", "--yes")
+    assert says(cli.ok("down", "--yes"), "prune.done", n=3)
     assert alive(running_pids) == []
-    assert "nothing to remove" in cli.ok("down", "--yes")
+    assert says(cli.ok("down", "--yes"), "down.nothing")
 
 
 @pytest.mark.slow
 def test_prune_needs_confirmation_and_spares_existing_labs(cli: Cli) -> None:
     cli.up()
     running_pids = pids(cli)
-    assert "Nothing is left over" in cli.ok("prune", "--yes")
+    assert says(cli.ok("prune", "--yes"), "prune.nothing")
     other_env = {"LABCTL_HOME": str(cli.home / "elsewhere")}
     assert {resource["whose"] for resource in leftovers(cli, **other_env)} == {"lab"}
     assert cli.run("prune", "--yes", **other_env).returncode == 0
     assert alive(running_pids) == running_pids
     delete_lab_folder(cli)
     listing = cli.ok("prune", "--dry-run")
-    assert all(
-        f"process {pid} of lab {lab_name(cli)}" in listing for pid in running_pids
-    )
+    for pid in running_pids:
+        process = wording("belonging.process", name=pid)
+        assert says(listing, "belonging.of", what=process, lab=lab_name(cli))
     result = cli.run(*documented_command("prune")[1:])
     assert (result.returncode, "--yes" in result.stderr) == (2, True)
     assert alive(running_pids) == running_pids
-    assert "Removed 3" in cli.ok("prune", "--yes")
+    assert says(cli.ok("prune", "--yes"), "prune.done", n=3)
     assert alive(running_pids) == []
 
 
@@ -92,7 +95,7 @@ def test_unrecorded_node_process_is_pruned(cli: Cli) -> None:
     running_pids = pids(cli)
     (cli.home / "labs" / lab_name(cli) / "n3" / "run.json").unlink()
     assert [int(resource["name"]) for resource in leftovers(cli)] == running_pids[2:]
-    assert "Removed 1" in cli.ok("prune", "--yes")
+    assert says(cli.ok("prune", "--yes"), "prune.done", n=1)
     assert alive(running_pids) == running_pids[:2]
     assert [node["up"] for node in cli.status()["nodes"]] == [True, True, False]
 
@@ -107,5 +110,5 @@ def test_half_removed_folders_are_cleared(cli: Cli) -> None:
     listing = cli.ok("prune", "--dry-run")
     assert str(trash_dir) in listing
     assert str(incomplete_lab_dir) in listing
-    assert "Removed 2" in cli.ok("prune", "--yes")
+    assert says(cli.ok("prune", "--yes"), "prune.done", n=2)
     assert list(cli.home.iterdir()) == []

@@ -10,6 +10,7 @@ import pytest
 from tests.docker.engine import base_image, build, resource_ids
 from tests.e2e.test_leftovers import delete_lab_folder, lab_name, leftovers
 from tests.e2e.test_up_kill_start_docker import lab_resources
+from tests.support.messages import says
 from tools.harness.labs import Cli
 
 pytestmark = [pytest.mark.docker, pytest.mark.slow]
@@ -41,10 +42,10 @@ def test_down_removes_containers_whose_lab_folder_is_gone(cli: Cli) -> None:
         *(("container", node) for node in nodes),
         *(("volume", f"{node}-data") for node in nodes),
     }
-    assert "7 to remove" in cli.ok("prune", "--dry-run")
+    assert says(cli.ok("prune", "--dry-run"), "prune.dry", n=7)
     assert (cli.run("prune").returncode, cli.run("down").returncode) == (2, 2)
     assert len(lab_resources(cli)["containers"]) == 3
-    assert "Removed 7" in cli.ok("down", "--yes")
+    assert says(cli.ok("down", "--yes"), "prune.done", n=7)
     assert lab_resources(cli) == NO_RESOURCES
 
 
@@ -81,7 +82,7 @@ def test_prune_clears_networks_volumes_and_old_images(cli: Cli) -> None:
         client.images.build(
             fileobj=file, tag=tag, labels={SOURCE_LABEL: "old"}, rm=True
         )
-        assert "Removed 2" in cli.ok("prune", "--yes")
+        assert says(cli.ok("prune", "--yes"), "prune.done", n=2)
         assert lab_resources(cli) == NO_RESOURCES
         # Not `prune`: it would remove others' old images from this machine, too.
         old = [image for image in labels.old_images(client) if image.name == tag]

@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 
+from tests.support.messages import says
 from tools.harness.browser.live import LiveServer, live_server
 from tools.harness.labs import Cli
 from tools.harness.waiting import wait_for
@@ -80,9 +81,9 @@ def test_live_page_serves_fifty_viewers_despite_a_stalled_one(cli: Cli) -> None:
             for connection in streams
         ]
         killed = await asyncio.to_thread(cli.ok, "kill", "leader")
-        assert "leads epoch" in killed
+        assert says(killed, "short.LeaderEstablished")
         started = await asyncio.to_thread(cli.ok, "start", "down")
-        assert "3/3 voters" in started
+        assert says(started, "verdict.yes", have=3, voters=3)
         await asyncio.to_thread(cli.ok, "do", "create /watched 1")
         _, now = await newest_entry(web)
         end.set_result(now)

@@ -2,6 +2,8 @@
 
 import pytest
 
+from tests.support.messages import says, wording
+
 pytestmark = pytest.mark.e2e
 
 
@@ -14,6 +16,8 @@ def test_long_wait_is_announced_and_ends_with_the_fault(cli, fault):
         notice = waiting.stderr.readline()
         cli.ok("heal", "f1")
         output, _ = waiting.communicate()
-    assert "waiting for the servers" in notice
+    assert says(notice, "long-wait", what=wording("long-wait.settle"))
     assert waiting.returncode == 0
-    assert "another command has" in " ".join(output.split())
+    assert says(output, "fault.healed-elsewhere") or says(
+        output, "NodeResumed.elsewhere"
+    )

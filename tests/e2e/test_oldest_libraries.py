@@ -10,6 +10,7 @@ import pytest
 
 from labctl.execution.typer_adapter import TYPER_LIMIT, TYPER_MIN
 from tests.released import command_lines
+from tests.support.messages import wording
 from tools.harness.ensemble import ROOT
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow]
@@ -78,8 +79,9 @@ def test_typer_outside_the_range_gets_a_one_line_error(tmp_path, version):
     process = python(tmp_path, tmp_path, "-m", "labctl", "status")
     (line,) = process.stderr.splitlines()
     assert process.returncode == 3
-    assert f"Typer {version} is installed" in line
-    assert line.endswith(f"{sys.executable} -m pip install {requirement}")
+    command = f"{sys.executable} -m pip install {requirement}"
+    message = wording("typer", has=version, command=command)
+    assert line.endswith(message)
     code = "import labctl; labctl.Lab(runtime='sim').open()"
     last_line = python(tmp_path, tmp_path, "-c", code).stderr.splitlines()[-1]
-    assert f"LabError: Typer {version} is installed" in last_line
+    assert f"LabError: {message}" in last_line

@@ -1,5 +1,6 @@
 """The lab tells what happened to its servers, whoever did it."""
 
+import json
 import re
 import subprocess
 from contextlib import ExitStack
@@ -9,8 +10,9 @@ import pytest
 
 from labctl.lab.runs import load
 from tests.docs.examples import documented_command, documented_lines
-from tests.e2e.outside_actions import Game
+from tests.e2e.outside_actions import Game, blames_the_outside
 from tests.labctl.pictures.recorded_frames import check_frames
+from tests.support.messages import pattern_of, says, wording
 from tests.support.seeds import fresh_seeds
 from tools.harness.waiting import wait_for
 
@@ -66,13 +68,14 @@ def test_watch_reports_each_verdict_and_a_stop_once(cli, cleanup):
     watch = cleanup.enter_context(cli.popen("watch"))
     cleanup.callback(watch.kill)
 
-    def lines_until(words):
-        return list(takewhile(lambda line: words not in line, watch.stdout))
+    def lines_until_quorum(have):
+        verdict = re.compile(pattern_of("verdict.yes", have=have, voters=3))
+        return list(takewhile(lambda line: not verdict.search(line), watch.stdout))
 
-    heading, gap = lines_until("quorum: yes (3/3 voters)")
-    assert (heading.split()[0], gap) == ("Watching", "\n")
+    heading, gap = lines_until_quorum(3)
+    assert (says(heading, "watch.head"), gap) == (True, "\n")
     cli.ok("stop", "1")
-    lines = lines_until("quorum: yes (2/3 voters)")
+    lines = lines_until_quorum(2)
     assert sum("✕" in line for line in lines) == 1, lines
 
 
@@ -111,7 +114,7 @@ def test_server_that_returns_under_another_address_joins_the_election(cli, docke
     cli.ok("kill", str(lowest))  # Docker hands out the lowest free address
     docker(f"network disconnect {network}", highest)
     cli.ok("wait", f"n{middle}=LOOKING")
-    assert "quorum: yes (2/3" in cli.ok("heal", "--all")
+    assert says(cli.ok("heal", "--all"), "verdict.yes", have=2, voters=3)
     assert address(highest) != old_address
 
 
@@ -123,13 +126,17 @@ def test_views_agree_on_disconnected_servers_that_do_not_run(cli, docker):
     docker("stop", 2)
     for view in ("status", "why"):
         output = cli.ok(view)
-        assert re.search(r"labctl heal --all, then labctl start 1(:|$)", output)
-        assert "n1 was disconnected" in output
-        assert "n3 was disconnected" in output
+        repair = wording(
+            "repair.then", first="labctl heal --all", second="labctl start 1"
+        )
+        assert re.search(f"{re.escape(repair)}(:|$)", output)
+        assert says(output, "outside.FaultSet", sid=1)
+        assert says(output, "outside.FaultSet", sid=3)
         assert "unplug" not in output
-    assert "n1 was disconnected" in cli.ok("why", "1")
+        assert not says(output, "unplug.set")
+    assert says(cli.ok("why", "1"), "outside.FaultSet", sid=1)
     cli.ok("heal", "--all")
-    assert "quorum: yes" in cli.ok("start", "1")
+    assert says(cli.ok("start", "1"), "verdict.yes")
 
 
 @pytest.mark.docker
@@ -153,9 +160,11 @@ def test_recording_outlives_container_and_volume_and_stays_out_of_the_log(cli, d
     story = cli.ok(
         "replay", cli.environment["LABCTL_LAB"], "--plain", "--detail", "story"
     )
-    assert story.count("leads epoch 1") == story.count("container removed") == 1
-    assert story.count("disk emptied") == 1
-    assert "n2 was" not in cli.ok("why", "2")
+    assert story.count(wording("short.LeaderEstablished", epoch=1)) == 1
+    assert story.count(wording("NodeEnded.outside.removed").removeprefix("✕ ")) == 1
+    assert story.count(wording("NodeWiped.all")) == 1
+    (answer,) = json.loads(cli.ok("why", "2", "--json"))["answers"]
+    assert not blames_the_outside(" ".join(answer["failures"]))
     assert "FOLLOWING" in cli.ok("why", "2")
 
 
@@ -166,22 +175,22 @@ def test_running_out_of_memory_is_named(cli, docker):
     with pytest.raises(subprocess.CalledProcessError):
         docker("exec", 1, "python3", "-c", "b'x' * 2**30")
     wait_for(lambda: "exited" in docker("inspect -f {{.State.Status}}", 1), "n1 exits")
-    assert "n1 ran out of memory" in cli.ok("why", "1")
+    assert says(cli.ok("why", "1"), "outside.out-of-memory", sid=1)
 
     cli.ok("stop", "3")
     docker("update --memory 8m --memory-swap 8m", 3)
     docker("start", 3)
     docker("wait", 3)
-    assert "n3 ran out of memory" in cli.ok("why", "3")  # before its first event
+    assert says(cli.ok("why", "3"), "outside.out-of-memory", sid=3)  # before any event
 
 
 @pytest.mark.docker
 @pytest.mark.usefixtures("docker")
 def test_lab_settles_beside_an_unplugged_server(cli):
     cli.ok("cut", "1", "--real")
-    assert "quorum: no" in cli.ok("kill", "leader")
+    assert says(cli.ok("kill", "leader"), "verdict.no")
     assert [n["state"] for n in cli.status()["nodes"]] == ["LOOKING", "DOWN", "LOOKING"]
-    assert "clients cannot reach n1" in cli.ok("net")
+    assert says(cli.ok("net"), "net.clients.cut-off", nodes="n1")
 
 
 @pytest.mark.docker
@@ -194,7 +203,7 @@ def test_containers_guide_breaks_and_repairs_a_lab(cli):
             subprocess.run([program, *args], check=True)
         else:
             output += cli.ok(*args)
-    assert "n2 was killed outside labctl (SIGKILL)" in output
+    assert says(output, "outside.killed", sid=2)
     assert all(node["serving"] for node in cli.status()["nodes"])
 
 
@@ -202,8 +211,8 @@ def test_containers_guide_breaks_and_repairs_a_lab(cli):
 def test_sigstop_in_a_container_is_a_pause(cli, docker):
     docker("kill -s STOP", 1)
     wait_for(lambda: "T" in docker("top", 1, "-o", "pid,state").split(), "n1 stops")
-    assert "n1 was paused outside labctl" in cli.ok("why", "1")
-    assert "quorum: yes (3/3 voters)" in cli.ok("heal", "--all")
+    assert says(cli.ok("why", "1"), "outside.NodePaused", sid=1)
+    assert says(cli.ok("heal", "--all"), "verdict.yes", have=3, voters=3)
 
 
 @pytest.mark.docker
@@ -216,5 +225,5 @@ def test_changed_myid_and_missing_network_of_a_stopped_server_are_named(cli, doc
 
     docker(f"network disconnect quorumlab-{cli.environment['LABCTL_LAB']}", 1)
     assert "net-n1" in cli.ok("net")
-    assert "quorum: yes (3/3 voters)" in cli.ok("start", "1")
+    assert says(cli.ok("start", "1"), "verdict.yes", have=3, voters=3)
     assert cli.status()["faults"] == []

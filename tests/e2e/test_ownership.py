@@ -10,6 +10,7 @@ from contextlib import contextmanager
 import pytest
 
 from tests.e2e.test_leftovers import alive, delete_lab_folder, lab_name, leftovers, pids
+from tests.support.messages import says
 from tests.support.planted import IN_A_HOME, IN_A_LAB, damaged, files_in, plant
 from tools.harness.kazoos import connected
 from tools.harness.labs import Cli
@@ -84,7 +85,7 @@ def test_server_started_by_hand_in_a_folder_of_the_user_survives(cli):
     folder = cli.home / "labs" / lab_name(cli) / "n1"
     with own_server(cli, folder) as client:
         for command in ("down", "prune"):
-            assert "nothing to remove" in cli.ok(command, "--yes")
+            assert says(cli.ok(command, "--yes"), f"{command}.nothing")
         assert client.create("/alive") == "/alive"
     assert (folder / "data/version-2/log.1").exists()
 
@@ -96,9 +97,9 @@ def test_down_leaves_another_homes_leftovers_to_prune(cli, runtime, tmp_path):
     servers = pids(cli)
     delete_lab_folder(cli)
     other = with_home(cli, tmp_path / "other")
-    assert "another LABCTL_HOME was left alone" in other.ok("down", "--yes")
+    assert says(other.ok("down", "--yes"), "down.other-home")
     question = other.run("prune", COLUMNS="400").stdout
-    assert f"{cli.home}/labs/{lab_name(cli)}, in another LABCTL_HOME" in question
+    assert says(question, "prune.other-home", folder=cli.home / "labs" / lab_name(cli))
     assert alive(servers) == servers
     other.ok("prune", "--yes")
     assert (alive(servers), leftovers(cli)) == ([], [])

@@ -12,6 +12,8 @@ import pytest
 
 from tests.docs.excerpts import GAP_MARKER, matches, matches_real_run
 from tests.docs.running import TERMINAL_PAGES, Outputs, run_with_cli
+from tests.e2e.narration import shows_lost_writes
+from tests.support.messages import pattern_of
 from tools.harness.labs import Cli
 from tools.harness.pages import ENGLISH_PAGES, SIMULATED_PAGES, commands
 
@@ -31,23 +33,37 @@ CHAPTERS = [page for page in PAGES_WITH_LABS if re.match(r"docs/course/\d", page
 PROCESS_PAGES = sorted(
     set(PAGES_WITH_LABS) - {*CHAPTERS, SCENARIOS_PAGE, "docs/guides/simulation.md"}
 )
-_VERDICT_PATTERN = re.compile(
-    r"[✓✗!] quorum: |  (New leader:|No election:|With \d+ of \d+ voters up)"
-    r"|.*\d+ of \d+ points \("
+
+
+def any_of(*keys: str) -> str:
+    return f"(?:{'|'.join(map(pattern_of, keys))})"
+
+
+_QUORUM = any_of(
+    *("verdict.yes", "verdict.no", "verdict.no-voters", "verdict.stalled"),
+    *("verdict.no.changed-rule", "verdict.split.changed-rule"),
+    *("why.quorum", "why.no-quorum", "why.no-leader"),
+    *("why.quorum.changed-rule", "why.no-quorum.changed-rule"),
 )
+_OUTCOME = any_of("outcome.new", "outcome.same", "outcome.none", "outcome.none.by-code")
+_SCORE = any_of("ex.sum", "ex.sum.hints")
+_VERDICT_PATTERN = re.compile(f"[✓✗!] {_QUORUM}|  {_OUTCOME}|.*{_SCORE}")
+_WATCH_EVENT = any_of(
+    *(f"data.event.{kind}" for kind in ("created", "deleted", "changed", "children"))
+)
+_ANSWER = rf"/\w+ = |NODE_EXISTS|{pattern_of('data.done.sync')}"
 _ANSWER_PATTERN = re.compile(
-    r"✗? (/\w+ = |/\w+: (?!czxid)|◇ watch|synced|NODE_EXISTS|SESSION_EXPIRED)"
+    rf"✗? ({_ANSWER}|/\w+: (?!czxid)|{_WATCH_EVENT}|SESSION_EXPIRED)"
 )
-_DATA_LOST_TEXT = "written but not yet synced"
 
 
 @pytest.mark.parametrize("page", PROCESS_PAGES + CHAPTERS)
 def test_patterns_select_the_verdicts_and_answers_that_a_page_shows(page: str) -> None:
     """Otherwise a change of layout would leave the tests below nothing to compare."""
     for line in (line for command in commands(page) for line in command.shown):
-        if re.match(r"(?i)\W*(quorum:|new leader:|no election:|with \d+ of)", line):
+        if re.match(rf"\W*({_QUORUM}|{_OUTCOME})", line):
             assert _VERDICT_PATTERN.match(line), line
-        if page in CHAPTERS and re.match(r"\W*(/\w+ = |NODE_EXISTS|synced)", line):
+        if page in CHAPTERS and re.match(rf"\W*({_ANSWER})", line):
             assert _ANSWER_PATTERN.match(line), line
 
 
@@ -71,8 +87,8 @@ def test_documented_verdicts_hold_on_real_processes(
         verdicts = [line for line in command.shown if _VERDICT_PATTERN.match(line)]
         output = "\n".join([command.line, *printed])
         assert matches_real_run([GAP_MARKER, *verdicts], printed), output
-        if any(_DATA_LOST_TEXT in line for line in command.shown):
-            assert _DATA_LOST_TEXT in output  # how much depends on the timing
+        if any(map(shows_lost_writes, command.shown)):
+            assert shows_lost_writes(output)  # how much depends on the timing
 
 
 @pytest.mark.full

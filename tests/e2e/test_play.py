@@ -8,6 +8,8 @@ import sys
 import pytest
 
 from labctl.errors import INTERRUPTED
+from tests.e2e.test_first_commands import JARGON
+from tests.support.messages import says, wording
 from tools.harness.labs import ROOT, Cli
 
 pytestmark = pytest.mark.e2e
@@ -21,9 +23,9 @@ def test_play_command_removes_its_lab_afterwards(cli: Cli, lang: str) -> None:
     assert (result.returncode, "n3" in result.stderr) == (2, True)
     output = cli.ok("play", "--answer", "n3", "--base-port", port)
     assert output.count("SIGKILL") == 1
-    sentence = {"en": "You predicted n3, and n3 leads.", "zh": "你预测 n3，现在 n3"}
-    assert "/greeting = hello" in output.partition(sentence[lang])[2]
-    for word in ("zxid", "DIFF", "syncLimit", "LEADERINFO"):
+    prediction = wording("play.right", lang, said=3, leader=3)
+    assert "/greeting = hello" in output.partition(prediction)[2]
+    for word in JARGON:
         assert word not in output
     assert not list(cli.home.glob("labs/*"))
 
@@ -35,7 +37,7 @@ def test_interrupted_play_removes_its_lab(cli: Cli, end: signal.Signals) -> None
         "play", "--answer", "n3", "--base-port", str(cli.base_port)
     )
     assert play_process.stdout is not None
-    assert any("It will be killed now" in line for line in play_process.stdout)
+    assert any(says(line, "play.ask") for line in play_process.stdout)
     play_process.send_signal(end)
     play_process.communicate()
     assert play_process.returncode == INTERRUPTED

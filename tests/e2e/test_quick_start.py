@@ -13,8 +13,6 @@ from tests.e2e.terminal import COLUMNS, Terminal
 from tools.harness.labs import Cli
 from tools.harness.pages import CONFIRM_PROMPT, Command, commands, language
 
-pytestmark = [pytest.mark.e2e, pytest.mark.terminal]
-
 
 def type_command(terminal: Terminal, command: Command) -> str:
     """Type a command, answer its prompts as the page does, and return the screen."""
@@ -38,6 +36,8 @@ def output_of(command: Command, window: list[str]) -> list[str]:
     return window[first:-1] if window[-1] == "$" else window[first:]
 
 
+@pytest.mark.e2e
+@pytest.mark.terminal
 @pytest.mark.slow
 @pytest.mark.parametrize("page", TERMINAL_PAGES)
 def test_quick_start_output_matches_the_docs_in_a_real_terminal(

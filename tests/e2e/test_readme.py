@@ -8,16 +8,60 @@ from itertools import groupby
 
 import pytest
 
-from tests.docs.excerpts import matches
+from labctl.execution.sandbox import Sandbox
+from labctl.i18n.text import LANGUAGES
+from tests.docs.excerpts import GAP_MARKER, matches
+from tests.support.messages import says, wording
 from tools.harness import pages
 from tools.harness.labs import ROOT, Cli
 
-pytestmark = pytest.mark.e2e
-
 CLIENT_GUIDES = {"docs/guides/clients.md": "en", "docs/guides/clients.zh.md": "zh"}
 _KILL_COMMENT = {"en": "# now, in a terminal: ", "zh": "# 现在，在终端里："}
+_COLUMNS = "node myid container client quorum-port election-port admin".split()
+_CONTAINER_DATA_PATTERN = re.compile(r"quorumlab-default-\d|^[\w.]+=")
 
 
+@pytest.mark.parametrize("readme", pages.READMES)
+def test_readme_has_the_current_wording(readme: str) -> None:
+    """The transcripts are edited by hand: after a rewording, edit both READMEs."""
+    lang = pages.language(readme)
+    commands = [command for command in pages.commands(readme) if command.shown]
+    with Sandbox() as box:
+        output = "".join(box.run([*c.words, "--lang", lang]).out for c in commands)
+    simulated = {*comparable(output.splitlines()), GAP_MARKER}
+    shown = comparable([line for command in commands for line in command.shown])
+    remaining = [
+        line
+        for line in shown
+        if line not in simulated and not _CONTAINER_DATA_PATTERN.search(line)
+    ]
+    assert unwrapped(remaining) == unwrapped(container_messages(lang)), remaining
+
+
+def container_messages(lang: str) -> list[str]:
+    """Return what a README shows, and a simulated lab does not print."""
+
+    def message(key: str, **params: object) -> str:
+        return wording(key, lang, **params)
+
+    start = message("plan.start", servers=3, where=message("plan.in.docker"))
+    place = {"sid": 2, "host": "127.0.0.1"}
+    return [
+        message("plan.quorum", start=start, need=2),
+        *(message(f"column.{name}") for name in _COLUMNS),
+        message("plan.ports.containers"),
+        message("connect", string="127.0.0.1:2181,127.0.0.1:2182,127.0.0.1:2183"),
+        message("config.containers"),
+        message("config.published.client", **place, inside=2181, outside=2182),
+        message("config.published.admin", **place, inside=8080, outside=8082),
+    ]
+
+
+def unwrapped(lines: list[str]) -> str:
+    return re.sub(r"[\s#]", "", "".join(lines))
+
+
+@pytest.mark.e2e
 @pytest.mark.slow
 @pytest.mark.docker
 @pytest.mark.parametrize("readme", pages.READMES)
@@ -37,13 +81,16 @@ def test_readme_shows_what_containers_print(readme: str, cli: Cli) -> None:
     assert not list(cli.home.glob("labs/*"))
 
 
+@pytest.mark.e2e
 @pytest.mark.slow
 def test_readme_works_without_an_engine(cli: Cli) -> None:
     verdicts = []
     for command in pages.commands("README.md"):
         is_up = command.words[0] == "up"
         output = cli.up(*command.words[1:]) if is_up else cli.ok(*command.words)
-        verdicts += [line in output for line in command.shown if "quorum: " in line]
+        verdicts += [
+            line in output for line in command.shown if says(line, "verdict.yes")
+        ]
     assert verdicts == [True, True]
     assert not list(cli.home.glob("labs/*"))
 
@@ -69,15 +116,24 @@ def comparable(lines: list[str]) -> list[str]:
     return result
 
 
+def singular(text: str) -> str:
+    """Return the text of a row that several servers share, as it is for one."""
+    key, votes = "short.ElectionStarted.self", {"voters": 3, "need": 2}
+    for lang in LANGUAGES:
+        shared = wording(f"{key}.many", lang, **votes)
+        text = text.replace(shared, wording(key, lang, **votes))
+    return text
+
+
 def rows_by_server(lines: list[str]) -> list[str]:
     rows = []
     for line in lines:
         servers, text = re.fullmatch(r"t\+\S+ ((?:n\d )+)(.*)", line).groups()
-        singular = re.sub("each |各自", "", text)
-        rows += [f"{server} {singular}" for server in servers.split()]
+        rows += [f"{server} {singular(text)}" for server in servers.split()]
     return sorted(rows, key=lambda row: row.split()[0])
 
 
+@pytest.mark.e2e
 @pytest.mark.slow
 @pytest.mark.parametrize("guide", CLIENT_GUIDES)
 def test_kazoo_snippet_survives_a_failover(guide: str, cli: Cli) -> None:

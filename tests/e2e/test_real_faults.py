@@ -5,6 +5,7 @@ import subprocess
 
 import pytest
 
+from tests.support.messages import says
 from tools.harness.labs import Cli
 from tools.harness.waiting import wait_for
 
@@ -55,9 +56,9 @@ def test_real_cut_and_resource_limits_apply_to_a_java_container(cli: Cli) -> Non
     cli.runtime = "docker"
     cli.up("--impl", "3=java")
     output = cli.ok("cut", "3-*", "--real")
-    assert "2 of 3 voters" in output
+    assert says(output, "side.leads", have=2, voters=3)
     wait_for(lambda: "not currently serving" in srvr(cli, 3), "Java notices")
-    assert "until healed" in cli.ok("fault", "ls")
+    assert says(cli.ok("fault", "ls"), "fault.until-healed")
     assert (
         drop_rule_count(cli, 1),
         drop_rule_count(cli, 2),
@@ -91,7 +92,7 @@ def test_real_fault_expires_even_if_labctl_is_killed(cli: Cli) -> None:
     cli.up()
     cli.kill_after_fault("cut", "2->1", "--real", "--for", "5s")
     assert drop_rule_count(cli, 2) == 1
-    wait_for(lambda: "No fault is active" in cli.ok("fault", "ls"), "its time is up")
+    wait_for(lambda: says(cli.ok("fault", "ls"), "fault.none"), "its time is up")
     assert drop_rule_count(cli, 2) == 0
     cli.kill_after_fault("cut", "3", "--real", "--for", "5s")
     assert srvr(cli, 3) == "", "its only cable is pulled: clients are cut off, too"
@@ -124,5 +125,5 @@ def test_real_fault_on_a_process_lab_is_rejected(cli: Cli) -> None:
     cli.up()
     result = cli.run("cut", "2->1", "--real")
     assert (result.returncode, len(result.stderr.splitlines())) == (2, 2)
-    assert "this needs containers" in result.stderr
-    assert "No fault is active" in cli.ok("fault", "ls")
+    assert says(result.stderr, "real.process")
+    assert says(cli.ok("fault", "ls"), "fault.none")

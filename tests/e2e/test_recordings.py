@@ -13,6 +13,7 @@ from labctl.pictures.spacetime import full_scope, layout
 from node.events import TxnsCommitted
 from node.txn_ranges import WINDOW_MS
 from tests.labctl.events.test_causal_order import check_pictures
+from tests.support.messages import says, wording
 from tools.harness.labs import Cli
 from tools.harness.waiting import wait_for
 
@@ -70,7 +71,8 @@ def test_expired_pause_is_recorded_as_resumed(lab_cli: Cli) -> None:
     lab_cli.ok("wait", "synced")
     assert "PAUSED" not in lab_cli.ok("why", "3")
     story = lab_cli.ok("replay", "latest", "--speed", "0")
-    assert story.index("n3  ❚ paused") < story.index("n3  resumed")
+    paused, resumed = (f"n3  {wording(key)}" for key in ("NodePaused", "NodeResumed"))
+    assert story.index(paused) < story.index(resumed)
 
 
 @pytest.mark.slow
@@ -114,7 +116,7 @@ def test_watch_follows_a_failover_and_exits_cleanly_on_ctrl_c(lab_cli: Cli) -> N
     lab_cli.ok("kill", "leader")
     for line in watcher.stdout:
         assert len(line.rstrip("\n")) <= 80
-        if "leads epoch 2" in line:
+        if says(line, "short.LeaderEstablished", epoch=2):
             break
     else:
         raise AssertionError("the new reign was not told")
@@ -133,17 +135,24 @@ def test_diagrams_of_a_busy_lab_keep_causal_order(cli: Cli) -> None:
 @pytest.mark.slow
 def test_run_is_recorded_explained_replayed_and_diffed(cli: Cli) -> None:
     cli.up()
-    assert "n2 beat n1: equally new data" in cli.ok("why", "leader")
-    assert "follows it, whatever its own id" in cli.ok("why", "3")
+    reason = wording("short.VoteChanged.higher-id", new_leader=2)
+    assert says(
+        cli.ok("why", "leader"),
+        "short.why.against",
+        winner=2,
+        losers="n1",
+        reason=reason,
+    )
+    assert says(cli.ok("why", "3"), "why.joined", leader=2)
     cli.ok("kill", "leader")
     explanation = json.loads(cli.ok("why", "leader", "-o", "json"))
     (answer,) = explanation["answers"]
     kinds = [link["kind"] for link in answer["chain"]]
     assert answer["node"] == 3
     assert kinds[:2] == ["VerbGiven", "NodeEnded"]
-    assert "n3 decides LEADING" in cli.ok("votes")
+    assert says(cli.ok("votes"), "votes.decided", sid=3, state="LEADING")
     assert "✕ DOWN" in cli.ok("why", "2")
-    assert "In your lab" in cli.ok("explain", "quorum")
+    assert says(cli.ok("explain", "quorum"), "explain.live")
     log = json.loads(cli.ok("log", "-o", "json"))
     assert log["v"] == 1
     first = _down_and_get_run_id(cli)
@@ -152,7 +161,7 @@ def test_run_is_recorded_explained_replayed_and_diffed(cli: Cli) -> None:
     runs = json.loads(cli.ok("runs", "-o", "json"))["runs"]
     assert [run["id"] for run in runs] == [first, second]
     story = cli.ok("replay", first)
-    assert "▲ leads epoch 2" in story
+    assert says(story, "LeaderEstablished", epoch=2)
     assert "$ labctl kill leader" in story
     diff_result = cli.run("diff", first, second)
     assert diff_result.returncode == 1

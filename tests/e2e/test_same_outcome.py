@@ -9,6 +9,7 @@ from labctl.lab import runs
 from node import events
 from tests.docker.slow_engine import slow_engine
 from tests.e2e.sequences import outcome, sequence
+from tests.support.messages import says
 from tests.support.seeds import fresh_seeds
 
 pytestmark = pytest.mark.e2e
@@ -92,4 +93,4 @@ def test_why_names_the_crash_of_a_server_that_was_paused(cli):
     cli.ok("up", "--runtime", "sim")
     cli.ok("pause", "1")
     cli.ok("crash", "1")
-    assert "power cut" in cli.ok("why", "1")
+    assert says(cli.ok("why", "1"), "NodeEnded.unsynced-lost")

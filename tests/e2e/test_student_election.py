@@ -3,6 +3,7 @@
 import pytest
 
 from tests.labctl.assignments.elections import EAGER, ON_BALLOT, WRONG, edited, line_of
+from tests.support.messages import says
 
 pytestmark = pytest.mark.e2e
 
@@ -15,13 +16,15 @@ def test_file_elects_and_an_edit_with_a_loop_stops_one_server(cli, tmp_path, run
     cli.runtime = runtime
     file = tmp_path / "mine.py"
     file.write_text(WRONG["lowest-id"][0])
-    assert "leader n1" in cli.up("--election", str(file))
+    assert says(cli.up("--election", str(file)), "verdict.yes", leader=1)
     file.write_text(edited("self.mine = mine", "while True: pass"))
-    assert "leader n2 · epoch" in cli.ok("kill", "1")
+    assert says(cli.ok("kill", "1"), "verdict.yes", leader=2)
     place = f"{file}:{line_of(EAGER, 'self.mine = mine')}"
-    assert f"n1 stopped at {place}: on_start is still" in cli.run("start", "1").stderr
+    error = cli.run("start", "1").stderr
+    assert says(error, "election.failed", sid=1, place=place)
+    assert says(error, "code.endless", call="on_start")
     cli.ok("wait", "n1=DOWN")
-    assert f"n1 stopped at {place}" in cli.ok("status")
+    assert says(cli.ok("status"), "election.failed", sid=1, place=place)
     assert f"{place}: endless in on_start" in cli.ok("logs", "1")
 
 
@@ -30,7 +33,7 @@ def test_flood_stops_the_server(cli, tmp_path):
     file.write_text(edited(ON_BALLOT, "[self.broadcast() for _ in range(20)]"))
     options = ("--runtime", "process", "--base-port", str(cli.base_port))
     result = cli.run("up", *options, "--election", str(file))
-    assert "more than 100 votes were sent" in result.stderr
+    assert says(result.stderr, "code.vote-flood", detail=100)
 
 
 @pytest.mark.parametrize("runtime", ["swarm", "kubernetes"])
@@ -39,4 +42,6 @@ def test_other_runtimes_are_refused_in_one_line(cli, runtime, option):
     result = cli.run("up", "--runtime", runtime, option, "mine.py")
     assert result.returncode == 2
     (line,) = result.stderr.splitlines()
-    assert f"{option} does not work on {runtime}" in line
+    assert says(
+        line, "election.runtime", part=option.removeprefix("--"), runtime=runtime
+    )

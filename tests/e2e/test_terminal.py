@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 from tests.e2e.terminal import COLUMNS, Terminal
+from tests.support.messages import wording
 from tools.harness.labs import ROOT, Cli
 
 pytestmark = [pytest.mark.e2e, pytest.mark.terminal]
@@ -68,7 +69,7 @@ def test_ctrl_c_stops_the_command_and_leaves_the_lab_running(
 ) -> None:
     cli.up()
     for command, text in (
-        ("labctl pause leader", "paused"),
+        ("labctl pause leader", wording("NodePaused")),
         ("labctl logs -f 1", "n1 |"),
     ):
         exit_count = len(terminal.codes())

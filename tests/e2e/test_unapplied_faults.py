@@ -5,6 +5,7 @@ import sys
 
 import pytest
 
+from tests.support.messages import says
 from tools.harness.labs import ROOT, Cli
 
 pytestmark = pytest.mark.e2e
@@ -53,7 +54,7 @@ def test_unapplied_fault_is_shown_and_can_be_healed(
     (fault,) = lab_cli.status()["faults"]
     assert (fault["kind"], fault["unapplied"]) == (words[0], unapplied)
     nodes = ", ".join(f"n{sid}" for sid in unapplied)
-    assert f"recorded, but not applied on {nodes}" in lab_cli.ok("status")
+    assert says(lab_cli.ok("status"), "fault.unapplied", unapplied=nodes)
     lab_cli.ok("heal", fault["id"])
     assert lab_cli.status()["faults"] == []
 

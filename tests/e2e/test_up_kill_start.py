@@ -13,6 +13,8 @@ from kazoo.client import KazooClient
 
 from labctl.system.lock import locked
 from labctl.system.processes.local import is_alive
+from tests.e2e.narration import assert_in_order, shows_sync
+from tests.support.messages import pattern_of, says, wording
 from tools.harness.labs import Cli, sample_config_files
 from tools.harness.waiting import wait_for
 
@@ -34,34 +36,23 @@ def states(cli: Cli) -> dict[int, str]:
     return {node["id"]: node["state"] for node in cli.status()["nodes"]}
 
 
-def assert_in_order(narration: str, *sentences: str) -> None:
-    """Assert that the narration contains these sentences, in this order."""
-    index = 0
-    for sentence in sentences:
-        position = narration.find(sentence, index)
-        assert position >= 0, (
-            f"not told after {narration[:index][-80:]!r}: {sentence}\n{narration}"
-        )
-        index = position + len(sentence)
-
-
 @pytest.mark.smoke
 def test_three_nodes_start_in_order_and_the_second_becomes_leader(cli: Cli) -> None:
     narration = cli.up("--nodes", "3", "--detail=story")
     assert_in_order(
         narration,
-        "order    1, 2, 3",
-        "n1  ? LOOKING",
-        "n2  ? LOOKING",
-        "n1  vote n1 → n2",
-        "same epoch 0, same zxid 0x0, higher id",
-        "▲ leads epoch 1",
-        "2 of 3 disks hold its history: n1, n2; need 2",
-        "n3  ? → ● FOLLOWING",
-        "a higher id does not overthrow it",
-        "syncs n3 by DIFF",
-        "quorum: yes (3/3 voters) · leader n2 · epoch 1",
-        "Next  labctl kill 2",
+        rf"{pattern_of('label.order')} +1, 2, 3",
+        r"n1  \? LOOKING",
+        r"n2  \? LOOKING",
+        "n1  " + pattern_of("VoteChanged", old_leader=1, new_leader=2),
+        pattern_of("VoteChanged.higher-id", new_epoch=0, new_zxid="0x0"),
+        pattern_of("LeaderEstablished", epoch=1),
+        pattern_of("LeaderEstablished.why", have=2, voters=3, sids=(1, 2), need=2),
+        r"n3  \? → ● FOLLOWING",
+        pattern_of("ElectionDecided.no-coup"),
+        pattern_of("SyncPlanned", sid=3, mode="DIFF"),
+        pattern_of("verdict.yes", have=3, voters=3, leader=2, epoch=1),
+        f"{pattern_of('suggest.next')}  labctl kill 2",
     )
     status = cli.status()
     assert status["quorum"] is True
@@ -76,8 +67,8 @@ def test_up_with_different_options_conflicts_with_the_existing_lab(
 ) -> None:
     other = lab_cli.run("up", "--nodes", "5")
     assert other.returncode == 5
-    assert "--nodes: has 3, asked for 5" in other.stdout
-    assert "add --lab NAME" in other.stderr
+    assert says(other.stdout, "diff", flag="nodes", has=3, wants=5)
+    assert says(other.stderr, "up.conflict.hint")
     assert "labctl down" in other.stderr
 
 
@@ -85,7 +76,7 @@ def test_locked_lab_error_names_the_holder(lab_cli: Cli) -> None:
     with locked(lab_cli.home / "labs" / "default", "restart"):
         process = lab_cli.run("kill", "1")
     assert process.returncode == 5
-    assert f"pid {os.getpid()}, `restart`" in process.stderr
+    assert says(process.stderr, "lab.locked", pid=os.getpid(), verb="restart")
     assert lab_cli.status()["quorum"] is True
 
 
@@ -104,9 +95,11 @@ def test_server_of_another_lab_on_our_ports_is_marked_foreign(
     assert all(node["stranger"] for node in status["nodes"])
     process = other.run("up")
     assert process.returncode == 3
-    assert "is taken by " in process.stderr
+    assert says(process.stderr, "port.holder")
     played = lab_cli.run("play", "--base-port", str(lab_cli.base_port))
-    assert "is taken by your own lab default" in played.stderr
+    assert says(
+        played.stderr, "port.holder", who=wording("port.own-lab", name="default")
+    )
     assert lab_cli.status()["quorum"] is True
 
 
@@ -116,7 +109,7 @@ def test_wait_reports_its_result_in_the_exit_code(lab_cli: Cli) -> None:
     assert lab_cli.run("wait", "n2=LEADING").returncode == 0
     result = lab_cli.run("wait", "no-leader", "--timeout", "0.2")
     assert result.returncode == 6
-    assert "quorum: yes" in result.stderr
+    assert says(result.stderr, "verdict.yes")
 
 
 def test_json_output_contains_no_prose(lab_cli: Cli) -> None:
@@ -151,19 +144,17 @@ def test_logs_are_followed_across_a_restart(lab_cli: Cli) -> None:
 
 def test_timed_fault_expires(lab_cli: Cli) -> None:
     output = lab_cli.ok("delay", "1-3", "50ms±20ms", "--for", "3s")
-    fault_id_match = re.search(r"(f\d+) ends by itself", output)
-    assert fault_id_match is not None
+    fault = re.search(r"\bf\d+", output)[0]
+    assert says(output, "fault.ends", fault=fault)
     wait_for(lambda: not lab_cli.status()["faults"], "no fault is active")
-    fault_ended_json = (
-        f'"fault":"{fault_id_match[1]}>3","to":3,"action":"delay","why":"time-up"'
-    )
+    fault_ended_json = f'"fault":"{fault}>3","to":3,"action":"delay","why":"time-up"'
     assert (
         fault_ended_json
         in (lab_cli.home / "labs" / "default" / "n1" / "events.jsonl").read_text()
     )
     narration = lab_cli.ok("partition", "1", "--for", "1s")
-    assert re.search(r"f\d+ is over: its time is up", narration)
-    assert "noticed  by nobody" in narration
+    assert says(narration, "fault.over")
+    assert says(narration, "noticed.nobody")
 
 
 def test_a_killed_follower_starts_no_election_and_up_starts_only_it(
@@ -172,14 +163,14 @@ def test_a_killed_follower_starts_no_election_and_up_starts_only_it(
     pids = {node["id"]: node["pid"] for node in lab_cli.status()["nodes"]}
     assert_in_order(
         lab_cli.ok("kill", "follower:1", "--detail=story"),
-        "lost follower n1",
-        "it still counts 2 of 3, and needs 2",
-        "No election: n2 stays the leader",
+        pattern_of("LearnerLost", kind=wording("word.follower"), sid=1),
+        pattern_of("LearnerLost.enough", have=2, voters=3, need=2),
+        pattern_of("outcome.same", new=2),
     )
-    assert "Starting n1 in lab" in lab_cli.ok("up")
+    assert says(lab_cli.ok("up"), "up.missing", nodes="n1")
     after = {node["id"]: node["pid"] for node in lab_cli.status()["nodes"]}
     assert {sid for sid in pids if pids[sid] != after[sid]} == {1}
-    assert "is already up" in lab_cli.ok("up")
+    assert says(lab_cli.ok("up"), "up.already")
 
 
 @pytest.mark.smoke
@@ -194,22 +185,22 @@ def test_a_killed_leader_is_replaced_and_clients_lose_nothing(lab_cli: Cli) -> N
         narration = lab_cli.ok("kill", "2", "--detail=story")
         assert_in_order(
             narration,
-            "n2 is the leader",
-            "n2  ✕ SIGKILL",
-            "lost its leader n2",
-            "vote n1 → n3",
-            "▲ leads epoch 2",
-            "quorum: yes (2/3 voters) · leader n3 · epoch 2",
-            "New leader: n2 → n3, epoch 1 → 2",
+            pattern_of("is.LEADING", sid=2),
+            "n2  " + pattern_of("NodeEnded.killed"),
+            pattern_of("LeaderLost", leader=2),
+            pattern_of("VoteChanged", old_leader=1, new_leader=3),
+            pattern_of("LeaderEstablished", epoch=2),
+            pattern_of("verdict.yes", have=2, voters=3, leader=3, epoch=2),
+            pattern_of("outcome.new", old=2, new=3, old_epoch=1, epoch=2),
             "labctl start 2",
         )
         client.retry(client.create, "/after", b"the reign of n3")
         narration = lab_cli.ok("start", "2", "--detail=story")
-        assert any(
-            f"syncs n2 by {mode}" in narration for mode in ("DIFF", "TRUNC", "SNAP")
-        )
+        assert shows_sync(narration, 2)
         assert_in_order(
-            narration, "n2  ? → ● FOLLOWING", "quorum: yes (3/3 voters) · leader n3"
+            narration,
+            r"n2  \? → ● FOLLOWING",
+            pattern_of("verdict.yes", have=3, voters=3, leader=3),
         )
         assert client.client_id == session
         assert client.retry(client.get, "/kept")[0] == b"before"
@@ -227,20 +218,20 @@ def test_commands_during_a_partition_report_the_outcome_and_a_hint(
     output = lab_cli.ok("partition", "1")
     assert "labctl heal f1" in output
     killed = lab_cli.ok("kill", "leader")
-    assert (
-        "2 of 3 voters up, need 2, but no majority of them has settled on one" in killed
-    )
-    assert "a quorum needs" not in killed
-    assert "but no majority serves under a leader" in lab_cli.ok("why")
+    assert says(killed, "outcome.none-agreed", have=2, voters=3, need=2)
+    assert not says(killed, "why.repair.more")
+    assert says(lab_cli.ok("why"), "why.no-leader")
     assert_in_order(
-        lab_cli.ok("start", "down"), "leads epoch 2", "quorum: yes (2/3 voters)"
+        lab_cli.ok("start", "down"),
+        pattern_of("short.LeaderEstablished", epoch=2),
+        pattern_of("verdict.yes", have=2, voters=3),
     )
 
 
 def test_failed_request_names_the_missing_znode(lab_cli: Cli) -> None:
     no_parent_result = lab_cli.run("do", "create /x/y/z 1", "get /x")
-    assert "its parent /x/y does not exist" in no_parent_result.stdout
-    assert "there is no /x\n" in no_parent_result.stdout
+    assert says(no_parent_result.stdout, "data.err.NO_PARENT", parent="/x/y")
+    assert f"{wording('data.err.NO_NODE', path='/x')}\n" in no_parent_result.stdout
     assert 'labctl do "get …"' in lab_cli.run("get", "/x").stderr
 
 
@@ -255,12 +246,14 @@ def test_no_acknowledged_write_is_lost_when_all_nodes_are_killed(cli: Cli) -> No
     client.close()
     assert_in_order(
         cli.ok("kill", "all"),
-        "quorum: no (0/3",
-        "none can serve",
+        pattern_of("verdict.no", have=0, voters=3),
+        pattern_of("outcome.none"),
         "labctl start all",
     )
     assert_in_order(
-        cli.ok("start", "all"), "up to write 0x", "quorum: yes (3/3 voters)"
+        cli.ok("start", "all"),
+        pattern_of("short.Recovered.why"),
+        pattern_of("verdict.yes", have=3, voters=3),
     )
     client = KazooClient(hosts=hosts)
     client.start(timeout=60)
@@ -281,7 +274,11 @@ def test_lab_from_sample_configs_starts_and_detects_a_pause(
 ) -> None:
     files = sample_config_files(tmp_path, cli.base_port, tick_ms=200)
     narration = cli.ok("up", "--config", files)
-    assert_in_order(narration, "runs on a copy of", "becomes", "leader n2 · epoch 1")
+    assert_in_order(
+        narration,
+        pattern_of("plan.mapped"),
+        pattern_of("verdict.yes", leader=2, epoch=1),
+    )
     lines = cli.ok("config", "1", "--no-comments").splitlines()
     original_lines = (tmp_path / "zoo_sample1.cfg").read_text().splitlines()
     assert all(line in lines or f"# {line}" in lines for line in original_lines)
@@ -291,30 +288,50 @@ def test_lab_from_sample_configs_starts_and_detects_a_pause(
 
     narration = cli.ok("pause", "3", "--detail=story")
     assert_in_order(
-        narration, "n3  ❚ paused", "lost follower n3", "within syncLimit", "No election"
+        narration,
+        "n3  " + pattern_of("NodePaused"),
+        pattern_of("LearnerLost", kind=wording("word.follower"), sid=3),
+        pattern_of("lost.silent.learner"),
+        pattern_of("outcome.same"),
     )
     assert states(cli)[3] == "PAUSED"
     narration = cli.ok("resume", "3", "--detail=story")
     assert_in_order(
-        narration, "n3  resumed", "lost its leader n2", "n3  ? → ● FOLLOWING", "3/3"
+        narration,
+        "n3  " + pattern_of("NodeResumed"),
+        pattern_of("LeaderLost", leader=2),
+        r"n3  \? → ● FOLLOWING",
+        pattern_of("verdict.yes", have=3, voters=3),
     )
 
-    assert_in_order(cli.ok("pause", "leader"), "❚ paused", "leader n3 · epoch")
     assert_in_order(
-        cli.ok("resume", "2"), "resumed", "3/3 voters", "n3 stays leader in epoch 2"
+        cli.ok("pause", "leader"),
+        pattern_of("NodePaused"),
+        pattern_of("verdict.yes", leader=3),
+    )
+    assert_in_order(
+        cli.ok("resume", "2"),
+        pattern_of("NodeResumed"),
+        pattern_of("verdict.yes", have=3, voters=3),
+        pattern_of("outcome.same-joined", new=3, epoch=2),
     )
 
 
 def test_ls_lists_a_simultaneously_started_lab_and_down_is_idempotent(cli: Cli) -> None:
     narration = cli.up("--lab", "second", "--together")
-    assert_in_order(narration, "3 servers at once", "quorum: yes (3/3 voters)")
+    assert_in_order(
+        narration,
+        pattern_of("plan.together", servers=3),
+        pattern_of("verdict.yes", have=3, voters=3),
+    )
     listing = json.loads(cli.ok("ls", "-o", "json"))
     assert [lab["lab"] for lab in listing["labs"]] == ["second"]
     nodes = listing["labs"][0]["nodes"]
     assert [n["id"] for n in nodes if n["state"] == "LEADING"] in ([2], [3])
-    assert "stopped  n1, n2, n3" in cli.ok("down", "--yes", "--lab", "second", "-v")
+    output = cli.ok("down", "--yes", "--lab", "second", "-v")
+    assert f"{wording('label.stopped')}  n1, n2, n3" in output
     assert not any(is_alive(node["pid"]) for node in nodes)
-    assert "nothing to remove" in cli.ok("down", "--yes", "--lab", "second")
+    assert says(cli.ok("down", "--yes", "--lab", "second"), "down.nothing")
     assert not list(cli.home.glob("labs/*"))
 
 
@@ -325,21 +342,26 @@ def test_a_taken_port_is_found_before_anything_starts(cli: Cli) -> None:
         port_holder.listen()
         done = cli.run("up", "--runtime", "process", "--base-port", str(cli.base_port))
     assert done.returncode == 3
-    assert (
-        f"port {cli.base_port + 101} (n2) is taken by pid {os.getpid()}" in done.stderr
-    )
-    assert "starts" not in done.stdout
+    assert says(done.stderr, "port.holder", port=cli.base_port + 101, sid=2)
+    assert f"pid {os.getpid()}" in done.stderr
+    assert "t+" not in done.stdout  # no event is narrated
     assert cli.run("status").returncode == 4
 
 
 def test_observers_serve_clients_but_do_not_count_for_quorum(cli: Cli) -> None:
     narration = cli.up("--nodes", "3", "--observers", "1", "--detail=story")
     assert_in_order(
-        narration, "an observer: no vote", "n4  ◇ OBSERVING", "quorum: yes (3/3 voters)"
+        narration,
+        pattern_of("NodeStarted.observer"),
+        "n4  ◇ OBSERVING",
+        pattern_of("verdict.yes", have=3, voters=3),
     )
     narration = cli.ok("stop", "observers", "--detail=story")
     assert_in_order(
-        narration, "lost observer n4", "the majority is untouched", "No election"
+        narration,
+        pattern_of("LearnerLost", kind=wording("word.observer"), sid=4),
+        pattern_of("LearnerLost.observer"),
+        pattern_of("outcome.same"),
     )
 
 
@@ -354,12 +376,12 @@ def test_ctrl_c_during_up_rolls_back(cli: Cli) -> None:
     )
     assert up_process.stdout is not None
     for line in up_process.stdout:
-        if "n1  starts" in line:  # two more to come
+        if f"n1  {wording('NodeStarted')}" in line:  # two more to come
             break
     up_process.send_signal(signal.SIGINT)
     out, err = up_process.communicate(timeout=60)
     assert up_process.returncode == 130
-    assert "Rolled back" in out
+    assert says(out, "up.rolled-back")
     assert "Traceback" not in err
     assert cli.run("status").returncode == 4
     assert not list(cli.home.glob("labs/*/*/run.json"))
@@ -376,14 +398,14 @@ def test_second_up_finishes_starting_a_lab_after_the_first_was_killed(cli: Cli) 
     )
     assert up_process.stdout is not None
     for line in up_process.stdout:
-        if "n2  starts" in line:
+        if f"n2  {wording('NodeStarted')}" in line:
             break
     up_process.kill()
     up_process.communicate()
     narration = cli.ok("up")
-    assert "which already exists" in narration
+    assert says(narration, "up.missing")
     # n2 leads, or n3 if it came before that was decided.
-    assert "quorum: yes (3/3 voters) · leader n" in narration
+    assert says(narration, "verdict.yes", have=3, voters=3)
 
 
 def test_closed_stdout_does_not_interrupt_up(cli: Cli) -> None:
@@ -411,7 +433,7 @@ def test_invalid_node_config_is_reported_and_no_lab_remains(
     process = cli.run("up", "--config", files)
     assert process.returncode == 2
     assert "zoo_sample2.cfg:1: tickTime" in process.stdout
-    assert "nothing was started" in process.stderr
+    assert says(process.stderr, "doctor.refused-to-run")
     assert cli.run("status").returncode == 4
 
 
@@ -429,7 +451,7 @@ def test_lab_can_be_changed_while_another_command_narrates(
     cli.ok("delay", "2->3", "5ms", "--for", "1s")
     cli.ok("down", "--yes")
     _, err = narration.communicate(timeout=60)
-    assert "somebody has taken lab default down" in err
+    assert says(err, "lab.gone", lab="default")
     assert narration.returncode == 5
 
 
@@ -440,8 +462,8 @@ def test_leftovers_of_a_killed_down_do_not_block_the_lab(cli: Cli) -> None:
     trash_dir = folder.with_name(".default.gone")
     trash_dir.mkdir()
     (trash_dir / "lab.json").write_text((folder / "lab.json").read_text())
-    assert "✕ killed" in cli.ok("kill", "1")
+    assert says(cli.ok("kill", "1"), "short.NodeEnded.killed")
     labs = json.loads(cli.ok("ls", "-o", "json"))["labs"]
     assert [lab["lab"] for lab in labs] == ["default"]
-    assert "stopped  n2, n3" in cli.ok("down", "--yes", "-v")
+    assert f"{wording('label.stopped')}  n2, n3" in cli.ok("down", "--yes", "-v")
     assert not trash_dir.exists()

@@ -13,6 +13,8 @@ from labctl.operations.down import down
 from labctl.operations.up import up
 from labctl.runtimes.docker.containers import DockerRuntime
 from labctl.runtimes.registry import make_runtime
+from tests.e2e.narration import shows_sync
+from tests.support.messages import says, wording
 from tests.support.terminal import FakeTerminal
 from tools.harness.labs import Cli
 
@@ -63,7 +65,7 @@ def assert_non_root_and_loopback_only(cli: Cli) -> None:
 def test_docker_lab_lifecycle_leaves_no_resources(cli: Cli) -> None:
     ports = ("--runtime", "docker", "--base-port", str(cli.base_port))
     narration = cli.ok("up", "--nodes", "3", *ports)
-    assert "quorum: yes (3/3 voters) · leader n2 · epoch 1" in narration
+    assert says(narration, "verdict.yes", have=3, voters=3, leader=2, epoch=1)
     lab = cli.environment["LABCTL_LAB"]
     resources = lab_resources(cli)
     assert resources["containers"] == {f"quorumlab-{lab}-{sid}" for sid in (1, 2, 3)}
@@ -77,10 +79,10 @@ def test_docker_lab_lifecycle_leaves_no_resources(cli: Cli) -> None:
     try:
         client.create("/kept", b"in a volume")
         narration = cli.ok("kill", "leader")
-        assert "leader n3 · epoch 2" in narration
+        assert says(narration, "verdict.yes", leader=3, epoch=2)
         narration = cli.ok("start", "2", "--detail=story")
-        assert "syncs n2 by" in narration
-        assert "quorum: yes (3/3 voters) · leader n3" in narration
+        assert shows_sync(narration, 2)
+        assert says(narration, "verdict.yes", have=3, voters=3, leader=3)
         assert client.retry(client.get, "/kept")[0] == b"in a volume"
     finally:
         client.stop()
@@ -88,13 +90,13 @@ def test_docker_lab_lifecycle_leaves_no_resources(cli: Cli) -> None:
 
     assert "New election" in cli.ok("logs", "1", "--lines", "100")
     narration = cli.ok("down", "--yes", "-v")
-    assert f"network quorumlab-{lab}" in narration
+    assert says(narration, "belonging.network", name=f"quorumlab-{lab}")
     assert lab_resources(cli) == {
         "containers": set(),
         "networks": set(),
         "volumes": set(),
     }
-    assert "nothing to remove" in cli.ok("down", "--yes")
+    assert says(cli.ok("down", "--yes"), "down.nothing")
 
 
 @pytest.mark.slow
@@ -102,12 +104,12 @@ def test_links_between_containers_are_cut_and_healed(cli: Cli) -> None:
     ports = ("--runtime", "docker", "--base-port", str(cli.base_port))
     cli.ok("up", "--nodes", "3", *ports)
     narration = cli.ok("partition", "leader", "/", "rest")
-    assert "leader n3 · epoch 2" in narration
-    assert "n2: 1 of 3 voters, need 2: looks for a leader, serves nobody" in narration
+    assert says(narration, "verdict.yes", leader=3, epoch=2)
+    assert says(narration, "side.mute", part="n2", have=1, voters=3, need=2)
     assert [fault["links"] for fault in cli.status()["faults"]] == [
         ["1>2", "2>1", "2>3", "3>2"]
     ]
-    assert "quorum: yes (3/3 voters)" in cli.ok("heal", "--all")
+    assert says(cli.ok("heal", "--all"), "verdict.yes", have=3, voters=3)
     assert cli.status()["faults"] == []
 
 
@@ -129,7 +131,7 @@ def test_server_in_a_prepared_container_waits_for_its_start(cli: Cli) -> None:
         cli.ok("wait", "quorum")
         assert containers.get(f"quorumlab-{lab}-3").status == "running"
         assert sum("NodeStarted" in line for line in runtime.history(3)) == 1  # of `up`
-    assert "quorum: yes (3/3 voters)" in cli.ok("up")
+    assert says(cli.ok("up"), "verdict.yes", have=3, voters=3)
 
 
 def interrupt(*_):
@@ -147,14 +149,14 @@ def test_terminal_says_what_the_engine_does_before_and_after_ctrl_c(cli, monkeyp
         up(cli.environment["LABCTL_LAB"], spec, console, together=False, sure=True)
     shown = terminal.overwritten()[-6:]
     assert shown == [
-        "creating containers…",
+        wording("up.preparing"),
         "",
-        "starting n1…",
+        wording("start.waiting", nodes="n1"),
         "",
-        "rolling back…",
+        wording("up.rolling-back"),
         "",
     ]
-    assert terminal.getvalue().endswith("Rolled back: nothing was left running.\n")
+    assert terminal.getvalue().endswith(wording("up.rolled-back.no-logs") + "\n")
     assert not list(cli.home.glob("failed/*"))
     assert not any(lab_resources(cli).values())
 
@@ -167,7 +169,7 @@ def test_interrupted_down_says_so_and_can_be_repeated(cli, monkeypatch, capsys):
     terminal = FakeTerminal()
     with pytest.raises(KeyboardInterrupt):
         down(cli.environment["LABCTL_LAB"], Console("en", out=terminal), sure=True)
-    assert terminal.overwritten() == ["removing containers…", ""]
-    assert "repeat this command to finish" in capsys.readouterr().err
-    assert "removed  quorumlab-" in cli.ok("down", "--yes", "-v")
+    assert terminal.overwritten() == [wording("down.waiting"), ""]
+    assert says(capsys.readouterr().err, "down.interrupted")
+    assert f"{wording('label.removed')}  quorumlab-" in cli.ok("down", "--yes", "-v")
     assert not any(lab_resources(cli).values())

@@ -8,6 +8,7 @@ import sys
 import pytest
 
 from labctl.errors import INTERRUPTED
+from tests.support.messages import says
 from tools.harness.browser.live import live_server
 
 pytestmark = [pytest.mark.e2e, pytest.mark.full]
@@ -22,19 +23,19 @@ def test_watch_in_a_terminal_follows_the_next_lab(cli):
     os.close(theirs)
     with os.fdopen(ours, encoding="utf-8") as screen:
 
-        def read_until(words):
-            while words not in screen.readline():  # OSError once `watch` has ended
+        def read_until(key, **params):
+            while not says(screen.readline(), key, **params):  # OSError after its end
                 pass
 
         try:
-            read_until("3/3 voters")
+            read_until("verdict.yes", have=3, voters=3)
             for cli.runtime in ("sim", "process"):
                 cli.ok("down", "--yes")
-                read_until("Waiting for the next lab")
+                read_until("watch.next")
                 cli.up("--nodes", "5")
-                read_until("5/5 voters")
+                read_until("verdict.yes", have=5, voters=5)
                 cli.ok("kill", "1")
-                read_until("4/5 voters")
+                read_until("verdict.yes", have=4, voters=5)
         finally:
             watch.send_signal(signal.SIGINT)
             code = watch.wait()

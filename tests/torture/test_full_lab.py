@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 from labctl.system.processes import table
+from tests.support.messages import says
 from tests.torture import figures
 from tools.harness.labs import Cli, labs
 
@@ -33,7 +34,7 @@ def cli(tmp_path: Path) -> Iterator[Cli]:
 
 def test_lab_on_a_full_disk_reports_it_and_recovers(cli: Cli) -> None:
     cli.up()
-    assert "cannot write" not in cli.ok("status")
+    assert not says(cli.ok("status"), "disk.full")
     filler_path = cli.home.parent / "fill"
     fill_result = subprocess.run(
         ["dd", "if=/dev/zero", f"of={filler_path}", "bs=64k"],
@@ -44,15 +45,13 @@ def test_lab_on_a_full_disk_reports_it_and_recovers(cli: Cli) -> None:
     result = cli.run("do", "create /a 1")
     assert result.returncode != 0, "nobody promises what no disk holds"
     status = cli.run("status").stdout
-    assert "quorum: no" in status
-    assert (
-        "has 0 KiB left: a server that cannot write shuts down (exit code 10)" in status
-    )
+    assert says(status, "verdict.no")
+    assert says(status, "disk.full", free="0 KiB")
     assert "labctl start down" in status
-    assert "has 0 KiB left" in cli.ok("why")
+    assert says(cli.ok("why"), "disk.full", free="0 KiB")
     filler_path.unlink()
-    assert "quorum: yes (3/3 voters)" in cli.ok("start", "down")
-    assert "created /a" in cli.ok("do", "create /a 1")
+    assert says(cli.ok("start", "down"), "verdict.yes", have=3, voters=3)
+    assert says(cli.ok("do", "create /a 1"), "data.done.create", made="/a")
     serving_count = sum(node["serving"] for node in cli.status()["nodes"])
     figures.record_figure(
         "full disk, a whole lab", "servers back after room was made", serving_count, 3
@@ -76,4 +75,4 @@ def test_down_on_a_full_disk_removes_the_lab_and_saves_its_recording(cli: Cli) -
     cli.ok("down", "--yes")
     assert not any(table.find(pid) for pid in pids)
     assert not (cli.home / "labs" / "default").exists()
-    assert "leads epoch 1" in cli.ok("replay", "latest")
+    assert says(cli.ok("replay", "latest"), "short.LeaderEstablished", epoch=1)
