@@ -127,7 +127,7 @@ def test_advised_backup_has_the_data_that_a_restart_can_delete(
     name = ensemble.names[1]
     hint = hint_for_new_addresses(ensemble, cli)
     assert says(hint, "compose.restarting")
-    backup_command = r"(docker exec .*\.tgz).*labctl restart"
+    backup_command = r"(docker exec .*\.tgz).*(docker|labctl) restart"
     follow(cli, hint.replace("CONTAINER", name), backup_command, folder=tmp_path)
     with tarfile.open(tmp_path / f"{name}.tgz") as backup:
         assert "data/version-2/currentEpoch" in backup.getnames()

@@ -23,4 +23,4 @@ def test_down_stops_the_servers_and_finishes_once_there_is_space(cli, monkeypatc
     )
     assert says(cli.run("status").stdout, "verdict.no", have=0, voters=3)
     cli.ok("down", "--yes")
-    assert says(cli.ok("replay", "latest"), "short.LeaderEstablished", epoch=1)
+    assert says(cli.ok("replay", "latest"), "LeaderEstablished", epoch=1)

@@ -160,8 +160,8 @@ def test_recording_outlives_container_and_volume_and_stays_out_of_the_log(cli, d
     story = cli.ok(
         "replay", cli.environment["LABCTL_LAB"], "--plain", "--detail", "story"
     )
-    assert story.count(wording("short.LeaderEstablished", epoch=1)) == 1
-    assert story.count(wording("NodeEnded.outside.removed").removeprefix("✕ ")) == 1
+    assert story.count(wording("LeaderEstablished", epoch=1)) == 1
+    assert story.count(wording("NodeEnded.outside.removed")) == 1
     assert story.count(wording("NodeWiped.all")) == 1
     (answer,) = json.loads(cli.ok("why", "2", "--json"))["answers"]
     assert not blames_the_outside(" ".join(answer["failures"]))

@@ -116,7 +116,7 @@ def test_watch_follows_a_failover_and_exits_cleanly_on_ctrl_c(lab_cli: Cli) -> N
     lab_cli.ok("kill", "leader")
     for line in watcher.stdout:
         assert len(line.rstrip("\n")) <= 80
-        if says(line, "short.LeaderEstablished", epoch=2):
+        if says(line, "LeaderEstablished", epoch=2):
             break
     else:
         raise AssertionError("the new reign was not told")

@@ -90,7 +90,7 @@ def test_docker_lab_lifecycle_leaves_no_resources(cli: Cli) -> None:
 
     assert "New election" in cli.ok("logs", "1", "--lines", "100")
     narration = cli.ok("down", "--yes", "-v")
-    assert says(narration, "belonging.network", name=f"quorumlab-{lab}")
+    assert f"network quorumlab-{lab}" in narration
     assert lab_resources(cli) == {
         "containers": set(),
         "networks": set(),

@@ -75,4 +75,4 @@ def test_down_on_a_full_disk_removes_the_lab_and_saves_its_recording(cli: Cli) -
     cli.ok("down", "--yes")
     assert not any(table.find(pid) for pid in pids)
     assert not (cli.home / "labs" / "default").exists()
-    assert says(cli.ok("replay", "latest"), "short.LeaderEstablished", epoch=1)
+    assert says(cli.ok("replay", "latest"), "LeaderEstablished", epoch=1)
