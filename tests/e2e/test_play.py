@@ -69,7 +69,7 @@ def test_play_removes_its_lab_when_the_terminal_closes(cli: Cli) -> None:
     )
     os.close(terminal)
     output = b""
-    while b"then Enter" not in output:
+    while not says(output.decode(errors="ignore"), "play.type"):
         output += os.read(console, 4096)
     os.close(console)
     play_process.wait()
