@@ -1,6 +1,7 @@
 """`watch` outlives its lab at a terminal, and ends with it for a program."""
 
 import os
+import re
 import signal
 import subprocess
 import sys
@@ -24,8 +25,9 @@ def test_watch_in_a_terminal_follows_the_next_lab(cli):
     with os.fdopen(ours, encoding="utf-8") as screen:
 
         def read_until(key, **params):
-            while not says(screen.readline(), key, **params):  # OSError after its end
-                pass
+            line = ""
+            while not says(re.sub(r"\x1b\[\d*m", "", line), key, **params):
+                line = screen.readline()  # OSError once `watch` has ended
 
         try:
             read_until("verdict.yes", have=3, voters=3)
