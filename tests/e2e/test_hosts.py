@@ -35,7 +35,7 @@ def assert_election_is_narrated(cli: Cli, hosts: TwoHosts) -> None:
             assert says(watch.stdout.readline(), "watch.head")
             hosts.set_link_state("down")
             awaited = {
-                pattern_of("LeaderEstablished", epoch=2),
+                pattern_of("short.LeaderEstablished", epoch=2),
                 pattern_of("FaultSet.host.why", host="host2"),
             }
             for line in watch.stdout:
