@@ -23,9 +23,3 @@ def shows_sync(narration: str, sid: int, *modes: str) -> bool:
         for key in ("SyncPlanned", "SyncPlanned.with-txns")
         for mode in modes or ("DIFF", "TRUNC", "SNAP")
     )
-
-
-def shows_lost_writes(narration: str) -> bool:
-    """Return whether a power cut loses txns: several, or one of several bytes."""
-    key = "PowerLost.txns"
-    return says(narration, key) or says(narration, key, txns=1)

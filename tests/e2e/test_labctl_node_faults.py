@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 from kazoo.client import KazooClient
 
-from tests.e2e.narration import assert_in_order, shows_lost_writes, shows_sync
+from tests.e2e.narration import assert_in_order, shows_sync
 from tests.support.messages import pattern_of, says, wording
 from tests.vectors.client import CREATE, Client, create
 from tools.harness.labs import Cli
@@ -96,7 +96,7 @@ def test_power_cut_loses_only_unacknowledged_writes(
         story = lab_cli.ok("crash", "1", "--lose-unsynced")
         stop_event.set()
         writer.result(60)
-        assert shows_lost_writes(story), story
+        assert says(story, "PowerLost.txns"), story
         assert not says(story, "PowerLost.txns", txns=0)
         assert says(story, "outcome.same", new=2)
         assert says(

@@ -12,8 +12,7 @@ import pytest
 
 from tests.docs.excerpts import GAP_MARKER, matches, matches_real_run
 from tests.docs.running import TERMINAL_PAGES, Outputs, run_with_cli
-from tests.e2e.narration import shows_lost_writes
-from tests.support.messages import pattern_of
+from tests.support.messages import pattern_of, says
 from tools.harness.labs import Cli
 from tools.harness.pages import ENGLISH_PAGES, SIMULATED_PAGES, commands
 
@@ -87,8 +86,8 @@ def test_documented_verdicts_hold_on_real_processes(
         verdicts = [line for line in command.shown if _VERDICT_PATTERN.match(line)]
         output = "\n".join([command.line, *printed])
         assert matches_real_run([GAP_MARKER, *verdicts], printed), output
-        if any(map(shows_lost_writes, command.shown)):
-            assert shows_lost_writes(output)  # how much depends on the timing
+        if any(says(line, "PowerLost.txns") for line in command.shown):
+            assert says(output, "PowerLost.txns")  # how much depends on the timing
 
 
 @pytest.mark.full

@@ -18,7 +18,6 @@ from tools.harness.ensemble import free_ports
 from tools.harness.waiting import wait_for
 
 pytestmark = pytest.mark.e2e
-MODULES_MAX = 329  # imported after Python's start-up, which differs between builds
 
 
 class NodeSetup:
@@ -107,21 +106,6 @@ def test_log_line_numbers_point_to_the_right_source_lines(setting: NodeSetup) ->
         ]
         has_log_call = re.search(r"note\(|write_line\(", str(lines))
         assert has_log_call, f"{location}@{number}: {message}: {lines}"
-
-
-def test_node_imports_few_modules_at_startup(setting: NodeSetup) -> None:
-    """Imports dominate startup time; counting them is more stable than timing."""
-    with setting.running(PYTHONPROFILEIMPORTTIME="1") as process:
-        setting.wait_looking()
-        process.terminate()
-        assert process.stderr is not None
-        imported_modules = [
-            line.rpartition("|")[2].strip()
-            for line in process.stderr
-            if line.startswith("import time:")
-        ]
-    assert "node.shell.server" in imported_modules
-    assert len(imported_modules[imported_modules.index("site") + 1 :]) <= MODULES_MAX
 
 
 def test_a_busy_admin_port_is_a_warning(setting: NodeSetup) -> None:

@@ -1,6 +1,7 @@
 """Finds the catalog's messages by key, so that a slow test survives a rewording."""
 
 import re
+from itertools import product
 
 from labctl.i18n.text import CATALOG, Text, text
 
@@ -22,10 +23,12 @@ def pattern_of(key, lang="en", /, **params):
     names = set(re.findall(_PARAMETER, " ".join(CATALOG[key])))
     assert names >= set(params), f"{key} has only the parameters {sorted(names)}"
     values = dict.fromkeys(names, _ANY) | params
-    counts = set(re.findall(_COUNT, CATALOG[key][0])) - set(params)
-    plural = wording(key, lang, **values)
-    singular = wording(key, lang, **values | dict.fromkeys(counts, 1))
-    return f"(?:{_pattern(plural)}|{_pattern(singular)})"
+    counts = sorted(set(re.findall(_COUNT, CATALOG[key][0])) - set(params))
+    forms = [
+        wording(key, lang, **values | dict(zip(counts, numbers, strict=True)))
+        for numbers in product((_ANY, 1), repeat=len(counts))
+    ]
+    return f"(?:{'|'.join(map(_pattern, forms))})"
 
 
 def says(output, key, lang="en", /, **params):

@@ -22,9 +22,9 @@ def test_number_does_not_match_a_part_of_a_longer_one():
     assert not says(output, "verdict.yes", epoch=1)
 
 
-@pytest.mark.parametrize("runs", [1, 2])
-def test_count_that_is_not_given_may_be_singular_or_plural(runs):
-    assert says(wording("lint.searched", name="mine", runs=runs), "lint.searched")
+@pytest.mark.parametrize(("txns", "size"), [(1, 1), (1, 61), (2, 61)])
+def test_each_count_that_is_not_given_may_be_singular_or_plural(txns, size):
+    assert says(wording("PowerLost.txns", txns=txns, bytes=size), "PowerLost.txns")
 
 
 def test_check_that_could_never_fail_is_refused():
