@@ -41,3 +41,13 @@ def test_next_action_follows_the_students_commands(lines, action, remaining):
     with Sandbox() as box, box.entered():
         status = status_after(box, lines)
         assert (status.next_action, status.remaining_commands) == (action, remaining)
+
+
+def test_show_and_check_suggest_the_same_after_the_last_step():
+    with Sandbox() as box, box.entered():
+        level = status_after(box, ["ex start two-of-three"])
+        status_after(box, level.step.solution)
+        for line in ("ex check", "ex show"):
+            output = box.run(line).out
+            assert "labctl ex submit" in output
+            assert "labctl ex next" not in output
