@@ -117,4 +117,4 @@ def test_restarted_level_takes_no_move_until_it_is_set_up_again(desk, first_line
         for line in solution_of(desk, step):
             run(desk, line)
         graded = desk.ok("ex submit -o w.sub.gz", "grade w.sub.gz --rerun")
-        assert says(graded, "ex.points", score=5, most=5)
+        assert says(graded, "ex.sum", score=5, most=5)
