@@ -20,7 +20,7 @@ SOLUTION = (
 
 
 def has_full_marks(report, points):
-    return says(report, "ex.points", score=points, most=points)
+    return says(report, "ex.sum", score=points, most=points)
 
 
 @pytest.mark.slow
