@@ -38,7 +38,7 @@ from labctl.clients.grammar import Command, as_lines, parse_command
 from labctl.clients.history import Event
 from labctl.clients.named_client import ClientSpec, Notice, request
 from labctl.clients.node_reads import read
-from labctl.clients.reply_output import print_line, print_reply, suggest_after
+from labctl.clients.reply_output import print_line, print_reply
 from labctl.clients.stored_input import RENEWAL_MARKER, Input
 from labctl.clients.unawaited_write import WriteSpec, start_writer
 from labctl.clients.write_steps import showing_write_steps
@@ -98,9 +98,9 @@ class SessionReplies(Result):
         return [_to_reply(result) for result in self.results]
 
     def show(self, console: Console) -> None:
-        """Suggest what to type next."""
-        if self.results:
-            suggest_after(console, self.results[-1])
+        """Offer the tree, if the last request was refused."""
+        if self.results and not (self.results[-1].ok or self.results[-1].is_expired):
+            console.offer(Text("next.tree"))
 
     def document(self, console: Console) -> Json:
         """Return the replies and the notices as JSON."""
@@ -263,7 +263,6 @@ def do_async(lab: OpenLab, options: DoOptions, hold_s: float, after_s: float) ->
     if is_deferred:
         console.result(Mark.NONE, Text("data.async.soon", params))
         console.note(Text("data.async.open", params))
-        console.suggest(Text("data.async.send"))
         return
     held = Text("data.async.held" if writer.pid else "sim.held", params)
     if after_s:
@@ -273,7 +272,7 @@ def do_async(lab: OpenLab, options: DoOptions, hold_s: float, after_s: float) ->
     console.result(Mark.NONE, Text("data.async.sent", params))
     console.print(Text("data.async.unknown"))
     console.note(held)
-    console.suggest(Text("next.log"))
+    console.offer(Text("next.log"))
 
 
 def send(lab: OpenLab) -> None:
@@ -295,7 +294,7 @@ def send(lab: OpenLab) -> None:
             raise LabError.of("data.send.ended", ASKED_FALSE, line=writer.detail)
         lab.console.result(Mark.NONE, Text("data.send.sent", {"line": writer.detail}))
         lab.console.print(Text("data.async.unknown"))
-    lab.console.suggest(Text("next.log"))
+    lab.console.offer(Text("next.log"))
 
 
 def _session_of(
@@ -371,7 +370,6 @@ class NodeReplies(Result):
         lagging = tuple(s for s, r in replies.items() if r and r.call.zxid < newest)
         if not any(replies.values()):
             console.result(Mark.BAD, Text("data.call.nobody"))
-            console.suggest(Text("next.why"))
         elif self.all_agree:
             console.result(Mark.GOOD, Text("data.call.same"))
             if silent := tuple(sid for sid, reply in replies.items() if not reply):

@@ -77,7 +77,7 @@ class LoadSummary(Result):
             console.print(Text("data.load.unknown", params))
         for name in ("others", "gap", "nodes"):
             console.print(Text(f"data.load.{name}", params))
-        console.suggest(Text("data.load.next"))
+        console.offer(Text("data.load.next"))
 
     def document(self, console: Console) -> Json:
         """Return the load's summary as JSON."""
@@ -278,7 +278,7 @@ def start_in_background(lab: OpenLab, plan: LoadPlan) -> None:
             params = {"pid": child.pid, "log": log}
             key = "data.load.behind" if child.pid else "sim.load"
             lab.console.result(Mark.GOOD, Text(key, params))
-            lab.console.suggest(Text("data.load.behind.end"), Text("data.load.next"))
+            lab.console.offer(Text("data.load.behind.end"))
             return
         clock.sleep(0.05)
     raise LabError.of("data.load.failed", TIMED_OUT, log=log)
@@ -289,4 +289,4 @@ def stop_loads(lab: OpenLab) -> None:
     if not stop_all(lab.folder, "load"):
         raise LabError.of("load.none", NO_MATCH)
     lab.console.result(Mark.GOOD, Text("load.stopped"))
-    lab.console.suggest(Text("data.load.next"))
+    lab.console.offer(Text("data.load.next"))

@@ -4,8 +4,6 @@ Scripts read a pipe, so there the replies to reads, and all lines of `sh`, keep 
 words and the margins that they were released with.
 """
 
-import shlex
-
 from labctl.clients.execute import CommandResult, follows_zab, result_text
 from labctl.config.starts import started_configs
 from labctl.console.console import Console
@@ -50,18 +48,6 @@ def print_shell_reply(lab: OpenLab, result: CommandResult) -> None:
     if has_detail:
         with lab.console.indented():
             _explain(lab, result, None)
-
-
-def suggest_after(console: Console, result: CommandResult) -> None:
-    """Suggest how to see what the last request of `do` has done, or why it failed."""
-    command = result.command
-    if result.is_expired or (is_piped(console) and not command.writes):
-        return
-    if result.ok and command.kind in ("create", "set") and not command.create_flags:
-        request = shlex.join(("get", command.path))
-        console.suggest(Text("next.call", {"request": request}))
-    elif command.writes or not result.ok:
-        console.suggest(Text("next.tree"))
 
 
 def _explain(lab: OpenLab, result: CommandResult, leader: int | None) -> None:

@@ -11,12 +11,18 @@ from labctl.commands import (
     faults,
     inspecting,
     lifecycle,
+    next_step,
     site,
     timeline,
     utilities,
 )
 from labctl.execution.declaration import register
-from labctl.execution.execute import ATTEMPT_HOOKS, CHANGE_HOOKS
+from labctl.execution.execute import (
+    ATTEMPT_HOOKS,
+    CHANGE_HOOKS,
+    ERROR_HOOKS,
+    FINAL_HOOKS,
+)
 
 
 def load() -> None:
@@ -35,3 +41,5 @@ def load() -> None:
         register(vars(module).values())
     CHANGE_HOOKS[:] = [classroom.record_in_attempt]
     ATTEMPT_HOOKS[:] = [classroom.lock_attempt]
+    ERROR_HOOKS[:] = [next_step.withhold_repair]
+    FINAL_HOOKS[:] = [next_step.suggest_next]

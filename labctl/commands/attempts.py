@@ -3,22 +3,21 @@
 import io
 import sys
 from collections.abc import Callable, Sequence
-from contextlib import ExitStack, suppress
+from contextlib import ExitStack
 from functools import partial
 
 from labctl.classroom.attempts import attempt, earned, guidance, ownership
 from labctl.classroom.attempts.attempt import Attempt
-from labctl.classroom.attempts.step_status import StepStatus
 from labctl.classroom.levels.terminal import advising_moves, is_abandoned, require_move
 from labctl.console.roles import Role
 from labctl.console.streams import redirected
-from labctl.errors import INTERRUPTED, LabError
+from labctl.errors import INTERRUPTED
 from labctl.execution.context import Caller, Context
 from labctl.execution.declaration import Access, names_of
 
 
 def run_for_attempt(ctx: Context, run: Callable[[], int]) -> int:
-    """Record a command in the current attempt, run it, and suggest the next action."""
+    """Record a command in the current attempt, and run it."""
     console = ctx.console
     owner = ownership.owner_of(ctx.lab)
     if owner and ctx.command.creates_lab and is_abandoned(owner):
@@ -39,15 +38,10 @@ def run_for_attempt(ctx: Context, run: Callable[[], int]) -> int:
                 raise
         if owner is None:
             return run()
-        # The exercise names its own next step.
-        with console.muting(Role.NEXT_STEP), advising_moves(owner, console):
+        with advising_moves(owner, console):
             code = run()
     if ctx.command.removes_lab and not owner.lab_is_up:
         earned.keep_removed_lab(owner, console)
-    shows_next_step = console.shows_text and console.shows(Role.NEXT_STEP)
-    if shows_next_step and (owner := ownership.owner_of(ctx.lab)):
-        with suppress(LabError):  # the command itself has succeeded
-            guidance.show_next_action(StepStatus(owner, console), console)
     return code
 
 
@@ -95,6 +89,7 @@ def run_silently(
 ) -> None:
     """Run another command without output; it is recorded unless `restoring`."""
     caller = Caller(lab or ctx.lab, ctx.caller.sandbox, restoring=restoring)
+    caller = caller._replace(muted_roles=frozenset({Role.NEXT_STEP}))
     if restoring:
         caller = caller._replace(stored_input=stdin)
     errors = io.StringIO()

@@ -70,6 +70,8 @@ class Console(Printer):
         self.level = level
         # Gets each line that a change narrates, with its record, before any summary.
         self.on_event: Callable[[Line, Any], None] | None = None
+        self.offers: list[Text] = []  # see `offer`
+        self.has_printed_data = False  # lines that a program may be reading
         self._remarks: list[Text] = []
         self.origin_ms = 0.0  # t+0 of the narration
         self.release: Release | None = None  # whose log lines accompany the narration
@@ -201,12 +203,18 @@ class Console(Printer):
     def _show(self, result: Renderable) -> None:
         result.show(self)
 
+    def offer(self, step: Text) -> None:
+        """Propose what to type after this command; `commands/next_step.py` decides."""
+        self.offers.append(step)
+
     def raw(self, line: str) -> None:
         """Print a line without margin, wrapping or colour."""
+        self.has_printed_data = True
         self.pipe.write(self.fit(line) + "\n")
 
     def file(self, content: Content) -> None:
         """Print a file's content; a pipe gets UTF-8 regardless of the locale."""
+        self.has_printed_data = True
         if self.out.is_terminal and not isinstance(content, str):
             self.screen.write(self._row(content), end="")
             return

@@ -12,6 +12,7 @@ from labctl.errors import DONE
 
 if TYPE_CHECKING:
     from labctl.console.console import Console
+    from labctl.i18n.text import Text
 
 Json = dict[str, Any]
 
@@ -27,6 +28,11 @@ class Result:
     @property
     def value(self) -> object:
         """The value that the Python API returns for this result, if any."""
+        return None
+
+    @property
+    def repair(self) -> "Text | None":
+        """A repair that the command has found, and the servers' status cannot show."""
         return None
 
     def check(self) -> None:

@@ -68,6 +68,7 @@ class Context:
         self.run_nested = run_nested
         self.lab = lab_name(self.options.lab, caller)
         self.result: Result | None = None  # once the handler has returned one
+        self.opened_lab: OpenLab | None = None  # the last time that it was opened
         self.on_line: Callable[[str], None] | None = None  # gets each line of `sh`
         self.breakpoints: list[Location] = []  # of `--break`
 
@@ -121,7 +122,8 @@ class Context:
         """Open the lab without locking it."""
         from labctl.lab.open_lab import open_lab
 
-        return open_lab(self.lab, self.console)
+        self.opened_lab = open_lab(self.lab, self.console)
+        return self.opened_lab
 
     @contextmanager
     def changing(self) -> Iterator["OpenLab"]:
@@ -130,6 +132,7 @@ class Context:
 
         with open_for_change(self.lab, self.command.name, self.console) as lab:
             lab.settles = self.caller.settles
+            self.opened_lab = lab
             yield lab
 
     def timeline(self, run: str = "", *, condensed: bool = False) -> "Timeline":

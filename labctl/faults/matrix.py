@@ -80,13 +80,12 @@ class FaultList(Result):
     faults: Sequence[Fault]
 
     def show(self, console: Console) -> None:
-        """Print how many faults there are, a row for each, and how to end them."""
+        """Print how many faults there are, and a row for each."""
         if not self.faults:
             console.result(Mark.GOOD, Text("fault.none"))
             return
         console.result(Mark.WARNING, Text("fault.count", {"n": len(self.faults)}))
         print_faults(console, self.faults)
-        console.suggest(Text("next.heal", {"fault": self.faults[-1].id}))
 
     def document(self, console: Console) -> Json:
         """Return the active faults as JSON."""

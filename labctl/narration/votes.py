@@ -55,7 +55,6 @@ class VoteMatrix(Result):
         rows = vote_rows(cluster)
         if not rows:
             console.result(Mark.WARNING, Text("votes.none"))
-            console.suggest(Text("next.start-all"))
             return
         voters = [sid for sid in cluster.voters if sid in rows[-1].votes]
         console.heading(Text("votes.head"))
@@ -84,7 +83,6 @@ class VoteMatrix(Result):
             )
         else:
             console.result(Mark.BAD, Text("votes.open"))
-            console.suggest(Text("next.why"))
 
     def document(self, console: Console) -> Json:
         """Return each changed vote."""

@@ -2,7 +2,6 @@
 
 from collections.abc import Sequence
 
-from labctl.console.roles import Role
 from labctl.events.fault_kinds import NodeFault, TornTail
 from labctl.faults import node_faults
 from labctl.faults.outcome import (
@@ -67,8 +66,7 @@ def inject(lab: OpenLab, targets: Sequence[str], fault: NodeFault, for_ms: int) 
     if exited_sids:
         struck = Text("fault.struck", {"fault": fault_id, "nodes": exited_sids})
         conclude(lab, struck, outcome, fault_end_text(lab, fault_id))
-    elif isinstance(fault, TornTail) and lab.console.shows(Role.NEXT_STEP):
-        nodes = ",".join(map(str, sids))
-        conclude_fault(lab, fault_id, Text("next.power-cut", {"nodes": nodes}))
-    else:
-        conclude_fault(lab, fault_id)
+        return
+    conclude_fault(lab, fault_id)
+    if isinstance(fault, TornTail):
+        lab.console.offer(Text("next.power-cut", {"nodes": ",".join(map(str, sids))}))

@@ -16,7 +16,7 @@ from labctl.events.lab_events import GuaranteeBroken, network_fault
 from labctl.faults.active import Fault, faults
 from labctl.faults.matrix import print_faults
 from labctl.i18n.text import Text
-from labctl.lab.conclusion import print_verdict, quorum_repair
+from labctl.lab.conclusion import print_verdict
 from labctl.lab.divergence import mismatch_texts, mismatches
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.status import (
@@ -61,7 +61,7 @@ class StatusReport(Result):
         return replace(status, nodes=nodes, faults=[fault.id for fault in self.active])
 
     def show(self, console: Console) -> None:
-        """Print the quorum status, a row for each node, and a repair if one is due."""
+        """Print the quorum status, a row for each node, and the active faults."""
         lab = self.lab
         status = verdict(self.views, lab.changed_rule())
         is_starting = any(view.is_starting for view in self.views)
@@ -83,8 +83,6 @@ class StatusReport(Result):
         if active:
             console.gap()
             print_faults(console, active)
-        if not is_starting and (repair := quorum_repair(lab, status)):
-            console.suggest(repair)
 
     def _print_nodes(self, console: Console) -> list[Fault]:
         """Print the table and its remarks; return the faults that those leave out."""
@@ -164,6 +162,7 @@ def status_report(lab: OpenLab, targets: Sequence[str] = ()) -> StatusReport:
     views = lab.look()
     if was_starting or is_being_started(lab.folder):
         views = [view._replace(is_starting=not view.up) for view in views]
+    lab.final_views = views
     sids = select_sids(targets, views) if targets else lab.topology.sids
     is_simulated = has(lab.topology.runtime, VirtualTime)  # only sim has a monitor
     broken = timed_verdicts(lab.folder) if is_simulated else []

@@ -44,7 +44,7 @@ _SELECTOR = re.compile(
     r"(?:!|not:)*(?:n?\d+(?:-n?\d+)?"
     r"|(?:leader|follower|observer|voter|up|down|all)s?(?::\w*)?)"
 )
-_NEXT_LINES = 2  # a gap and a suggestion
+_NEXT_LINES = 3  # a gap and two suggestions
 
 
 def is_question(targets: Sequence[str]) -> bool:
@@ -231,19 +231,18 @@ class WhyReport(Result):
             for reason in self.reasons:
                 answer = reason.headline if timeline is not None else None
                 console.result(_mark(reason), answer or reason.state)
-        console.suggest(*self._next_steps(console))
+        if console.summarizes:
+            console.offer(Text("next.why.more", {"args": (*self.args, "-v")}))
 
-    def _next_steps(self, console: Console) -> list[Text]:
-        """Return the repair, or else a fault to end, or else the longer answer."""
+    @property
+    def repair(self) -> Text | None:
+        """The first answer's repair, or else what brings back a server asked about."""
         steps = [reason.repair for reason in self.reasons if reason.repair]
-        if not steps and self.timeline is not None:
+        if self.timeline is not None:
             cluster = self.timeline.at(self.timeline.end)
-            steps = [
-                s for reason in self.reasons for s in _remedies(cluster, reason.sid)
-            ]
-        if not steps and console.summarizes:
-            steps = [Text("next.why.more", {"args": (*self.args, "-v")})]
-        return steps[:1]
+            for reason in self.reasons:
+                steps += _remedies(cluster, reason.sid)
+        return steps[0] if steps else None
 
     def document(self, console: Console) -> Json:
         """Return each reason with its chain of events."""

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
+from itertools import pairwise
 from typing import Any
 
 from labctl.classroom.attempts import attempt
@@ -16,11 +17,13 @@ from labctl.classroom.attempts.feedback import (
 )
 from labctl.classroom.attempts.obstacles import Obstacle
 from labctl.classroom.attempts.step_status import Action, StepStatus
+from labctl.classroom.exercises.exercise import split_commands
 from labctl.classroom.journal import CommandGiven, events_of
 from labctl.classroom.scoring.plan import Command, plan
 from labctl.classroom.scoring.states import NO_LAB
 from labctl.console.console import Console
 from labctl.errors import CONFLICT, LabError
+from labctl.execution.parser import Invocation
 from labctl.execution.recorded import invocation_of, shell_invocation
 from labctl.i18n.quoting import lab_option
 from labctl.i18n.text import Text
@@ -58,8 +61,9 @@ def _stake(active: Attempt, console: Console) -> dict[str, Any]:
     }
 
 
-def show_next_action(status: StepStatus, console: Console) -> None:
+def show_next_action(active: Attempt, console: Console) -> None:
     """Suggest the next command, after a warning if the step has gone wrong."""
+    status = StepStatus(active, console)
     step = status.step
     match status.next_action:
         case Action.ADVANCE:
@@ -67,6 +71,8 @@ def show_next_action(status: StepStatus, console: Console) -> None:
         case Action.PREDICT:
             command = answer_command(step, status.open_questions[0])
             suggest_onward(command, "predict", console)
+        case Action.CHECK if closing := _closing_command(status):
+            suggest_onward(closing, "command", console)
         case Action.CHECK:
             purpose = "reached" if step.puzzle else "check"
             suggest_onward(CHECK_COMMAND, purpose, console)
@@ -92,6 +98,30 @@ def _suggest_next_command(status: StepStatus, console: Console) -> None:
         suggest_onward(CHECK_COMMAND, "check", console)
 
 
+def _closing_command(status: StepStatus) -> str:
+    """Return the listed command after the one just run: no check needs it any more.
+
+    Such a command usually shows the outcome that the step is about.
+    """
+    events = events_of(CommandGiven, status.journal)
+    given = [_essence(invocation_of(event.words)) for event in events]
+    lines = split_commands(status.step.do, status.marks.variables)
+    invocations = [(shell_invocation(line), line) for line in lines]
+    listed = [
+        (_essence(invocation), line)
+        for invocation, line in invocations
+        if invocation.command and invocation.command.changes_lab
+    ]
+    for (done, _), (following, line) in pairwise(listed):
+        if given[-1:] == [done] and following not in given:
+            return status.as_typed(line)
+    return ""
+
+
+def _essence(invocation: Invocation) -> tuple[str, dict[str, Any]]:
+    return invocation.name, invocation.values
+
+
 def _warn_of(obstacle: Obstacle, status: StepStatus, console: Console) -> None:
     """Say that the step has gone wrong, and suggest what tells more or mends it."""
     warning = Text("ex.note", {"cause": obstacle.cause})
@@ -102,6 +132,7 @@ def _warn_of(obstacle: Obstacle, status: StepStatus, console: Console) -> None:
         command, purpose = "labctl ex retry", "retry"
     elif obstacle.left_with:
         warning = Text("ex.left-scenario.note", mismatch_params(obstacle))
+    console.gap()
     console.warning(warning)
     suggest_onward(command, purpose, console)
 

@@ -1,0 +1,88 @@
+"""Ends the screen of every command on a lab with what to type next."""
+
+import re
+from contextlib import nullcontext, suppress
+from typing import TYPE_CHECKING
+
+from labctl.console.roles import Role
+from labctl.errors import USAGE, LabError
+from labctl.execution.context import Context, Outcome
+from labctl.execution.declaration import Access, names_of
+from labctl.i18n.text import Text
+from labctl.system.home import has_started_exercise
+
+if TYPE_CHECKING:
+    from labctl.classroom.attempts.attempt import Attempt
+
+_STEPS_MAX = 2
+
+
+def suggest_next(ctx: Context, outcome: Outcome) -> None:
+    """Suggest the exercise's next action, or else a repair, or else an experiment.
+
+    Outside an exercise, an error has its own remedy. Data in a pipe stays as it is,
+    unless it is part of an exercise.
+    """
+    if not _has_next_step(ctx, outcome.error):
+        return
+    console, changes_lab = ctx.console, ctx.command.changes_lab
+    is_data = console.has_printed_data and not console.out.is_terminal
+    if is_data and not changes_lab:
+        return
+    with suppress(LabError):  # the command is over, and keeps its exit code
+        if not (changes_lab or ctx.opened_lab):  # it is about a saved run, or a term
+            console.suggest(*console.offers)
+        elif owner := _exercise_on_lab(ctx):
+            from labctl.classroom.attempts.guidance import show_next_action
+
+            show_next_action(owner, console)
+        elif ctx.has_lab and not (outcome.error or is_data):
+            console.suggest(*_steps_outside_exercise(ctx)[:_STEPS_MAX])
+
+
+def withhold_repair(ctx: Context, error: LabError) -> None:
+    """In an exercise, drop an error's advice to repair the lab: it may ruin a step."""
+    if error.hint is None or not _has_next_step(ctx, error):
+        return
+    repairs = names_of(lambda it: it.changes_lab and it.topic != "clients")
+    advised = re.findall(r"labctl (\w+)", ctx.console.text(error.hint))
+    owner = _exercise_on_lab(ctx) if ctx.opened_lab else None
+    if owner and not owner.exercise.puzzle and repairs.intersection(advised):
+        error.hint = None
+
+
+def _has_next_step(ctx: Context, error: LabError | None) -> bool:
+    if ctx.command.access is Access.NONE or (error and error.code == USAGE):
+        return False
+    return ctx.console.shows_text and ctx.console.shows(Role.NEXT_STEP)
+
+
+def _exercise_on_lab(ctx: Context) -> "Attempt | None":
+    if not has_started_exercise():
+        return None
+    from labctl.classroom.attempts.ownership import owner_of
+
+    return owner_of(ctx.lab)
+
+
+def _steps_outside_exercise(ctx: Context) -> list[Text]:
+    from labctl.operations.next_step import steps_on_lab
+    from labctl.runtimes.sim_script import CachedClock, simulated
+    from labctl.system import clock
+
+    if ctx.caller.sandbox:
+        ctx.caller.sandbox.write_out()
+    is_why = ctx.command.name == "why"
+    is_simulated = simulated(ctx.folder)
+    with clock.use_clock(CachedClock(ctx.folder)) if is_simulated else nullcontext():
+        steps = steps_on_lab(
+            ctx.opened_lab or ctx.open_lab(),
+            has_changed=ctx.command.changes_lab,
+            offers_why=not is_why,
+            repair=ctx.result.repair if ctx.result else None,
+        )
+    if ctx.command.creates_lab and not ctx.caller.sandbox:  # a browser has the picture
+        steps.append(Text("next.watch"))
+    if is_why:  # it offers only a longer answer
+        return [*steps, *ctx.console.offers]
+    return [*ctx.console.offers, *steps]

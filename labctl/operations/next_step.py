@@ -1,0 +1,87 @@
+"""What to type next on a lab that no exercise is using: a repair, or an experiment."""
+
+from collections.abc import Sequence
+
+from labctl.clients.background import OPEN, running
+from labctl.config.fault_ledger import Ledger
+from labctl.events.findings import Looping, Undecided, Unexplained
+from labctl.events.lab_events import network_fault
+from labctl.events.verdict import Verdict
+from labctl.i18n.text import Text
+from labctl.lab.conclusion import quorum_repair
+from labctl.lab.open_lab import OpenLab
+from labctl.lab.spent_faults import full_disk, remaining_faults
+from labctl.lab.status import NodeView, verdict
+from labctl.runtimes import servers
+from labctl.runtimes.base import PAUSED
+
+
+def steps_on_lab(
+    lab: OpenLab, *, has_changed: bool, offers_why: bool, repair: Text | None
+) -> list[Text]:
+    """Return the steps, the most useful first; `repair` is one that `why` has found."""
+    views = lab.final_views or lab.look()
+    if any(view.is_starting for view in views):
+        return []
+    if any(client.stage == OPEN for client in running(lab.folder)):
+        return [Text("data.async.send")]
+    if any(view.answer and view.answer.stepping for view in views):
+        return [Text("next.go"), Text("step.next")]
+    status = verdict(views, lab.changed_rule())
+    is_puzzling = bool(status.odd) or isinstance(status.wait, Looping | Unexplained)
+    why = [_why(status, is_puzzling=is_puzzling)] if offers_why else []
+    if isinstance(status.wait, Undecided):
+        return [*why, Text("next.code-check", {"file": status.wait.file})]
+    repair = repair or _repair(lab, views, status, is_puzzling=is_puzzling)
+    if is_puzzling or not (status.quorum and status.can_commit):
+        return [repair, *why] if repair else why
+    from labctl.operations.tour import Tour  # it loads all events
+
+    tour = Tour(lab, views, status)
+    if repair is None:
+        return [step] if (step := tour.next_experiment()) else []
+    if not has_changed:
+        return [repair]
+    return [*why, repair] if tour.is_first_failover else [repair, *why]
+
+
+def _why(status: Verdict, *, is_puzzling: bool) -> Text:
+    if not (status.quorum and status.can_commit):
+        return Text("next.why")
+    key = "next.why.odd" if is_puzzling else "next.why.leads"
+    return Text(key, {"leader": status.leader})
+
+
+def _repair(
+    lab: OpenLab, views: Sequence[NodeView], status: Verdict, *, is_puzzling: bool
+) -> Text | None:
+    """Return what restores the quorum; with one, what brings back the rest."""
+    is_only_stopped = not (any(view.up for view in views) or status.repair.heal)
+    if not is_only_stopped and (repair := quorum_repair(lab, status)):
+        return repair
+    if paused := [view.node.sid for view in views if view.run.condition == PAUSED]:
+        return _step_on_nodes("next.resume", paused)
+    reachable = [view for view in views if not view.run.is_host_silent]
+    down_sids = [view.node.sid for view in reachable if not view.up]
+    active = remaining_faults(Ledger(lab.folder), lab.admin)
+    if full := [fault for sid in down_sids if (fault := full_disk(active, sid))]:
+        return Text("next.heal", {"fault": full[0]})
+    if refusal := servers.refusal(lab.runtime, "start", down_sids):
+        return refusal.hint
+    if len(down_sids) == len(views):
+        return Text("next.start-all")
+    if down_sids:
+        return _step_on_nodes("next.start", down_sids)
+    for view in views:
+        if view.run.is_host_silent:
+            return Text("next.host", {"host": view.run.host})
+        if view.run.is_disconnected:
+            return Text("next.heal", {"fault": network_fault(view.node.sid, ()).fault})
+    if active and (status.faults or not is_puzzling):
+        blamed = [entry for entry in active if entry.id in status.blamed]
+        return Text("next.heal", {"fault": (blamed or active)[-1].id})
+    return None
+
+
+def _step_on_nodes(key: str, sids: Sequence[int]) -> Text:
+    return Text(key, {"ids": ",".join(map(str, sids)), "nodes": tuple(sids)})
