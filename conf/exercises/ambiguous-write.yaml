@@ -67,7 +67,10 @@ steps:
         ask:
           en: "What does the retry get?"
           zh: "重试得到什么？"
-        options: ["OK", "NODE_EXISTS", "NO_NODE"]
+        options:
+          - {id: OK, en: "OK: it succeeds", zh: "OK：成功"}
+          - {id: NODE_EXISTS, en: "NODE_EXISTS: the znode is there already", zh: "NODE_EXISTS：znode 已存在"}
+          - {id: NO_NODE, en: "NO_NODE: its parent is missing", zh: "NO_NODE：父节点不存在"}
         answer: "NODE_EXISTS"
         basis: once
         points: 2

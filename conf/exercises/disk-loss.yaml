@@ -29,7 +29,10 @@ steps:
       - id: mode
         type: choice
         ask: {en: "How does n{victim} get its data back?", zh: "n{victim} 如何取回数据？"}
-        options: ["DIFF", "SNAP", "TRUNC"]
+        options:
+          - {id: DIFF, en: "it is sent only the writes that it lacks", zh: "只收到它缺少的那些写入"}
+          - {id: SNAP, en: "it is sent a copy of the whole tree", zh: "收到整棵树的副本"}
+          - {id: TRUNC, en: "it is told to drop its latest writes", zh: "被要求丢掉最近的写入"}
         answer: "{mode}"
         points: 2
     do:

@@ -40,7 +40,10 @@ steps:
       - id: way
         type: choice
         ask: {en: "How did n3 catch up?", zh: "n3 是怎样补齐数据的？"}
-        options: [DIFF, SNAP, TRUNC]
+        options:
+          - {id: DIFF, en: "DIFF: only the writes that it lacks", zh: "DIFF：只补它缺少的写入"}
+          - {id: SNAP, en: "SNAP: a copy of the whole tree", zh: "SNAP：整棵树的副本"}
+          - {id: TRUNC, en: "TRUNC: it drops its latest writes", zh: "TRUNC：丢掉它最近的写入"}
         answer: "{way}"
         points: 1
     do: ["labctl ex reveal"]
@@ -90,7 +93,10 @@ steps:
       - id: mode
         type: choice
         ask: {en: "How is it synchronized?", zh: "它用哪种方式同步？"}
-        options: [DIFF, SNAP, TRUNC]
+        options:
+          - {id: DIFF, en: "DIFF: only the writes that it lacks", zh: "DIFF：只补它缺少的写入"}
+          - {id: SNAP, en: "SNAP: a copy of the whole tree", zh: "SNAP：整棵树的副本"}
+          - {id: TRUNC, en: "TRUNC: it drops its latest writes", zh: "TRUNC：丢掉它最近的写入"}
         answer: "{mode}"
         points: 2
       - id: vote

@@ -27,7 +27,7 @@ steps:
     predict:
       - id: slower
         type: choice
-        ask: {en: "Is the failover faster or slower than after a kill?", zh: "与杀掉 leader 相比，故障切换更快还是更慢？"}
+        ask: {en: "Does a new leader take over faster or slower than after a kill?", zh: "与杀掉 leader 相比，换 leader 更快还是更慢？"}
         options:
           - {id: faster, en: "faster", zh: "更快"}
           - {id: slower, en: "slower", zh: "更慢"}

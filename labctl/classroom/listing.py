@@ -11,7 +11,12 @@ from labctl.classroom.attempts.earned import settle
 from labctl.classroom.attempts.feedback import duration_of
 from labctl.classroom.attempts.step_status import StepStatus
 from labctl.classroom.exercises import library
-from labctl.classroom.exercises.course import CHAPTER_OF, OPTIONAL, next_exercise
+from labctl.classroom.exercises.course import (
+    CHAPTER_OF,
+    LEVEL_OF,
+    OPTIONAL,
+    next_exercise,
+)
 from labctl.classroom.exercises.exercise import Exercise
 from labctl.classroom.levels.level_map import chapters, level_ids
 from labctl.console.console import Console
@@ -38,6 +43,18 @@ class Progress(NamedTuple):
     def next_level(self) -> str:
         """Return the first level that is not solved; "" if there is none."""
         return next((name for name in level_ids() if name not in self.finished), "")
+
+    def level_after(self, finished: str) -> str:
+        """Return the chapter's level, if its last exercise has just been finished."""
+        chapter, following = CHAPTER_OF.get(finished, 0), self.next_exercise(finished)
+        level = LEVEL_OF.get(chapter, "")
+        has_more = following is not None and CHAPTER_OF.get(following.id) == chapter
+        return "" if has_more or level in self.attempts else level
+
+    def is_detour(self, level: str) -> bool:
+        """Return whether a level was played for its chapter, on the course's way."""
+        chapters_done = {CHAPTER_OF.get(name) for name in self.finished}
+        return level in (LEVEL_OF.get(number or 0) for number in chapters_done)
 
 
 def read_progress(console: Console) -> Progress:

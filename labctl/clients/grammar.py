@@ -57,7 +57,8 @@ def as_lines(args: Sequence[str]) -> list[str]:
     `'create /a 1' 'get /a'` are two; `create /a 1` is one.
     """
     name, *rest = args
-    is_command = name == "multi" or (name in NAMES and rest and rest[0].startswith("/"))
+    has_arguments = bool(rest) and rest[0].partition(" ")[0] not in (*NAMES, "help")
+    is_command = name == "multi" or (name in NAMES and has_arguments)
     return [shlex.join(args)] if is_command else [*args]
 
 

@@ -2,7 +2,7 @@
 
 import os
 import sys
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import cached_property
 from typing import Any, Protocol, TextIO
 
@@ -72,6 +72,7 @@ class Console(Printer):
         self.on_event: Callable[[Line, Any], None] | None = None
         self.offers: list[Text] = []  # see `offer`
         self.has_printed_data = False  # lines that a program may be reading
+        self._has_progress = False  # the cursor stands on a line of progress
         self._remarks: list[Text] = []
         self.origin_ms = 0.0  # t+0 of the narration
         self.release: Release | None = None  # whose log lines accompany the narration
@@ -126,6 +127,16 @@ class Console(Printer):
             content = " " * INDENT + self.text(message) if message else ""
             self.pipe.write(f"{content:<{_PROGRESS_CELLS}}\r")
             self.pipe.flush()
+            self._has_progress = message is not None
+
+    def end_progress(self) -> None:
+        """Erase the line of progress, if there is one."""
+        if self._has_progress:
+            self.progress(None)
+
+    def _write(self, rows: Iterable[Row], end: str = "\n") -> None:
+        self.end_progress()
+        super()._write(rows, end)
 
     def narrate(self, line: Line, *, tag: str = "", src: str = "") -> None:
         """Print one line of narration, if its level is shown or it is tagged.
@@ -243,6 +254,7 @@ class Console(Printer):
             self.remark(message)
 
     def _print_error(self, head: Row, content: Content) -> None:
+        self.end_progress()
         body = self._row(content, ENGLISH if self.lacks_chinese else self.page_lang)
         for row in hang(head, body, self._errors.width):
             self._errors.write(row)

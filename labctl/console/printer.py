@@ -111,6 +111,11 @@ class Printer:
             self._write(hang(self._margin + head, self._row(content), self._width))
             self._last_label = label
 
+    def listed(self, marker: str, content: Content) -> None:
+        """Print an entry of a list, after its number or dash."""
+        head = self._margin + self._row(f"{marker} ")
+        self._write(hang(head, self._row(content), self._width))
+
     def item(self, mark: Mark, content: Content, aside: Content = "") -> None:
         """Print an entry of a checklist; `aside`, such as points, is on the right."""
         if self.is_mute:

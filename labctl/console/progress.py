@@ -18,12 +18,10 @@ def print_progress(steps: Iterable[Text], console: Console) -> None:
     """
     is_verbose = console.level in (PROTOCOL, WIRE)
     logged_s = 0
-    has_drawn = False  # else the line may hold the progress bar of `sim`
     try:
         for step in steps:
             if isinstance(step, ProgressUpdate):
                 console.progress(step)
-                has_drawn = True
                 seconds = cast(int, step.params["seconds"])
                 logged_s = min(logged_s, seconds)  # a build counts from 0 again
                 if console.shows_progress or seconds < logged_s + _LOG_INTERVAL_S:
@@ -31,9 +29,7 @@ def print_progress(steps: Iterable[Text], console: Console) -> None:
                 logged_s = seconds
             elif isinstance(step, BuildDetail) and not is_verbose:
                 continue
-            console.progress(None)
             console.print(step)
             console.pipe.flush()
     finally:
-        if has_drawn:
-            console.progress(None)
+        console.end_progress()

@@ -8,6 +8,7 @@ one of them does reads its `Invocation`, so every spelling gives the same answer
 from collections.abc import Sequence
 from contextlib import suppress
 from functools import lru_cache
+from typing import Any
 
 from labctl.errors import LabError
 from labctl.execution.parser import Invocation, parse, tokenize
@@ -27,6 +28,11 @@ def shell_invocation(words: Sequence[str]) -> Invocation:
     if words and words[0] == "labctl":
         return invocation_of(words[1:])
     return Invocation(list(words))
+
+
+def essence(invocation: Invocation) -> tuple[str, dict[str, Any]]:
+    """Return what two spellings of the same command have in common."""
+    return invocation.name, invocation.values
 
 
 @lru_cache(maxsize=1024)  # every command has all earlier ones read again

@@ -14,6 +14,7 @@ from labctl.i18n.text import Text, text
 from labctl.narration.timeline import narrated
 from labctl.pictures.client_lanes import CLIENT
 from labctl.pictures.lane_text import lane_names, mark_text
+from labctl.pictures.messages import NOTIFICATION, Arrow
 from labctl.pictures.spacetime import Scope, layout
 from node.events import encode
 
@@ -36,7 +37,7 @@ def columns(run: Recording, scope: Scope, lang: str) -> str:
         arrow = item.arrow
         x = lane_x[arrow.source]
         ends = (x, lane_x[arrow.target] if arrow.target in lane_x else x + width)
-        label = arrow.label if arrow.purpose == CLIENT else arrow.kind
+        label = _arrow_label(arrow, lang)
         label += f" x{arrow.repeats}" if arrow.repeats > 1 else ""
         line = _line(lane_x, _arrow_text(ends, label, lost=not arrow.received))
         y = item.y2 if arrow.received else item.y1
@@ -58,6 +59,15 @@ def columns(run: Recording, scope: Scope, lang: str) -> str:
     if diagram.left_out:
         out.append(text(Text("picture.left-out", {"count": diagram.left_out}), lang))
     return "\n".join(out) + "\n"
+
+
+def _arrow_label(arrow: Arrow, lang: str) -> str:
+    """Return a client's request, a vote's candidate, or else the message's type."""
+    if arrow.kind != NOTIFICATION:
+        return arrow.label if arrow.purpose == CLIENT else arrow.kind
+    candidate = arrow.label.split()[1]
+    key = "picture.vote.none" if candidate == "-" else "picture.vote"
+    return text(Text(key, {"candidate": candidate}), lang)
 
 
 def _line(lane_x: dict[int, int], piece: tuple[int, str]) -> str:

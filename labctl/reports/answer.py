@@ -9,6 +9,7 @@ from labctl.console.console import Console
 from labctl.console.content import Styled
 from labctl.console.results import Json, Result
 from labctl.console.theme import Mark
+from labctl.console.typed import plain_answer, whole_number
 from labctl.execution.context import Context
 from labctl.glossary.answers import best_answer
 from labctl.glossary.explain import (
@@ -38,6 +39,10 @@ _SERVER_RE = re.compile(r"\b(?:n|node ?|server ?)(\d{1,3})\b", re.ASCII | re.IGN
 _HYPOTHETICAL_PATTERN = re.compile(r"(?i)\b(?:if|when|would|will)\b|如果|会怎|怎么办")
 _CHINESE_PATTERN = re.compile(r"[\u3400-\u9fff]")
 _ENGLISH_QUESTION = re.compile(r"(?i)(?:wh[a-z]+|how|can|does|do|is|are|should) \w+")
+_CHAPTER_PATTERN = re.compile(
+    r"(?:chapters?|章节)(?: ?(?P<en>\w{1,9}))?|第 ?(?P<zh>\w{1,9}) ?章"
+)
+_CHAPTER_FILE = re.compile(r"docs/course/(\d\d)-")
 _DATA_TERMS = ("stale-read", "durability", "ephemeral", "session", "client")
 
 
@@ -144,13 +149,22 @@ def _print_passage(console: Console, passage: Passage) -> None:
     console.heading(passage.title)
     parts = enumerate(passage.text.split("`"))  # a page's code is between backticks
     console.print([Styled(part, COMMAND if index % 2 else "") for index, part in parts])
-    is_command = passage.source.startswith("labctl")
-    console.field("more", Styled(passage.source, COMMAND if is_command else ""))
+    source = passage.source
+    if in_chapter := _CHAPTER_FILE.match(source):
+        source = f"labctl explain chapter {int(in_chapter[1])}"
+    is_command = source.startswith("labctl")
+    console.field("more", Styled(source, COMMAND if is_command else ""))
 
 
 def explain(question: str, ctx: Context) -> Result:
     """Answer from the glossary or the course; load the log catalog only if needed."""
     _use_question_language(question, ctx)
+    named_chapter = _CHAPTER_PATTERN.fullmatch(plain_answer(question))
+    if named_chapter and not ctx.caller.sandbox:  # a browser has its own course
+        from labctl.reports.chapter import chapter
+
+        digits = named_chapter["en"] or named_chapter["zh"]
+        return chapter(whole_number(digits or ""), ctx.console.lang)
     if is_term(question):
         return _term_entry(find_term(question), ctx)
     from labctl.diagnosis.logs import lookup

@@ -23,8 +23,7 @@ from labctl.classroom.scoring.plan import Command, plan
 from labctl.classroom.scoring.states import NO_LAB
 from labctl.console.console import Console
 from labctl.errors import CONFLICT, LabError
-from labctl.execution.parser import Invocation
-from labctl.execution.recorded import invocation_of, shell_invocation
+from labctl.execution.recorded import essence, invocation_of, shell_invocation
 from labctl.i18n.quoting import lab_option
 from labctl.i18n.text import Text
 
@@ -104,11 +103,11 @@ def _closing_command(status: StepStatus) -> str:
     Such a command usually shows the outcome that the step is about.
     """
     events = events_of(CommandGiven, status.journal)
-    given = [_essence(invocation_of(event.words)) for event in events]
+    given = [essence(invocation_of(event.words)) for event in events]
     lines = split_commands(status.step.do, status.marks.variables)
     invocations = [(shell_invocation(line), line) for line in lines]
     listed = [
-        (_essence(invocation), line)
+        (essence(invocation), line)
         for invocation, line in invocations
         if invocation.command and invocation.command.changes_lab
     ]
@@ -116,10 +115,6 @@ def _closing_command(status: StepStatus) -> str:
         if given[-1:] == [done] and following not in given:
             return status.as_typed(line)
     return ""
-
-
-def _essence(invocation: Invocation) -> tuple[str, dict[str, Any]]:
-    return invocation.name, invocation.values
 
 
 def _warn_of(obstacle: Obstacle, status: StepStatus, console: Console) -> None:

@@ -1,17 +1,22 @@
 """The partners that `ex submit --partner` named last in an attempt.
 
-They are kept so that handing in again does not drop them.
+They are kept so that handing in again does not drop them. A pair that has given both
+names to the guide stays a pair in each attempt that names no other partners.
 """
 
 import re
 from collections.abc import Sequence
+from contextlib import suppress
 
-from labctl.classroom.attempts.attempt import Attempt
+from labctl.classroom.attempts.attempt import Attempt, classroom
 from labctl.classroom.attempts.submission import NAME_LENGTH_MAX, PARTNERS_MAX
 from labctl.errors import USAGE, LabError
 from labctl.system.atomic import write_atomically
+from labctl.system.ownership import may_replace
 
 _FILE = "partners"
+_PAIR_FILE = "student-and-partners"
+_PAIR_CONTENT = r"names:(\n.*)+"
 _SEPARATOR = re.compile("[;；、\n]")  # not a comma, which "Lee, Ada" has
 
 
@@ -33,10 +38,20 @@ def remember_partners(active: Attempt, names: Sequence[str]) -> None:
     write_atomically(active.folder / _FILE, "\n".join(names).encode(), durable=True)
 
 
+def remember_pair(student: str, names: Sequence[str]) -> None:
+    """Store the partners with whom a student works from now on."""
+    path = classroom() / _PAIR_FILE
+    if may_replace(path, _PAIR_CONTENT):
+        write_atomically(path, "\n".join(("names:", student, *names)).encode())
+
+
 def partners_of(active: Attempt) -> tuple[str, ...]:
     """Return the attempt's partners."""
-    try:
+    with suppress(FileNotFoundError):
         stored = (active.folder / _FILE).read_text("utf-8", "replace")
-    except FileNotFoundError:
-        return ()
-    return parse_partners([stored], active.student)
+        return parse_partners([stored], active.student)
+    with suppress(OSError):
+        lines = (classroom() / _PAIR_FILE).read_text("utf-8", "replace").splitlines()
+        if lines[:2] == ["names:", active.student]:
+            return parse_partners(lines[2:], active.student)
+    return ()

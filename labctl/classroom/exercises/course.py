@@ -29,6 +29,14 @@ CHAPTER_OF = {
     for name in " ".join(groups).split()
 }
 OPTIONAL = {name for _, names in _CHAPTERS.values() for name in names.split()}
+# The level that a chapter names after its exercise.
+LEVEL_OF = {
+    3: "crown-the-smallest",
+    4: "make-it-survive",
+    5: "longer-log-loses",
+    6: "scissors",
+    9: "read-the-past",
+}
 # The teacher's lesson covers chapters 2 and 3 with exercises of its own.
 _SAME_TOPIC = (("start-order", "first-quorum"), ("next-in-line", "kill-leader"))
 

@@ -1,7 +1,7 @@
 """Neutral names for the bundled exercises whose ids give an answer away.
 
-Students see the name. The id stays in everything that is stored or exported, because it
-seeds each student's values and names submissions and gradebook columns. Commands take
+Students and teachers see the name. The id stays in whatever is stored, and in JSON and
+CSV, because it seeds each student's values and names gradebook columns. Commands take
 either.
 """
 
@@ -16,8 +16,9 @@ _IDS = {name: exercise_id for exercise_id, name in _NAMES.items()}
 
 
 def public_name(exercise_id: str) -> str:
-    """Return the name under which students know an exercise."""
-    return _NAMES.get(exercise_id, exercise_id)
+    """Return the name under which people know an exercise, or its "ID/VARIANT"."""
+    name, slash, variant = exercise_id.partition("/")
+    return _NAMES.get(name, name) + slash + variant
 
 
 def id_of(name: str) -> str:

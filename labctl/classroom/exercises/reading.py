@@ -1,6 +1,5 @@
-"""The sections of the course to reread after an exercise."""
+"""The course's chapters, and the sections to reread after an exercise."""
 
-import os
 import re
 from functools import cache
 from pathlib import Path
@@ -65,7 +64,7 @@ def terms_of(exercise: Exercise) -> list[str]:
 
 def sections_for(exercise: Exercise, lang: str) -> list[Section]:
     """Return a bundled exercise's own section, or else those of its concepts."""
-    if not _has_chapters():
+    if not pages(lang):
         return []
     for names in ({exercise.id}, set(terms_of(exercise))):
         rows = [row for row in SECTIONS if not names.isdisjoint(row[2].split())]
@@ -74,13 +73,18 @@ def sections_for(exercise: Exercise, lang: str) -> list[Section]:
     return []
 
 
-def page_of(exercise: Exercise, lang: str) -> str:
-    """Return the path of the chapter that prepares for an exercise; "" if none does."""
-    number = CHAPTER_OF.get(exercise.id)
-    if not number or not _has_chapters():
-        return ""
-    page = _page(number, lang)
-    return str(page.relative_to(SHIPPED) if SHIPPED.samefile(os.curdir) else page)
+def page_of(exercise: Exercise, lang: str) -> Path | None:
+    """Return the file of the chapter that prepares for an exercise, if one does."""
+    return pages(lang).get(CHAPTER_OF.get(exercise.id, 0))
+
+
+def pages(lang: str) -> dict[int, Path]:
+    """Return the chapters by number; a browser's lab has only the page of questions."""
+    return {
+        int(page.name[:2]): page if lang == ENGLISH else page.with_suffix(f".{lang}.md")
+        for page in sorted(_COURSE_DIR.glob("[0-9][0-9]-*.md"))
+        if len(page.suffixes) == 1
+    }
 
 
 def section(number: int, english_heading: str, lang: str) -> Section:
@@ -93,16 +97,6 @@ def section(number: int, english_heading: str, lang: str) -> Section:
 @cache
 def _headings(number: int, lang: str) -> list[str]:
     """Return a chapter's title, and then the headings of its sections."""
-    page = _page(number, lang).read_text(encoding="utf-8")
+    page = pages(lang)[number].read_text(encoding="utf-8")
     prose = re.sub(r"(?ms)^```.*?^```", "", page)
     return re.findall(r"(?m)^##? (.+)$", prose)
-
-
-def _has_chapters() -> bool:
-    """Return False in a browser, whose lab has only the page of questions."""
-    return any(_COURSE_DIR.glob("[0-9]*.md"))
-
-
-def _page(number: int, lang: str) -> Path:
-    page = min(_COURSE_DIR.glob(f"{number:02}-*.md"))
-    return page if lang == ENGLISH else page.with_suffix(f".{lang}.md")

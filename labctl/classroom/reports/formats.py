@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from typing import Any
 from xml.etree import ElementTree as ET
 
+from labctl.classroom.exercises.names import public_name
 from labctl.classroom.grader.grading import Graded
 from labctl.classroom.reports.documents import reasons
 from labctl.classroom.scoring.mark import Mark
@@ -97,7 +98,8 @@ def as_markdown(graded: Sequence[Graded], lang: str) -> str:
         notes = result.notes(lang)
         notes += [line.id for line in result.lines if _is_lost(line)]
         score = f"{result.score:g}/{result.max_score:g}"
-        cells = (result.student, result.file, result.exercise, score, ", ".join(notes))
+        exercise = public_name(result.exercise)
+        cells = (result.student, result.file, exercise, score, ", ".join(notes))
         rows.append([_escape_markdown(cell) for cell in cells])
     return "".join(f"| {' | '.join(row)} |\n" for row in rows)
 

@@ -5,6 +5,7 @@ from collections.abc import Sequence
 from html import escape
 
 from labctl.classroom.attempts.checklist import SYMBOLS, points_of
+from labctl.classroom.exercises.names import public_name
 from labctl.classroom.grader.grading import Graded
 from labctl.classroom.reports.documents import reasons
 from labctl.classroom.reports.histograms import Bar, histograms
@@ -81,7 +82,7 @@ def _row(result: Graded, lang: str) -> str:
         notes = f"<details><summary>{notes}</summary>{details}</details>"
     return (
         f"<tr><th scope=row>{student}<div class=f>{escape(result.file)}</div></th>"
-        f"<td>{escape(result.exercise)}</td>"
+        f"<td>{escape(public_name(result.exercise))}</td>"
         f"<td class=n>{points}</td></tr><tr class=more><td colspan=3>{notes}</td></tr>"
     )
 
@@ -124,7 +125,7 @@ def _render_histograms(graded: Sequence[Graded], lang: str) -> str:
     found = list(histograms(graded, lang))
     parts = []
     for name, version, question, cases, bars in found:
-        title = [name, question]
+        title = [public_name(name), question]
         if any(x.exercise == name and x.version != version for x in found):
             title.insert(1, f"v{version}")
         parts.append(f"<h3>{escape(' · '.join(title))}</h3>")
