@@ -281,7 +281,7 @@ steps:
         type: choice
         ask: {en: "What do they share?", zh: "它们共用了什么？"}
         options:
-          - {id: admin, en: "the port for status over HTTP", zh: "通过 HTTP 查看状态的端口"}
+          - {id: admin, en: "the admin port", zh: "管理端口"}
           - {id: client, en: "the client port", zh: "客户端端口"}
           - {id: data, en: "the data folder", zh: "数据目录"}
         answer: admin

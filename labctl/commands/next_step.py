@@ -54,6 +54,8 @@ def withhold_repair(ctx: Context, error: LabError) -> None:
 def _has_next_step(ctx: Context, error: LabError | None) -> bool:
     if ctx.command.access is Access.NONE or (error and error.code == USAGE):
         return False
+    if ctx.caller.sandbox and ctx.caller.sandbox.is_trial:  # a check's own lab
+        return False
     return ctx.console.shows_text and ctx.console.shows(Role.NEXT_STEP)
 
 
@@ -70,9 +72,7 @@ def _steps_outside_exercise(ctx: Context) -> list[Text]:
     from labctl.runtimes.sim_script import CachedClock, simulated
     from labctl.system import clock
 
-    if ctx.caller.sandbox:
-        ctx.caller.sandbox.write_out()
-    is_why = ctx.command.name == "why"
+    is_why = ctx.command.name in ("why", "explain")
     is_simulated = simulated(ctx.folder)
     with clock.use_clock(CachedClock(ctx.folder)) if is_simulated else nullcontext():
         steps = steps_on_lab(
@@ -84,5 +84,5 @@ def _steps_outside_exercise(ctx: Context) -> list[Text]:
     if ctx.command.creates_lab and not ctx.caller.sandbox:  # a browser has the picture
         steps.append(Text("next.watch"))
     if is_why:  # it offers only a longer answer
-        return [*steps, *ctx.console.offers]
+        return steps or ctx.console.offers
     return [*ctx.console.offers, *steps]

@@ -39,6 +39,7 @@ def show_logs(lab: OpenLab, targets: list[str], *, last: int, follow: bool) -> N
 
 
 def _print_logs(console: Console, logs: Mapping[int, Sequence[str]]) -> None:
+    console.has_printed_data = True  # even if there is no line
     for line in merge_logs(logs):
         console.raw(line)
     console.pipe.flush()

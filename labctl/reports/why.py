@@ -44,7 +44,7 @@ _SELECTOR = re.compile(
     r"(?:!|not:)*(?:n?\d+(?:-n?\d+)?"
     r"|(?:leader|follower|observer|voter|up|down|all)s?(?::\w*)?)"
 )
-_NEXT_LINES = 3  # a gap and two suggestions
+_NEXT_LINES = 2  # a gap and a suggestion
 
 
 def is_question(targets: Sequence[str]) -> bool:

@@ -51,6 +51,7 @@ def container_messages(lang: str) -> list[str]:
         *(message(f"column.{name}") for name in _COLUMNS),
         message("plan.ports.containers"),
         message("connect", string="127.0.0.1:2181,127.0.0.1:2182,127.0.0.1:2183"),
+        re.sub("[:：]", " ", message("next.watch")),
         message("config.containers"),
         message("config.published.client", **place, inside=2181, outside=2182),
         message("config.published.admin", **place, inside=8080, outside=8082),

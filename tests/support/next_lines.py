@@ -6,12 +6,12 @@ from labctl.i18n.text import LANGUAGES
 from tests.support.messages import wording
 
 _LABEL = "|".join(wording("suggest.next", lang) for lang in LANGUAGES)
-_BLOCK = re.compile(rf"^(?:{_LABEL})  (.*(?:\n +\S.*)*)", re.MULTILINE)
+NEXT_BLOCK = re.compile(rf"^(?:{_LABEL})  (.*(?:\n +\S.*)*)", re.MULTILINE)
 
 
 def next_steps(screen):
     """Return the steps without their purposes; a screen may have only one `Next`."""
-    blocks = _BLOCK.findall(screen)
+    blocks = NEXT_BLOCK.findall(screen)
     assert len(blocks) <= 1, screen
     return [line.strip().split("   ")[0] for line in "".join(blocks).splitlines()]
 

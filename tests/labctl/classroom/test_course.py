@@ -167,5 +167,5 @@ def test_lab_without_chapters_names_none(tmp_path, monkeypatch):
     (tmp_path / "questions.md").touch()  # as in a browser
     monkeypatch.setattr(reading, "_COURSE_DIR", tmp_path)
     exercise = library.find("first-quorum")
-    assert reading.page_of(exercise, "en") == ""
+    assert reading.page_of(exercise, "en") is None
     assert reading.sections_for(exercise, "en") == []

@@ -1,6 +1,7 @@
 """Nothing that a student sees before predicting names the answer."""
 
 import re
+from pathlib import Path
 
 import pytest
 
@@ -119,7 +120,14 @@ def test_name_and_id_are_one_attempt_and_one_grade(sandbox):
     assert [path.name for path in sandbox.home.glob("classroom/*/")] == ["lost-update"]
     sandbox.run("ex submit")
     for name in ("lost-update", "two-increments"):
-        assert points("lost-update-student.sub.gz", name) == 0
+        assert points("two-increments-student.sub.gz", name) == 0
+    file = "two-increments-student.sub.gz"
+    Path("copy.sub.gz").write_bytes(Path(file).read_bytes())
+    for args in ("", "copy.sub.gz", "-f markdown", "-f html"):
+        table = sandbox.run(f"grade {file} {args}").out
+        assert "two-increments" in table.replace("two-increments-student", "")
+        assert "lost-update" not in table
+    assert ",lost-update," in sandbox.run(f"grade {file} -f csv").out
 
 
 @pytest.mark.parametrize("title", ["lost-update", "two-increments"])

@@ -254,6 +254,5 @@ def test_async_command_is_recorded_with_its_options(
 @pytest.mark.parametrize("option", [("--hold", "5s"), ("--later",), ("--after", "3s")])
 def test_async_only_option_is_rejected_without_async(option: tuple[str, ...]) -> None:
     words = ["do", *option, "get /a"]
-    with pytest.raises(LabError) as excinfo:
-        execute(parse(words), Caller())
-    assert (excinfo.value.code, excinfo.value.message.key) == (USAGE, "data.async.only")
+    error = execute(parse(words), Caller()).error
+    assert (error.code, error.message.key) == (USAGE, "data.async.only")

@@ -52,7 +52,7 @@ def test_shell_in_a_pipe_keeps_its_released_form(lab: Sandbox) -> None:
 @pytest.mark.parametrize(
     ("line", "result", "style", "step"),
     [
-        ("do 'set /a 2'", "✓ set /a", "bold green", 'labctl call "get /a"'),
+        ("do 'set /a 2'", "✓ set /a", "bold green", "labctl kill 2"),
         ("do 'create /a 2'", "✗ NODE_EXISTS", "bold red", "labctl tree"),
         ("do 'get /b'", "✗ NO_NODE", "bold red", "labctl tree"),
     ],

@@ -16,6 +16,7 @@ from labctl.execution.pasted import repair
 from labctl.execution.sandbox import CaptureStream, Sandbox
 from labctl.execution.simulated import _NonBlockingClock
 from node import VERSION
+from tests.support.next_lines import NEXT_BLOCK
 
 
 @pytest.fixture(scope="module")
@@ -39,7 +40,10 @@ def sandbox():
     ],
 )
 def test_json_output_includes_the_text_of_the_command(sandbox, line):
-    printed_words = sandbox.run(line).out.split()
+    printed = sandbox.run(line).out
+    if line.startswith("wait"):  # a program is not told what to do on its lab
+        printed = NEXT_BLOCK.sub("", printed)
+    printed_words = printed.split()
     assert printed_words
     assert (
         " ".join(json.loads(sandbox.run(f"{line} --json").out)["output"]).split()
@@ -277,3 +281,13 @@ def test_node_fault_on_a_client_suggests_a_command_that_crashes_the_client(comma
         assert box.run(refused.err.partition("labctl ")[2].strip()).code == 0
         box.run("wait 15s")
         assert json.loads(box.run("sessions --json").out)["sessions"] == []
+
+
+@pytest.mark.parametrize("name", ["partition", "do", "ex start", "swap", "code check"])
+def test_a_missing_argument_gets_an_example(sandbox, name):
+    assert all_commands()[name].example in sandbox.run(name).err
+
+
+def test_a_path_without_its_slash_is_not_called_missing(sandbox):
+    assert sandbox.run("do create a hello").error.message.key == "data.bad-path"
+    assert sandbox.run("do ls 'get /'").code == 0

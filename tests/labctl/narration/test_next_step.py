@@ -1,4 +1,4 @@
-"""After each step, labctl offers the commands that can come next."""
+"""After each step, labctl offers the message that can come next."""
 
 import pytest
 
@@ -19,5 +19,5 @@ def test_next_step_hint_suggests_delivering_a_held_message(
     ):
         console.render(stepping.HeldMessages("class", (1, 2, 3), waiting, ()))
         commands = suggested_commands(capsys.readouterr().out)
-        expected = filter(None, (deliver_command, "step", "go"))
+        expected = filter(None, [deliver_command])
         assert [*commands] == [f"labctl {line} --lab class" for line in expected]

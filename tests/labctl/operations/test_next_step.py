@@ -13,6 +13,7 @@ from tests.support.next_lines import commands_of, next_steps
 from tests.support.terminal import FakeTerminal
 
 COMMANDS_MAX = 16
+TOUR = "kill why start do kill start call kill start start partition heal"
 SITUATIONS = [
     "up",
     "up; status",
@@ -87,7 +88,7 @@ def runner(sandbox):
 
 def assert_whole_tour(visited):
     names = [command.split()[1] for command, _ in visited]
-    assert names == "kill why start do kill start call kill start start partition heal".split()
+    assert " ".join(names) == TOUR
     screens = [screen for _, screen in visited]
     assert screens[6].count("/hello = world") == 3
     assert says(screens[7], "verdict.no")
@@ -111,7 +112,9 @@ def test_real_servers_have_the_same_tour(cli, runtime):
     assert_whole_tour(walk(screen, lambda line: cli.ok(*shlex.split(line)[1:])))
 
 
-@pytest.mark.system(in_quick=["up; pause 1,3; why", "up; kill 1; cut*", "*; disk 1 --f*"])
+@pytest.mark.system(
+    in_quick=["up; pause 1,3; why", "up; kill 1; cut*", "*; disk 1 --f*"]
+)
 @pytest.mark.parametrize("situation", SITUATIONS)
 def test_first_suggestions_lead_to_the_exercises(sandbox, situation):
     assert len(walk(after(sandbox, situation), runner(sandbox))) < COMMANDS_MAX

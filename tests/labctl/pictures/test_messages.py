@@ -1,6 +1,7 @@
 """The labels and delivery of message arrows."""
 
 import io
+import re
 from collections import defaultdict
 
 import pytest
@@ -90,3 +91,12 @@ def test_arrows_are_the_messages_on_the_wire() -> None:
                 drawn[arrow.source, arrow.target].append("ACK")
     assert "NEWLEADER" in wire[3, 4]
     assert drawn == wire
+
+
+def test_a_votes_arrow_in_a_text_diagram_names_its_candidate() -> None:
+    with Sandbox(1) as sandbox:
+        sandbox.run("up")
+        sandbox.run("kill 2")
+        election = sandbox.run("export").out.partition("DOWN")[2]
+    votes_of_n1 = re.findall(r"vote for (n\d) ─+▶", election)
+    assert votes_of_n1 == ["n1", "n3"]

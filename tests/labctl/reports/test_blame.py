@@ -154,7 +154,8 @@ def test_server_that_hears_only_the_leader_is_explained(box):
 def test_fault_ends_with_the_verdict_and_one_way_to_heal_it(box, fault):
     _, verdict, steps = run(box, f"up;{fault}").partition("quorum: yes")
     assert verdict
-    assert steps.endswith("labctl heal f1 end the fault")
+    assert "Next labctl heal f1 end the fault" in steps
+    assert steps.count("labctl heal") == 1
     assert run(box, "heal").count("heals f1") == 1
 
 

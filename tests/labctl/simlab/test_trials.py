@@ -2,6 +2,7 @@
 
 import pytest
 
+from labctl.console.roles import Role
 from labctl.execution.sandbox import Sandbox
 from labctl.runtimes.sim_script import SCRIPT_FILE
 
@@ -23,6 +24,7 @@ def run(lines, *, is_trial=False, mute=False):
     """Return each command's exit code and output, and the recording."""
     with Sandbox() as box:
         box.is_trial = is_trial
+        box.muted_roles = frozenset({Role.NEXT_STEP})  # a trial suggests nothing
         results = []
         for line in lines:
             code, out, err, _ = box.run(line, mute=mute)

@@ -9,6 +9,7 @@ from typing import Any, NamedTuple
 
 from labctl.events.lab_events import LAB_EVENTS
 from tests.support.messages import pattern_of
+from tests.support.next_lines import NEXT_BLOCK
 
 TABLE = Path(__file__).with_name("table.txt")
 ELLIPSIS = "…"
@@ -85,7 +86,7 @@ def run_rows(rows: list[Row], labctl: LabctlRunner, scratch_dir: Path) -> Iterat
         gaps = " · ".join(recording_gaps(all_records, known_names))
         events = sorted(_event(r) for r in records if r["id"] not in known_names)
         known_names |= {record["id"] for record in records}
-        output = _LAYOUT_PATTERN.sub("", output)
+        output = NEXT_BLOCK.sub("", _LAYOUT_PATTERN.sub("", output))
         lines = [_normalize(line) for line in output.splitlines() if line.strip()]
         summary = " · ".join(filter(None, events))
         yield Row(row.command, code, states, summary, lines, gaps)
