@@ -1,4 +1,5 @@
-# Runs `make test-full` with the long searches, on fresh seeds.
+# Runs `make test-full` with the long searches, on fresh seeds, and the quick tests
+# with the newest libraries.
 # A failure opens an issue, or adds a comment to the one that is open.
 # Add a shard when one takes more than 30 minutes.
 name: nightly
@@ -18,9 +19,27 @@ jobs:
     with:
       args: test-full SHARD=${{ matrix.shard }}/${{ strategy.job-total }} ARGS=--long
 
+  # The newest release of every dependency, even one beyond a limit in pyproject.toml.
+  newest:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.13"
+      - run: make .venv/test-ready
+      - run: .venv/bin/python tools/make/newest.py
+      - run: make test
+      - run: make test-system ARGS="tests/systems/test_lab.py tests/labctl/api"
+
   report:
-    needs: shard
-    if: always() && needs.shard.result != 'success' # a shard that times out is "cancelled"
+    needs: [shard, newest]
+    # A job that times out is "cancelled".
+    if: always() && (needs.shard.result != 'success' || needs.newest.result != 'success')
     runs-on: ubuntu-latest
     permissions:
       issues: write

@@ -1,5 +1,7 @@
 # A tag such as v1.2.3 publishes that version on PyPI and on the release page.
-# CONTRIBUTING.md lists the one-time steps, under "Make a release".
+# It needs the environment `pypi` in the repository's settings, and a trusted publisher at
+# https://pypi.org/manage/account/publishing/ with the project quorumlab, this repository,
+# this workflow and that environment.
 name: release
 on:
   push:
@@ -41,7 +43,7 @@ jobs:
           labctl kill 2 | tee kill.txt
           grep --quiet "quorum: yes (2/3 voters)" kill.txt
           labctl down --yes
-      - uses: actions/upload-artifact@v5
+      - uses: actions/upload-artifact@v6
         with:
           name: dist
           path: dist
@@ -54,7 +56,7 @@ jobs:
     permissions:
       id-token: write
     steps:
-      - uses: actions/download-artifact@v6
+      - uses: actions/download-artifact@v7
         with:
           name: dist
           path: dist
@@ -66,7 +68,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v6
+      - uses: actions/download-artifact@v7
         with:
           name: dist
           path: dist

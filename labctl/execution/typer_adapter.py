@@ -25,14 +25,15 @@ from labctl.errors import ENVIRONMENT, USAGE, LabError
 from labctl.execution.params import ANY_COUNT, Param, Traits
 
 # As in pyproject.toml. An older Typer allows versions of Click that break its options.
-TYPER_MIN, TYPER_LIMIT = "0.15.4", "0.31"
+# A newer one than the limit is untested, but a project that has it can go on.
+TYPER_MIN, TYPER_LIMIT = "0.15.4", "0.37"
 
 
 def _release(version: str) -> list[int]:
     return [int(number) for number in re.findall(r"\d+", version)]
 
 
-if not _release(TYPER_MIN) <= _release(typer.__version__) < _release(TYPER_LIMIT):
+if _release(typer.__version__) < _release(TYPER_MIN):
     from labctl.i18n.quoting import join_command  # every command loads this module
     from node.system.packages import install_command
 

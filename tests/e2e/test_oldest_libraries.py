@@ -70,8 +70,14 @@ def test_oldest_typer_reads_command_lines_as_the_installed_one(tmp_path):
     assert [[args, command_lines.outcome(args)] for args, _ in cases] == cases
 
 
-@pytest.mark.parametrize("version", ["0.15.3", f"{TYPER_LIMIT}.0"])
-def test_typer_outside_the_range_gets_a_one_line_error(tmp_path, version):
+def test_a_typer_beyond_the_limit_is_not_refused(tmp_path):
+    fake_version = f"import typer; typer.__version__ = '{TYPER_LIMIT}.0'"
+    (tmp_path / "sitecustomize.py").write_text(fake_version)
+    assert python(tmp_path, tmp_path, "-m", "labctl", "ex", "ls").returncode == 0
+
+
+def test_too_old_a_typer_gets_a_one_line_error(tmp_path):
+    version = "0.15.3"
     requirement = f'"typer>={TYPER_MIN},<{TYPER_LIMIT}"'
     assert requirement in (ROOT / "pyproject.toml").read_text()
     fake_version = f"import typer; typer.__version__ = {version!r}"
