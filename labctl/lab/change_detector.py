@@ -4,6 +4,10 @@ There is no daemon. Each command compares the runtime with the recording before 
 acts, and so does a running `watch`. The differences become events in `lab.jsonl`, from
 which everything else reads them. `nN/seen.json` has each node's last known state, so
 that the recording need not be read while nothing has changed.
+
+It misses links through a second network, and a stopped server's deleted files. A server
+restarted from outside has no faults until the next command. Compose's health checks
+soon push an action out of the 256 events that Docker remembers.
 """
 
 import json
