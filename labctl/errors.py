@@ -98,6 +98,10 @@ class AdminUnheard(LabError):
     """A node did not confirm a command that it may have carried out."""
 
 
+class NoLab(LabError):
+    """The command's lab does not exist."""
+
+
 class NotSettled(LabError):
     """The ensemble did not agree on one leader in time."""
 

@@ -5,7 +5,7 @@ from contextlib import nullcontext, suppress
 from typing import TYPE_CHECKING
 
 from labctl.console.roles import Role
-from labctl.errors import USAGE, LabError
+from labctl.errors import USAGE, LabError, NoLab
 from labctl.execution.context import Context, Outcome
 from labctl.execution.declaration import Access, names_of
 from labctl.i18n.text import Text
@@ -30,24 +30,27 @@ def suggest_next(ctx: Context, outcome: Outcome) -> None:
     if is_data and not changes_lab:
         return
     with suppress(LabError):  # the command is over, and keeps its exit code
-        if not (changes_lab or ctx.opened_lab):  # it is about a saved run, or a term
-            console.suggest(*console.offers)
+        if not (changes_lab or ctx.opened_lab or isinstance(outcome.error, NoLab)):
+            console.suggest(*console.offers)  # it is about a saved run, or a term
         elif owner := _exercise_on_lab(ctx):
             from labctl.classroom.attempts.guidance import show_next_action
 
-            show_next_action(owner, console)
+            has_failed_up = ctx.command.creates_lab and outcome.error is not None
+            show_next_action(owner, console, has_failed_up=has_failed_up)
         elif ctx.has_lab and not (outcome.error or is_data):
             console.suggest(*_steps_outside_exercise(ctx)[:_STEPS_MAX])
 
 
 def withhold_repair(ctx: Context, error: LabError) -> None:
     """In an exercise, drop an error's advice to repair the lab: it may ruin a step."""
-    if error.hint is None or not _has_next_step(ctx, error):
+    if error.hint is None or ctx.command.creates_lab or not _has_next_step(ctx, error):
+        return
+    if (owner := _exercise_on_lab(ctx)) is None:
         return
     repairs = names_of(lambda it: it.changes_lab and it.topic != "clients")
     advised = re.findall(r"labctl (\w+)", ctx.console.text(error.hint))
-    owner = _exercise_on_lab(ctx) if ctx.opened_lab else None
-    if owner and not owner.exercise.puzzle and repairs.intersection(advised):
+    is_level = owner.exercise.puzzle is not None  # its advice lists its own moves
+    if isinstance(error, NoLab) or (repairs.intersection(advised) and not is_level):
         error.hint = None
 
 

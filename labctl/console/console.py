@@ -28,7 +28,7 @@ _EVENT_CELLS = 26  # what happened; the reason follows
 _ROW_EVENT_CELLS = 16  # the same in the summary
 _ROW_SERVERS_MAX = 4  # the summary's column of names has room for so many
 _DETAIL_INDENT = 16
-_PROGRESS_CELLS = 44
+_PROGRESS_CELLS = 48
 _ENTRY_CELLS = 6  # left for the answer on a prompt's line
 
 
@@ -246,6 +246,11 @@ class Console(Printer):
     def remark(self, content: Content) -> None:
         """Print a sentence to standard error, apart from the result."""
         self._print_error([], content)
+
+    def remark_on_wait(self, message: Text) -> None:
+        """Say what a long wait is for, unless a line of progress is saying that."""
+        if not self._has_progress:
+            self.remark(message)
 
     def remark_once(self, message: Text) -> None:
         """Print a remark, unless this console has printed it already."""

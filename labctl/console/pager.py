@@ -27,7 +27,7 @@ class Pager(Screen):
         super().__init__(console.pipe, plain=console.plain)
         self.console = console
         self.lines = 0  # since the reader last pressed Enter
-        self.is_asking = False
+        self.is_asking = self.has_quit = False
 
     def write(self, row: Row, end: str = "\n") -> None:
         """Write a row, after waiting if it would push unread text off the screen."""
@@ -45,7 +45,8 @@ class Pager(Screen):
         self.is_asking, self.lines = False, 0
         if not entry:  # a typed prediction stays in view
             self.rich.control(_ERASE_LINE_ABOVE)
-        if plain_answer(entry) == "q":
+        if plain_answer(entry) in ("q", "quit", "exit", "退出"):
+            self.has_quit = True
             raise _Quit
 
 

@@ -1,5 +1,6 @@
 """Reads short answers as people type them, with or without a Chinese input method."""
 
+import re
 import unicodedata
 
 _YES = frozenset(
@@ -10,6 +11,8 @@ _NO = frozenset(
     "n no nope 否 不 不是 不对 不好 不要 不用 不会 不能 不可以 不行 "
     "不在 没有 读不到".split()
 )
+_COURTESY = re.compile(r",? ?(thanks|thank you|please|谢谢)$")
+_DIGITS_MAX = 9
 _ENGLISH_NUMBERS = "zero one two three four five six seven eight nine ten".split()
 _CHINESE_DIGITS = "零一二三四五六七八九"
 _NUMBERS = {
@@ -18,7 +21,6 @@ _NUMBERS = {
     **{f"十{word}": 10 + number for number, word in enumerate(_CHINESE_DIGITS)},
     "十": 10,
     "两": 2,
-    "none": 0,
 }
 
 
@@ -29,10 +31,11 @@ def plain_answer(entry: str) -> str:
 
 def yes_or_no(entry: str) -> bool | None:
     """Return True for a yes, False for a no, and None for anything else."""
-    answer = plain_answer(entry)
+    answer = _COURTESY.sub("", plain_answer(entry))
     return answer in _YES if answer in _YES | _NO else None
 
 
 def whole_number(word: str) -> int | None:
     """Return a number in digits, or a small one in words; None for anything else."""
-    return int(word) if word.isdecimal() else _NUMBERS.get(word)
+    is_digits = word.isdecimal() and len(word) <= _DIGITS_MAX
+    return int(word) if is_digits else _NUMBERS.get(word)

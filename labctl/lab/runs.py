@@ -19,7 +19,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from labctl.config.capabilities import VirtualTime, has
 from labctl.console.console import Console
-from labctl.errors import NO_MATCH, USAGE, LabError, newer_format_error
+from labctl.errors import NO_MATCH, USAGE, LabError, NoLab, newer_format_error
 from labctl.events.lines import batches, in_time_order
 from labctl.events.recorder import pending_since_ms
 from labctl.events.recording import Parse, Recording, parse, parse_condensed
@@ -177,7 +177,7 @@ def find(name: str, lab: str, console: Console, parser: Parse = parse) -> Record
             hint = Text("run.other-labs", {"names": tuple(others), "first": others[0]})
         if not name and not clock.current_virtual():
             hint = missing_lab_hint(lab, hint)
-        raise LabError(Text("run.no-lab", {"lab": lab}), hint, NO_MATCH)
+        raise NoLab(Text("run.no-lab", {"lab": lab}), hint, NO_MATCH)
     path = Path(name).expanduser()
     if path.is_file() and (path.suffix in (".gz", ".jsonl") or holds_submission(path)):
         return load(path, parser)

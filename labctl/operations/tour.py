@@ -99,6 +99,8 @@ class Tour:
                     writes.pop(event.path, None)
                 case ClientDid(op="delete" | "deleteall") | NodeWiped():
                     writes.clear()
+                case _:
+                    pass
         return writes
 
     def _most_voters_down(self) -> int:

@@ -164,7 +164,8 @@ def explain(question: str, ctx: Context) -> Result:
         from labctl.reports.chapter import chapter
 
         digits = named_chapter["en"] or named_chapter["zh"]
-        return chapter(whole_number(digits or ""), ctx.console.lang)
+        number = whole_number(digits or "")
+        return chapter(number, ctx.console.lang, has_lab=ctx.has_lab)
     if is_term(question):
         return _term_entry(find_term(question), ctx)
     from labctl.diagnosis.logs import lookup

@@ -26,14 +26,14 @@ _SUMMARY = re.compile(r"<summary>(.*)</summary>")
 _INLINE_ROLES = {"code_inline": COMMAND, "strong": STRONG, "em": STRONG}
 
 
-def chapter(number: int | None, lang: str) -> Result:
+def chapter(number: int | None, lang: str, *, has_lab: bool) -> Result:
     """Return a chapter, or without a number the list of all."""
     pages = reading.pages(lang)
     if number is None:
         return ChapterList(pages)
     if number not in pages:
         raise LabError.of("chapter.none", NO_MATCH, number=number, last=max(pages))
-    return Chapter(number, pages)
+    return Chapter(number, pages, has_lab)
 
 
 @dataclass
@@ -60,6 +60,7 @@ class Chapter(Result):
 
     number: int
     pages: dict[int, Path]
+    has_lab: bool
 
     def show(self, console: Console) -> None:
         """Page the text, and offer its exercise and the next chapter."""
@@ -67,12 +68,14 @@ class Chapter(Result):
         source = _COMMENT.sub("", _NAVIGATION.sub("", source))
         tree = SyntaxTreeNode(MarkdownIt().enable("table").parse(source))
         with paging(console) as pager:
+            if self.has_lab and console.is_interactive and "$ labctl up" in source:
+                console.warning(Text("chapter.old-lab"))
             for block in tree.children:
                 console.gap()
                 _print_block(block, console, pager)
-        if self.number in CHAPTER_OF.values():
+        if self.number in CHAPTER_OF.values() or pager.has_quit:
             console.offer(Text("next.exercises"))
-        if self.number + 1 in self.pages:
+        if self.number + 1 in self.pages and not pager.has_quit:
             console.offer(Text("next.chapter", {"number": self.number + 1}))
 
     def document(self, console: Console) -> Json:
@@ -103,7 +106,7 @@ def _print_block(block: SyntaxTreeNode, console: Console, pager: Pager) -> None:
                 marker = f"{number}." if block.type == "ordered_list" else "-"
                 console.listed(marker, _inline(item))
         case "table":
-            _print_table([row for part in block.children for row in part], console)
+            _print_table([node for node in block.walk() if node.type == "tr"], console)
         case "html_block":
             if summary := _SUMMARY.search(block.content):
                 pager.wait(Text("chapter.answer"))

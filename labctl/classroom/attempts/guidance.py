@@ -60,7 +60,7 @@ def _stake(active: Attempt, console: Console) -> dict[str, Any]:
     }
 
 
-def show_next_action(active: Attempt, console: Console) -> None:
+def show_next_action(active: Attempt, console: Console, *, has_failed_up: bool) -> None:
     """Suggest the next command, after a warning if the step has gone wrong."""
     status = StepStatus(active, console)
     step = status.step
@@ -79,6 +79,8 @@ def show_next_action(active: Attempt, console: Console) -> None:
             moves = next_action(onward("labctl ex show", console), "moves")
             undo = next_action(f"labctl undo{lab_option(status.attempt.lab)}", "undo")
             console.suggest(moves, undo)
+        case Action.SOLVE | Action.RUN if has_failed_up:
+            pass  # it would fail again, and the error has said what to change
         case Action.SOLVE | Action.RUN:
             _suggest_next_command(status, console)
         case Action.REPAIR | Action.RETRY if status.obstacle:

@@ -1,6 +1,7 @@
 """In an exercise, each screen has one `Next`, and obeying it finishes the step."""
 
 import shlex
+import socket
 import subprocess
 
 import pytest
@@ -12,6 +13,7 @@ from labctl.classroom.exercises.exercise import split_commands
 from labctl.execution.sandbox import Sandbox
 from tests.e2e.solving import simulated
 from tests.labctl.classroom.students import commands
+from tests.support.messages import says
 from tests.support.next_lines import next_steps
 
 ON_A_LAB = [
@@ -78,3 +80,23 @@ def test_next_leads_through_the_exercise(sandbox, name):
         sandbox.run("ex next")
     with sandbox.entered():
         assert attempt.is_complete(attempt.current())
+
+
+@pytest.mark.parametrize("line", ["status", "tree", "why", "kill 2"])
+def test_before_its_lab_exists_only_the_exercise_says_how_to_make_one(sandbox, line):
+    for setup in ("ex start start-order", "ex predict 1", "ex predict 1"):
+        listed = commands(sandbox.run(setup).out)
+    result = sandbox.run(line)
+    assert only_step(result) == listed[0]
+    assert "labctl" not in result.err
+
+
+@pytest.mark.slow
+def test_an_up_on_taken_ports_keeps_its_remedy_and_is_not_suggested_again(cli):
+    for args in (["start", "start-order"], ["predict", "1"], ["predict", "1"]):
+        up = commands(cli.ok("ex", *args))
+    with socket.create_server(("127.0.0.1", cli.base_port)):
+        ports = ("--runtime", "process", "--base-port", str(cli.base_port))
+        result = cli.run(*up[0].split()[1:], *ports)
+    assert says(result.stderr, "port.taken.hint")
+    assert not next_steps(result.stdout)

@@ -24,11 +24,12 @@ def test_quick_step_prints_nothing(capfd):
 
 
 @pytest.mark.e2e
-def test_seconds_are_counted_while_only_a_timeout_can_help(lab_cli, monkeypatch):
+def test_seconds_are_counted_while_only_a_timeout_can_help(lab_cli, monkeypatch, capfd):
     monkeypatch.setenv("LABCTL_HOME", str(lab_cli.home))
     monkeypatch.setenv("NO_COLOR", "1")
     screen = FakeTerminal()
     assert run_command_line(["pause", "leader"], Caller(out=screen)).code == 0
+    assert not says(capfd.readouterr().err, "long-wait")  # it names another time
     frames = screen.overwritten()
     assert len({frame for frame in frames if says(frame, "settle.seconds")}) > 1
     for line in screen.getvalue().split("\n"):  # each is erased before the next line
