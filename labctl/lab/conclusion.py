@@ -28,7 +28,7 @@ def print_verdict(
         console.print(waiting)
 
 
-def conclude(lab: OpenLab, *details: Text | None) -> None:
+def conclude(lab: OpenLab, *details: Text | None, is_new: bool = False) -> None:
     """Print the quorum status with these details, and any warnings."""
     if lab.console.is_mute:
         return
@@ -40,7 +40,8 @@ def conclude(lab: OpenLab, *details: Text | None) -> None:
     for detail in filter(None, details):
         console.print(detail)
     warnings = [*solo_history_texts(lab.runtime, views)]
-    if console.summarizes and not warnings:
+    is_told = is_new and len(status.voters) > status.need  # by the heading of `up`
+    if console.summarizes and not warnings and not is_told:
         _print_spare_voters(lab, views, status)
     others = mixed_code_text(lab.topology, views), lab.full_disk(views)
     for warning in filter(None, (*warnings, *others)):

@@ -26,7 +26,7 @@ def steps_on_lab(
     if any(client.stage == OPEN for client in running(lab.folder)):
         return [Text("data.async.send")]
     if any(view.answer and view.answer.stepping for view in views):
-        return [Text("next.go"), Text("step.next")]
+        return [repair or Text("next.go"), Text("step.next")]
     status = verdict(views, lab.changed_rule())
     is_puzzling = bool(status.odd) or isinstance(status.wait, Looping | Unexplained)
     why = [_why(status, is_puzzling=is_puzzling)] if offers_why else []

@@ -19,7 +19,7 @@ def waiting(console: Console, message: Text) -> Iterator[None]:
     try:
         yield
     finally:
-        console.progress(None)
+        console.end_progress()
 
 
 def waiting_for_engine(lab: OpenLab, message: Text) -> AbstractContextManager[None]:

@@ -12,6 +12,7 @@ from labctl.errors import ENVIRONMENT
 from labctl.execution.declaration import all_commands
 from tests.support.desk import Desk
 from tests.support.failing_disk import FailingDisk
+from tests.support.next_lines import NEXT_BLOCK
 
 START = ("ex start first-quorum",)
 UP = (*START, "ex predict 2", "up")
@@ -77,7 +78,8 @@ def visible_state(desk):
     assert (runs.code, runs.err) == (0, "")
     assert "cannot" not in runs.out
     status = desk.run("status")
-    state["lab"] = status.error.message.key if status.error else status.out
+    screen = NEXT_BLOCK.sub("", status.out)  # that is about the attempt, not the lab
+    state["lab"] = status.error.message.key if status.error else screen
     current = desk.home / "classroom" / "current"
     if current.exists() and current.read_text().strip():  # `ex leave` empties it
         probe = desk.folder.with_name("probe.sub.gz").as_posix()

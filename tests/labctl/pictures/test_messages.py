@@ -98,5 +98,5 @@ def test_a_votes_arrow_in_a_text_diagram_names_its_candidate() -> None:
         sandbox.run("up")
         sandbox.run("kill 2")
         election = sandbox.run("export").out.partition("DOWN")[2]
-    votes_of_n1 = re.findall(r"vote for (n\d) ─+▶", election)
+    votes_of_n1 = re.findall(r"vote: (n\d) ─+▶", election)
     assert votes_of_n1 == ["n1", "n3"]

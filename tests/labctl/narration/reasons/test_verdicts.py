@@ -21,6 +21,7 @@ from tests.labctl.forecasts.sentences import find, pattern_of
 from tests.labctl.narration.reasons.sequences import NO_BUG, check, harmless_bug
 from tests.labctl.pictures.exported import entries_of
 from tests.support.messages import says, wording
+from tests.support.next_lines import NEXT_BLOCK
 
 ROOT = Path(__file__).parents[4]
 # docs/guides/simulation.md explains why these get no verdict from the monitor.
@@ -116,7 +117,8 @@ def test_violation_appears_in_command_output_status_replay_and_html():
         sandbox.precompute()
         sandbox.unload()  # the monitor must survive a snapshot
         output = sandbox.run("do --node 2 'create /b 1'").out
-        assert output.endswith(wording("guarantee.line", verdict=english) + "\n")
+        last_line = NEXT_BLOCK.sub("", output).strip().splitlines()[-1]
+        assert last_line.endswith(wording("guarantee.line", verdict=english))
         assert not says(output, "guarantee.two-leaders")
         assert not any(says(output, key) for key in QUORUM_HAD_IT)
         for command in ("status", "replay --brief"):
