@@ -119,7 +119,7 @@ groups:
   ide: ["labctl * --lab ide"]
   server: [python -m node zoo.cfg]
   tour: [labctl play]
-  following: [labctl watch, labctl watch --columns, "labctl logs -f *"]
+  following: [labctl watch, "labctl logs -f *"]
   web: ["labctl * --web*", "labctl ex present * --host *"]
   site_served: ["labctl site --serve*", make site]
   site_folder: [python -m http.server]
