@@ -105,6 +105,8 @@ class Frames:
             if peer is not before:
                 parts["servers"][sid] = _server_to_json(peer, state.agreed)
                 parts["servers"][sid]["established"] = self._is_established(peer)
+                if not peer.up and self._was_unstarted(sid):
+                    parts["servers"][sid]["unstarted"] = True
                 parts["votes"][sid] = _votes_to_json(peer)
             log_changed = before is None or peer.log is not before.log or committed
             if log_changed:
@@ -113,6 +115,10 @@ class Frames:
             if log_changed or memory_changed or writes.version != self.writes_version:
                 parts["blocks"][sid] = writes.blocks_on(sid, state)
         return parts
+
+    def _was_unstarted(self, sid: int) -> bool:
+        shown = self.scene["servers"].get(sid)
+        return shown is None or "unstarted" in shown
 
     def _is_established(self, peer: NodeState) -> bool:
         """Whether a server leads an epoch; its phase says so one event too late."""

@@ -109,6 +109,7 @@ export class ClientPicture {
     if (!this.element.offsetParent) return;
     const wires = this.#frame.clients.flatMap((client) => wiresOf(client, this.#frame));
     const origin = this.#content.getBoundingClientRect();
+    const scale = origin.width / this.#content.offsetWidth; // a slide is scaled to its screen
     /** @type {(wire: Wire, end: "client" | "path") => number[]} */
     const pointOf = (wire, end) => {
       const part = this.#content.querySelector(`[data-${end === "client" ? "card" : "path"}="${CSS.escape(wire[end])}"]`);
@@ -116,7 +117,7 @@ export class ClientPicture {
       const sharing = wires.filter((other) => other[end] === wire[end]);
       const gap = Math.min(WIRE_GAP, box.height / (sharing.length + 1));
       const y = box.top + box.height / 2 + (sharing.indexOf(wire) - (sharing.length - 1) / 2) * gap;
-      return [(end === "client" ? box.right : box.left) - origin.left, y - origin.top].map(Math.round);
+      return [(end === "client" ? box.right : box.left) - origin.left, y - origin.top].map((length) => Math.round(length / scale));
     };
     fill(this.#wires, ...wires.map((wire) => wireElement(wire, pointOf(wire, "client"), pointOf(wire, "path"))));
     this.#sendNotifications(wires);

@@ -22,6 +22,7 @@
  * @property {number} epoch
  * @property {boolean} serving
  * @property {boolean} [established] It leads an epoch, and is not only elected. Released sites saved scenes without it.
+ * @property {boolean} [unstarted] It is down, and has never run.
  * @property {string} zxid The last one in its log.
  * @property {number} transactions
  * @property {number | null} vote
@@ -73,6 +74,7 @@
  * @property {boolean} quorum
  * @property {boolean} whole No link within it is cut.
  * @property {boolean} weighted A quorum is counted by groups, and is not simply a majority.
+ * @property {boolean} [isUncounted] The picture keeps its verdict secret.
  */
 
 /**

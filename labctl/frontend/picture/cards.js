@@ -11,6 +11,7 @@ const GAPS_MAX = 2; // outlines of missing blocks
 const FOLD_MARK_EM = 0.7;
 const BLOCK_LABEL_MAX = 3; // the layout has room for labels of this length
 export const TEXT_PX_MIN = 12; // --smallest in picture.css
+const HALL_TEXT_PX_MIN = 28; // and in hall.css
 const STATE_AND_ZXID_EM = 13.4; // the width of "FOLLOWING 0x100000001"
 
 /** @param {number} epoch */
@@ -53,10 +54,10 @@ export function missingOn({ alarm, blocks }, sid) {
  * @param {Box} card
  * @param {Layout} layout
  */
-function countFitting(blocks, card, { em, blocks: most }) {
+function countFitting(blocks, card, { em, blocks: most, shape }) {
   const labels = blocks.map(({ label }) => blockText(label)).reverse().slice(0, most);
   if (labels.every((label) => label.length <= BLOCK_LABEL_MAX)) return most;
-  const characterWidth = 0.66 * Math.max(0.92 * em, TEXT_PX_MIN);
+  const characterWidth = 0.66 * Math.max(0.92 * em, shape === "hall" ? HALL_TEXT_PX_MIN : TEXT_PX_MIN);
   let room = card.width - 2.4 * em;
   let count = 0;
   for (const label of labels) {
@@ -123,21 +124,23 @@ export class ServerCard {
     this.role = el("span", { class: "role" });
     this.disk = el("span", { class: "disk" });
     this.marks = el("span", { class: "marks" });
+    this.pin = el("span", { class: "pin" });
     /** @type {Map<string, HTMLElement>} By zxid. */
     this.blocks = new Map();
     const attributes = { type: "button", class: "card server", "data-key": `n${sid}`, onclick: onClick };
-    this.element = el("button", attributes, icon("crown"), this.heading, " ", this.role, " ", this.disk);
+    this.element = el("button", attributes, icon("crown"), this.heading, " ", this.role, " ", this.disk, " ", this.pin);
   }
 
   /**
    * @param {Scene} scene
    * @param {Layout} layout
-   * @param {{depth: number, animated: boolean, simple: boolean}} options
+   * @param {{depth: number, animated: boolean, simple: boolean, marksUnstarted: boolean, pin: string}} options
    */
-  draw(scene, layout, { depth, animated, simple }) {
+  draw(scene, layout, { depth, animated, simple, marksUnstarted, pin }) {
     const { sid, element } = this;
     let server = serverIn(scene, sid);
     if (server.state === "DOWN" && scene.removed.includes(sid)) server = { ...server, state: "REMOVED" };
+    else if (server.unstarted && marksUnstarted) server = { ...server, state: "UNSTARTED" };
     const blocks = scene.blocks[sid] ?? [];
     const alarm = scene.alarm?.nodes.includes(sid) ? scene.alarm : null;
     const missing = missingOn(scene, sid);
@@ -151,6 +154,7 @@ export class ServerCard {
       if (!hasRoom) epoch = server.zxid;
     }
     this.#moveTo(box, animated);
+    fill(this.pin, pin);
     element.dataset.state = server.state;
     element.dataset.crown = crownOf(sid, server);
     element.dataset.alarm = alarm?.kind ?? "";
@@ -178,8 +182,8 @@ export class ServerCard {
     fill(this.marks, ...Array.from({ length: shown }, () => el("i")));
     this.disk.append(this.marks);
     // For voice control, the name begins with the visible text.
-    const visible = [...this.disk.querySelectorAll(simple ? "b" : "b, small")].map((part) => part.textContent).join(" ");
-    const details = server.state === "REMOVED" ? [role] : [epoch, role, visible, ...described];
+    const visible = [...this.disk.querySelectorAll(simple || layout.shape === "hall" ? "b" : "b, small")].map((part) => part.textContent).join(" ");
+    const details = server.state === "REMOVED" ? [role] : [epoch, role, visible, pin, ...described];
     element.setAttribute("aria-label", [`n${sid}`, ...details].filter(Boolean).join(", "));
   }
 

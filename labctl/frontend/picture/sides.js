@@ -23,12 +23,13 @@ export function sidesOf({ sides }, sids) {
  * @param {Layout} layout
  */
 export function regionsOf(sides, voters, { regions }) {
-  return sides.map(({ have, stopped, quorum, whole, weighted }, index) => {
+  return sides.map(({ have, stopped, quorum, whole, weighted, isUncounted }, index) => {
     const count = t(stopped ? "side.running" : "side.count", { have, voters });
     const verdict = t(`side.${weighted ? "quorum" : "majority"}.${quorum}`);
     const isInDoubt = quorum && !whole;
     const label = t(isInDoubt ? "side.broken" : "side", { count, verdict });
-    const region = el("div", { class: "side", "data-quorum": isInDoubt ? "maybe" : String(quorum) }, el("b", {}, label));
+    const counted = { class: "side", "data-quorum": isInDoubt ? "maybe" : String(quorum) };
+    const region = isUncounted ? el("div", { class: "side" }) : el("div", counted, el("b", {}, label));
     place(region, regions[index]);
     return region;
   });
