@@ -28,7 +28,6 @@ from labctl.i18n.text import Text, text
 from node.events import Record
 
 # An exercise about one of these opens on the picture of clients.
-_CLIENT_CONCEPTS = {"session", "ephemeral", "watch", "version"}
 
 Json = dict[str, Any]
 
@@ -57,7 +56,7 @@ def card(lang: str, sids: tuple[int, ...], shown: Sequence[Record]) -> Json | No
         "student": "" if active.student == DEFAULT_STUDENT else active.student,
         "untouched": len(active.journal) == 1,
         "title": exercise.title.render(lang, {}),
-        "subject": "clients" if _CLIENT_CONCEPTS & {*exercise.concepts} else "servers",
+        "subject": "clients" if exercise.is_about_clients else "servers",
         "step": status.number,
         "steps": len(exercise.steps),
         "text": step.say.render(lang, params),
@@ -94,9 +93,7 @@ def _questions(status: StepStatus, sids: tuple[int, ...], lang: str) -> list[Jso
             "words": ["ex", "predict", "--question", question.id],
             "options": [name.render(lang, params) for name in question.names],
             "choices": _answer_choices(question, step.started_sids or sids),
-            "answer": _format_answer(
-                question, predictions.get(question.id), lang, params
-            ),
+            "answer": question.shown(predictions.get(question.id, ""), lang, params),
         }
         for question in step.questions
     ]
@@ -160,14 +157,6 @@ def _mark_to_json(
         "isWrong": mark.passed is False and bool(mark.predicted),
         "position": max(evidence, default=None),
     }
-
-
-def _format_answer(
-    question: Question, answer: str | None, lang: str, params: Variables
-) -> str:
-    if answer and answer.isdigit() and question.kind == "node":
-        return f"n{answer}"  # as on its button
-    return question.shown(answer or "", lang, params)
 
 
 def _answer_choices(question: Question, sids: tuple[int, ...]) -> list[str]:

@@ -146,14 +146,15 @@ class RunPart(NamedTuple):
     records: tuple[Record, ...]
 
 
-def simulated(run: BugRun, seed: int) -> list[RunPart]:
+def simulated(run: BugRun, seed: int, *, hides_bug: bool = True) -> list[RunPart]:
     """Run the commands with the bug planted and the checkers off."""
     parts: list[RunPart] = []
     with ScriptedLab(seed, run.bug) as lab:
         for line in run.do:
             lab.try_run(split_command(line, {})[1:])
             record_count = sum(len(part.records) for part in parts)
-            parts.append(RunPart(line, tuple(_hide_bug(lab.records))[record_count:]))
+            records = _hide_bug(lab.records) if hides_bug else lab.records
+            parts.append(RunPart(line, tuple(records)[record_count:]))
     return parts
 
 

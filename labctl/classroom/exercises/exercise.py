@@ -18,6 +18,7 @@ Variables = Mapping[str, Any]  # drawn for the student, or captured from events
 Form = Mapping[str, Any]  # one entry, such as {"eventually": pattern}
 LEVEL_SEED = 1  # of every level's simulated lab
 FILE_SCALE, THINKING_SCALE = 1, 2  # `scale.py` explains them
+_CLIENT_CONCEPTS = {"session", "ephemeral", "watch", "version"}
 _PLACEHOLDER = re.compile(r"\{([a-z][a-z0-9_]*)\}")
 _COUNT_OPTION = re.compile(r"--(nodes|observers)[ =](\S+)")
 _CHINESE_PATTERN = re.compile("[\u4e00-\u9fff]")
@@ -67,6 +68,8 @@ class Question(NamedTuple):
     def shown(self, answer: str, lang: str, variables: Variables) -> str:
         """Return an answer's display text in the given language."""
         names = dict(zip(self.options, self.names, strict=True))
+        if self.kind in ("node", "nodes"):
+            return ", ".join(f"n{x}" if x.isdecimal() else x for x in answer.split(","))
         parts = answer.split(",") if self.kind == "order" else [answer]
         return ", ".join(
             names[part].render(lang, variables) if part in names else part
@@ -153,6 +156,7 @@ class Step(NamedTuple):
     limit: Bilingual | None = None  # warns of a timeout that may expire
     puzzle: Puzzle | None = None
     has_scenario: bool = False  # only a run like that of its solution counts
+    ask_after: int | None = None  # commands that slides play before the questions
 
     @property
     def is_goal(self) -> bool:
@@ -276,6 +280,11 @@ class Exercise(NamedTuple):
     def tracks(self) -> set[str]:
         """The `labctl code` assignments that this exercise includes."""
         return {step.track for step in self.steps if step.track}
+
+    @property
+    def is_about_clients(self) -> bool:
+        """Whether the picture of clients shows more of it than that of servers."""
+        return not _CLIENT_CONCEPTS.isdisjoint(self.concepts)
 
     @property
     def can_be_simulated(self) -> bool:

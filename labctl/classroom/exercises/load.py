@@ -205,6 +205,7 @@ def _parse_step(data: Mapping[str, Any]) -> Step:
         ),
         explain=_parse_text(data.get("explain", "")),
         limit=_parse_text(data["limit"]) if "limit" in data else None,
+        ask_after=data.get("ask-after"),
         logs=tuple(data.get("logs", ())),
         simulated={
             bug: BugRun(

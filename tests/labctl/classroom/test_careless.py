@@ -51,7 +51,7 @@ def findings(exercise, steps=None):
 def test_released_kill_leader_pays_for_a_lost_write_and_a_wrong_prediction():
     found = findings(load(versions(library.path_of("kill-leader"))[1]), steps=["equal"])
     assert found["failed-event", "equal/written"].commands[1].endswith("--lose request")
-    assert found["wrong-answer", "equal/next"].params["true"] == "3"
+    assert found["wrong-answer", "equal/next"].params["true"] == "n3"
 
 
 def test_lint_reports_the_released_template_in_a_teachers_words(tmp_path):

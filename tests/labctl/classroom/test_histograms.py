@@ -35,9 +35,9 @@ def test_answers_of_all_cases_are_grouped_as_right_or_by_misconception():
     bars = [(x.students, x.answers, x.passed, x.reply[:14]) for x in histogram.bars]
     assert bars == [
         (3, (), True, ""),
-        (2, ("2", "5"), False, ""),
-        (2, ("3", "5"), False, "The highest id"),
-        (1, ("1",), False, "Starting first"),
+        (2, ("n2", "n5"), False, ""),
+        (2, ("n3", "n5"), False, "The highest id"),
+        (1, ("n1",), False, "Starting first"),
     ]
     markup = page.render(graded, "en")
     assert markup.count("<h3>") == 1
@@ -46,13 +46,13 @@ def test_answers_of_all_cases_are_grouped_as_right_or_by_misconception():
 
 def test_wrong_answers_stay_apart_if_everybody_has_the_same_right_one():
     (histogram,) = histograms([student(6, 2), student(6, 3)], "en")
-    assert [bar.answers for bar in histogram.bars] == [("2",), ("3",)]
+    assert [bar.answers for bar in histogram.bars] == [("n2",), ("n3",)]
 
 
 @pytest.mark.system
 def test_right_answer_is_named_only_if_it_is_everybodys():
     (histogram,) = histograms([student(6, 4), student(6, 2)], "en")
-    assert histogram.bars[0].answers == ("4",)
+    assert histogram.bars[0].answers == ("n4",)
     (histogram,) = histograms([student(3, 2), student(6, 1), student(6, 1)], "en")
     assert [bar.answers for bar in histogram.bars if bar.passed] == [()]
 
