@@ -35,6 +35,7 @@ steps:
           - {id: TRUNC, en: "it is told to drop its latest writes", zh: "被要求丢掉最近的写入"}
         answer: "{mode}"
         points: 2
+    ask-after: 4
     do:
       - "labctl up --nodes {size}"
       - 'labctl do "create {early} 1"'
@@ -103,6 +104,7 @@ steps:
         ask: {en: "Who leads afterwards?", zh: "之后谁是 leader？"}
         answer: "{leader}"
         points: 1
+    ask-after: 4
     do:
       - "labctl kill {victim}"
       - 'labctl do "create {acked} 1"'

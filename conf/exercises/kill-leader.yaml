@@ -30,6 +30,7 @@ steps:
         ask: {en: "Who leads after the leader n{first} is killed?", zh: "leader n{first} 被杀掉后，谁成为 leader？"}
         answer: "{winner}"
         points: 2
+    ask-after: 3
     do: ["labctl up --nodes {size}", 'labctl do "create {path} 1"', "labctl kill leader"]
     capture:
       before: {match: {event: LeaderEstablished, epoch: 1}, take: node, which: first}
@@ -80,6 +81,7 @@ steps:
         ask: {en: "Who leads then?", zh: "这时谁成为 leader？"}
         answer: "{winner2}"
         points: 2
+    ask-after: 4
     do:
       - "labctl start {first}"
       - "labctl kill {behind}"

@@ -38,6 +38,7 @@ steps:
         answer: "{a}"
         basis: lost
         points: 2
+    ask-after: 5
     do:
       - "labctl up --nodes 3"
       - 'labctl do "create {path} {start}"'

@@ -30,6 +30,7 @@ steps:
         ask: {en: "Who leads after n{first}?", zh: "n{first} 之后，谁成为 leader？"}
         answer: "{winner}"
         points: 2
+    ask-after: 3
     do: ["labctl up --nodes {size}", "labctl kill {gone}", "labctl kill {first}"]
     capture:
       winner: {match: {event: LeaderEstablished, epoch: ">1", voters: "{size}"}, take: node, which: first}
@@ -73,6 +74,7 @@ steps:
         ask: {en: "Who leads then?", zh: "这时谁成为 leader？"}
         answer: "{winner2}"
         points: 2
+    ask-after: 2
     do:
       - 'labctl do "create {path} 1"'
       - "labctl kill all"

@@ -40,6 +40,7 @@ steps:
         answer: "{late}"
         basis: overwritten
         points: 2
+    ask-after: 5
     do:
       - "labctl up --nodes 3"
       - 'labctl do --client A "create -e /lock"'
@@ -145,6 +146,7 @@ steps:
         answer: "{fresh}"
         basis: refused
         points: 2
+    ask-after: 1
     do:
       - 'labctl do "create /file2 0"'
       - 'labctl do "set /file2 {fresh} 0"'

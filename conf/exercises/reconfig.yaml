@@ -41,6 +41,7 @@ steps:
         ask: {en: "How many disks does a write need after that?", zh: "此后一次写入需要几块磁盘？"}
         answer: "{need}"
         points: 1
+    ask-after: 2
     do:
       - "labctl up --nodes 3 --dynamic"
       - 'labctl do "create {path} 1"'
@@ -158,6 +159,7 @@ steps:
         answer: "no"
         basis: refused
         points: 2
+    ask-after: 1
     do: ["labctl kill {dead}", "labctl remove {dead}", "labctl start {dead}"]
     expect:
       - id: dead

@@ -37,6 +37,7 @@ steps:
         ask: {en: "Who leads in the end?", zh: "最后谁是 leader？"}
         answer: "{leader}"
         points: 1
+    ask-after: 2
     do:
       - "labctl up --nodes {size}"
       - 'labctl do "create {path} 1"'

@@ -123,6 +123,7 @@ steps:
         answer: instant
         basis: caught-up
         points: 1
+    ask-after: 4
     do:
       - "labctl heal --all"
       - 'labctl do --client A --node 1 --session-timeout 40s "get {path}"'

@@ -47,6 +47,7 @@ steps:
         ask: {en: "Who leads after n{first}?", zh: "n{first} 之后谁是 leader？"}
         answer: "{winner}"
         points: 1
+    ask-after: 5
     do:
       - "labctl up --nodes {size} --patient"
       - 'labctl do "create /base 1"'

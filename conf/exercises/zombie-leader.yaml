@@ -40,6 +40,7 @@ steps:
         ask: {en: "Who leads next?", zh: "接下来谁是 leader？"}
         answer: "{new}"
         points: 1
+    ask-after: 3
     do:
       - "labctl up --nodes {size}"
       - "labctl kill {dead}"
