@@ -15,13 +15,20 @@ _POLL_S = 0.2
 
 
 def follow_labs(
-    ctx: Context, follow: Callable[[OpenLab], None], is_watched: Callable[[], bool]
+    ctx: Context,
+    follow: Callable[[OpenLab], None],
+    is_watched: Callable[[], bool],
+    on_wait: Callable[[], None] = lambda: None,
 ) -> None:
-    """Call `follow` for each lab; it returns or raises when its lab is removed."""
+    """Call `follow` for each lab; it returns or raises when its lab is removed.
+
+    `on_wait` is called repeatedly while there is no lab, or `up` is starting it.
+    """
     console = ctx.console
     with clock.use_clock(clock.Clock()):  # the next lab may have another runtime
         while True:
-            _follow_lab(ctx, follow)
+            if ctx.has_lab:
+                _follow_lab(ctx, follow)
             if console.gone or not is_watched():
                 return
             console.note(Text("watch.next", {"lab": ctx.lab}))
@@ -29,6 +36,7 @@ def follow_labs(
             while not _is_there(ctx) or is_being_started(ctx.folder):
                 if not is_watched():
                     return
+                on_wait()
                 clock.sleep(_POLL_S)
 
 

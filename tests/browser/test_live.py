@@ -432,8 +432,14 @@ def test_open_page_follows_the_next_labs_on_any_runtime(
     for cli.runtime, count in (("sim", 5), ("process", 3)):
         cli.ok("down", "--yes")
         page.until("document.body.dataset.status === 'over'")
+        page.evaluate("""window.captions = [], quorumlab.player.addEventListener(
+          "change", () => captions.push(quorumlab.player.caption?.what[0] ?? ""))""")
         cli.up("--nodes", str(count))
         page.until(f"{IS_CONNECTED_JS} && {TIMELINE_JS}.sids.length === {count}")
+        page.until("quorumlab.player.atEnd")
+        captions = page.evaluate("captions.filter(Boolean)")
+        assert "n1" in captions[0], "the picture begins with the first server"
+        assert any(says(text, "caption.elected") for text in captions)
         assert (
             page.evaluate("document.querySelector('#controls select').length") == count
         )

@@ -1,16 +1,19 @@
 """`watch` outlives its lab at a terminal, and ends with it for a program."""
 
+import json
 import os
 import re
 import signal
 import subprocess
 import sys
+from urllib.request import ProxyHandler, build_opener
 
 import pytest
 
-from labctl.errors import INTERRUPTED
+from labctl.errors import INTERRUPTED, NO_MATCH
 from tests.support.messages import says
 from tools.harness.browser.live import live_server
+from tools.harness.waiting import wait_for
 
 pytestmark = [pytest.mark.e2e, pytest.mark.full]
 
@@ -38,6 +41,36 @@ def test_watch_in_a_terminal_follows_the_next_lab(cli):
                 read_until("verdict.yes", have=5, voters=5)
                 cli.ok("kill", "1")
                 read_until("verdict.yes", have=4, voters=5)
+        finally:
+            watch.send_signal(signal.SIGINT)
+            code = watch.wait()
+    assert code == INTERRUPTED
+
+
+def test_web_page_at_a_terminal_starts_before_its_lab(cli):
+    pty = pytest.importorskip("pty")
+    with cli.popen("watch", "--web") as program:
+        assert program.wait() == NO_MATCH
+    ours, theirs = pty.openpty()
+    port = str(cli.base_port + 90)
+    command = [sys.executable, "-m", "labctl", "watch", "--web", "--port", port]
+    watch = subprocess.Popen(command, env=cli.environment, stdin=theirs, stdout=theirs)
+    os.close(theirs)
+    with os.fdopen(ours, encoding="utf-8") as screen:
+
+        def window():
+            link = f"http://127.0.0.1:{port}/window?token={token[1]}"
+            with build_opener(ProxyHandler({})).open(link) as reply:
+                return json.load(reply)
+
+        try:
+            while not (token := re.search(r"token=(\w+)", screen.readline())):
+                pass
+            assert window()["voters"] == []
+            assert not list(cli.home.glob("labs/*"))
+            cli.up()
+            wait_for(lambda: window()["entries"], "the new lab's events")
+            assert (window()["before"], window()["voters"]) == (0, [1, 2, 3])
         finally:
             watch.send_signal(signal.SIGINT)
             code = watch.wait()

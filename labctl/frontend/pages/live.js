@@ -32,7 +32,7 @@ async function fetchJson(path) {
   return response.ok ? response.json() : null;
 }
 
-/** @param {string} status connecting, on, lost or over */
+/** @param {string} status connecting, on or lost; without a lab, none, over or starting */
 function setStatus(status) {
   document.body.dataset.status = status;
   byId("status").textContent = t(`link.${status}`);
@@ -46,6 +46,7 @@ function offerMoves(areOffered) {
     live: true,
     explains: true,
     fixedMoves: true,
+    idleCaption: () => (player.timeline.sids.length ? "" : t("link.none")),
     moves: areOffered ? standardMoves : undefined,
     onMove: (move) => run(move.args),
     fetchView: (view) => fetchJson(`${view}?lang=${language()}`),
@@ -54,14 +55,16 @@ function offerMoves(areOffered) {
 
 async function connect() {
   stream?.close();
+  const awaitedLab = ["none", "over", "starting"].includes(document.body.dataset.status ?? "");
   try {
     const recent = await fetchJson("window");
     received = [];
     Object.assign(data, { boot: recent.boot, voters: recent.voters, observers: recent.observers }); // it may be another lab
     fill(node, ...[...data.voters, ...data.observers].map((sid) => el("option", { value: sid }, `n${sid}`)));
-    offerMoves(data.controls);
+    offerMoves(data.controls && recent.entries.length > 0);
     stage.load(recent);
-    player.end();
+    if (awaitedLab) player.play(); // from its first election
+    else player.end();
     listen();
   } catch {
     setStatus("lost");
@@ -72,7 +75,7 @@ async function connect() {
 function listen() {
   const source = new EventSource(`events?after=${data.boot}-${player.timeline.last}`);
   stream = source;
-  source.onopen = () => setStatus("on");
+  source.onopen = () => setStatus(player.timeline.last ? "on" : "starting");
   source.onmessage = (event) => {
     if (!received.length) setTimeout(appendReceived, BATCH_MS);
     received.push(...JSON.parse(event.data));
@@ -88,7 +91,7 @@ function listen() {
   });
   source.addEventListener("waiting", (event) => stage.setStepping(JSON.parse(event.data)));
   source.addEventListener("over", () => {
-    setStatus("over");
+    setStatus(player.timeline.sids.length ? "over" : "none");
     offerMoves(false);
     output.textContent = "";
   });
@@ -184,6 +187,7 @@ onLanguageChange(() => {
   setStatus(document.body.dataset.status ?? "connecting");
 });
 setLanguage(data.lang);
+stage.picture.marksUnstarted = true;
 stage.picture.clock = () => (clockOffsetMs === null || stage.stepping.stepping ? null : Date.now() + clockOffsetMs);
 connect();
 expose({ stage, player, run, limits });

@@ -16,9 +16,9 @@ class FeedEcho(Site):
 
 
 async def feeds_before_and_at_first_answer(lab):
-    empty = serve._new_feed(lab)
+    empty = serve._new_feed(lab.topology)
     site = FeedEcho(empty, Guard("token", 80, exposed=False), "en", None)
-    stream = serve.LabStream(lab, site)
+    stream = serve.LabStream(site, Mock(), lab.folder)
     answer = asyncio.create_task(stream.respond(HttpRequest("GET", "/", {}, b"")))
     await asyncio.to_thread(stream.follow, lab)
     answered = await answer
