@@ -14,17 +14,18 @@ import pytest
 from tests.browser.axe import axe_violations, load_axe
 from tests.labctl.classroom.handing_in import hand_in, solved
 from tests.support.goldens import is_rewriting
-from tests.support.messages import says, wording
+from tests.support.messages import says
 from tools.harness.browser.chromium import Page
 from tools.harness.labs import ROOT
+from tools.harness.waiting import wait_for
 
 pytestmark = pytest.mark.browser
 
 TEACHING_DIR = ROOT / "docs" / "teaching"
-VISIBLE_SLIDE_JS = "document.querySelector('section:not([hidden])')"
 VOTE_COUNTS_JS = (
-    f"[...{VISIBLE_SLIDE_JS}.querySelectorAll('em')].map(e => e.textContent).join()"
+    "[...document.querySelectorAll('.bars b')].map(e => e.innerText).join()"
 )
+TALLY_JS = "document.querySelector('#tally').innerText"
 # Loopback counts as unreachable for phones; spelt like this, it gets its QR code.
 HOST = "127.1"
 
@@ -44,47 +45,58 @@ def post_form(link, **form):
         return json.load(reply)
 
 
+def vote_by_phone(link, folder):
+    with Page(folder / "phone") as phone:
+        phone.set_size(390, 700, is_phone=True)
+        phone.open(link)
+        phone.until("$('choices').children.length === 3")
+        phone.evaluate("$('choices').children[1].click()")
+        phone.until("!$('counted').hidden")
+        phone.picture(folder / "phone.png")
+        assert phone.console_errors == []
+
+
 def test_slides_count_phone_votes_and_raised_hands_before_the_answer(
     browser, links, tmp_path
 ):
     projector_link, link = links
     browser.open_fresh_tab()
     browser.set_size(1280, 720)
-    browser.open(projector_link)
-    browser.press("ArrowRight")
-    with Page(tmp_path / "phone") as phone:
-        phone.set_size(390, 700, is_phone=True)
-        phone.open(link)
-        phone.until("$('choices').children.length === 3")
-        phone.evaluate("$('choices').children[1].click()")
-        phone.until("!$('counted').hidden")
-        phone.picture(tmp_path / "phone.png")
-        assert phone.console_errors == []
+    browser.emulate_media(**{"prefers-reduced-motion": "reduce"})  # axe sees no fading
+    browser.open(f"{projector_link}#6")
+    browser.until("document.querySelector('#join img')?.naturalWidth")
+    vote_by_phone(link, tmp_path)
     for number in [*range(29), 0]:  # one taps twice
         post_form(link, phone=number, poll="copies", answer=1 + number % 3)
     assert post_form(link, phone=0, poll="copies", answer="<7>")["refusal"].startswith(
         "&lt;7"
     )
-    browser.until("$('total').textContent === '30'")
+    browser.until(f"{TALLY_JS}.includes('30')")
     browser.picture(tmp_path / "ask.png")
+    load_axe(browser)
+    assert axe_violations(browser) == []
     browser.press("ArrowRight")
-    browser.evaluate("refresh()")
+    wait_for(lambda: not post_form(link, phone="late")["poll"], "the poll to close")
     late_vote = post_form(link, phone="late", poll="copies", answer=2)
     assert says(late_vote["refusal"], "slides.phone.closed")
     for row, key in enumerate("4x"):
-        browser.evaluate(f"{VISIBLE_SLIDE_JS}.querySelectorAll('input')[{row}].focus()")
+        browser.evaluate(f"document.querySelectorAll('input')[{row}].focus()")
         browser.press(key)
-    assert browser.evaluate(VOTE_COUNTS_JS) == "14,11,9"
-    complaint = browser.evaluate("$('wrong').innerText")
-    assert complaint.startswith(f"x {wording('slides.no-count')}")
-    assert "✓" not in browser.evaluate("document.body.innerText")
+    browser.until("Object.keys(history.state.hands).length === 2")
+    browser.reload()
+    browser.until(f"{VOTE_COUNTS_JS} === '14,11,9'")
+    assert says(browser.evaluate(TALLY_JS), "page.slides.no-count", typed="x")
+    assert browser.evaluate("document.querySelector('#words .tick')") is None
     browser.picture(tmp_path / "count.png")
-    browser.press("PageDown")
-    assert "✓ 2" in browser.evaluate("document.body.innerText")
     load_axe(browser)
     assert axe_violations(browser) == []
-    browser.ask("Runtime.evaluate", expression="$('notes').click()", userGesture=True)
-    assert says(browser.evaluate("notes.document.body.innerText"), "lesson.copies.note")
+    browser.press("PageDown")
+    browser.until("document.querySelector('#words .tick') !== null")
+    assert says(browser.evaluate(TALLY_JS), "page.slides.right", right=11, total=34)
+    browser.press("ArrowLeft")  # the answer is known, so the poll stays closed
+    assert browser.evaluate(VOTE_COUNTS_JS) == "14,11,9"
+    browser.press("ArrowLeft")
+    wait_for(lambda: post_form(link, phone="late")["poll"], "the poll to open")
     assert browser.console_errors == []
 
 
@@ -98,23 +110,6 @@ def test_thirty_submissions_are_graded_into_an_html_class_report(cli, tmp_path):
         )
     page = cli.ok("grade", str(tmp_path), "--format", "html")
     assert re.findall(r"</span> (\d+)</td>", page) == ["30", "20", "10"]
-
-
-@pytest.mark.slow
-def test_slides_fit_the_screen_in_a_large_font(browser, cli, tmp_path):
-    file = tmp_path / "slides.html"
-    cli.ok("ex", "present", "lesson", "-o", str(file))
-    browser.open_fresh_tab()
-    for size in ((1280, 720), (1024, 768)):
-        browser.set_size(*size)
-        browser.open(file.as_uri())
-        for _ in ("en", "zh"):
-            browser.press("l")
-            font_sizes_js = (
-                "slides.map((s, n) => (go(n), parseInt(s.children[1].style.fontSize)))"
-            )
-            assert min(browser.evaluate(font_sizes_js)) >= 80
-    assert [r for r in browser.requests if not r.startswith(("file:", "data:"))] == []
 
 
 @pytest.mark.parametrize("name", ["handout", "handout.zh"])

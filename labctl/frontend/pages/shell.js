@@ -7,11 +7,11 @@ import { showKeys } from "../stage/keys.js";
  * Read the data that Python put into the page, and wire the header.
  * @returns {any}
  */
-export function startPage() {
+export function startPage(showHelp = showKeys) {
   const data = JSON.parse(byId("data").textContent ?? "");
   loadPhrases(data.phrases);
   byId("language").addEventListener("click", toggleLanguage);
-  byId("help").addEventListener("click", showKeys);
+  byId("help").addEventListener("click", showHelp);
   onLanguageChange(() => {
     const chinese = language() === "zh";
     document.documentElement.lang = chinese ? "zh-CN" : "en";

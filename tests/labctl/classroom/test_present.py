@@ -17,11 +17,10 @@ from labctl.classroom.projector.present import (
     Position,
     Talk,
 )
-from labctl.classroom.projector.slides import part_of
 from labctl.console.console import Console
 from labctl.execution.sandbox import Sandbox
 from labctl.i18n.quoting import requote
-from labctl.i18n.text import LANGUAGES, Text
+from labctl.i18n.text import LANGUAGES, Text, text
 from tests.labctl.classroom.handing_in import hand_in, idle_records, solved
 from tests.support.messages import says
 
@@ -78,8 +77,6 @@ def test_every_presentation_page_fits_on_one_terminal_screen(
             answer
         ] = 7
     position = Position(variant, 0, tallies)
-    for slide in part_of(talk).slides:  # on the projector: one right answer, told late
-        assert slide.body.count('class="right"') == (slide.kind == "reveal")
     for page in present.pages_of(talk):
         for lang in LANGUAGES:
             console, output = terminal(lang)
@@ -112,25 +109,26 @@ def test_predictions_are_counted_before_the_answer_is_shown(
     output = run_presentation(monkeypatch, ["", "", "3 4", "", "", "", ""], folder)
     pages = output.split("\x1b[2J\x1b[H")[1:]
     before, tally_page, do, story, reveal_page = pages[2:7]
-    assert [line.split()[0::2] for line in rows(before)] == [["2", "3"], ["3", "2"]]
-    assert [line.split()[0::2] for line in rows(tally_page)] == [["3", "6"], ["2", "3"]]
+    assert [line.split()[0::2] for line in rows(before)] == [["n2", "3"], ["n3", "2"]]
+    assert [line.split()[0::2] for line in rows(tally_page)] == [
+        ["n3", "6"],
+        ["n2", "3"],
+    ]
     assert not says(before + tally_page + do + story, "ex.was")
     assert says(reveal_page, "ex.was", true="n2")
-    assert "✓ 2" in " ".join(reveal_page.split())
+    assert "✓ n2" in " ".join(reveal_page.split())
     assert "must be running when a majority forms" in " ".join(reveal_page.split())
 
 
 @pytest.mark.system
 @pytest.mark.parametrize("lang", LANGUAGES)
-def test_slides_have_the_rows_that_the_commands_print(lang, monkeypatch):
+def test_pages_have_the_rows_that_the_commands_print(lang, monkeypatch):
     monkeypatch.setenv("COLUMNS", "200")
     talk = present.prepare_talk(library.find("even-numbers"), None)
-    slides = part_of(talk).slides
+    (cue,) = [cue for cue in talk.cues["four"] if cue.command == "labctl kill 1"]
     cells = [
-        " ".join([names, *re.findall(f'<span lang="{lang}">(.*?)</span>', rest)])
-        for slide in slides
-        if slide.body.startswith("<code>labctl kill 1</code>")
-        for names, rest in re.findall("<tr><th>(.*?)</th>(.*?)</tr>", slide.body)
+        f"n{row.nodes[0]} {text(row.line.what, lang)} {text(row.line.why, lang)}"
+        for row in cue.rows
     ]
     with Sandbox(1) as box:
         box.run("up --nodes 4", mute=True)
@@ -138,27 +136,6 @@ def test_slides_have_the_rows_that_the_commands_print(lang, monkeypatch):
     printed = [" ".join(row.split()) for row in re.findall(r"t\+\S+(.*)", output)]
     assert len(printed) == 2
     assert cells == printed
-
-
-@pytest.mark.system
-@pytest.mark.parametrize(
-    "name", ["first-quorum", "even-numbers", "split-brain-impossible"]
-)
-def test_picture_of_a_slide_shows_the_states_that_its_rows_have_told(name):
-    told, pictures = {}, 0
-    for slide in part_of(present.prepare_talk(library.find(name), None)).slides:
-        if slide.kind != "story":
-            continue
-        drawn = dict(re.findall(r"(n\d)</b>(\w+)", slide.body))
-        for names, what in re.findall("<th>(.*?)</th><td>(.*?)</td>", slide.body):
-            if state := re.search("[A-Z]+ING|killed", what):
-                told |= dict.fromkeys(names.split(), state[0].replace("killed", "DOWN"))
-        if "<table>" not in slide.body:  # the starting point
-            told = drawn
-        else:
-            assert drawn == dict.fromkeys(drawn, "DOWN") | told, slide.body
-            pictures += 1
-    assert pictures
 
 
 def rows(page: str) -> list[str]:
@@ -200,7 +177,7 @@ def test_exercise_without_simulation_is_presented_without_narration() -> None:
     exercise = library.find(NAME)
     step = exercise.steps[0]._replace(do=("labctl clock 1 +30s",))
     talk = present.prepare_talk(exercise._replace(steps=(step,)), None)
-    assert talk.narration == {}
+    assert talk.narration(step.id) == []
     pages = present.pages_of(talk)
     assert "story" not in [page.kind for page in pages]
     console, output = terminal()

@@ -8,8 +8,8 @@ from labctl.i18n.markup import COMMAND, STRONG, Piece, parse_markup, without_mar
 from labctl.i18n.text import CATALOG, Text, pieces, text
 from tests.support.suggested_commands import suggested_commands
 
-# The comments of generated files, slides, and the words that a search looks for.
-_NOT_PRINTED = ("render.", "lesson.", "slides.note.", "asked.", "told.", "synonyms")
+# The comments of generated files, and the words that a search looks for.
+_NOT_PRINTED = ("render.", "asked.", "told.", "synonyms")
 _LAYOUT_PATTERN = re.compile(r"^ |\S {2,}\S", re.MULTILINE)
 
 

@@ -1,0 +1,181 @@
+"""What the slides show, judged by the grader's evidence and the servers' events."""
+
+import asyncio
+import json
+from collections import Counter
+from functools import cache, reduce
+
+import pytest
+
+from labctl.classroom.exercises import library
+from labctl.classroom.projector import show
+from labctl.classroom.projector.polls import Polls
+from labctl.classroom.projector.slides import OTHER, slides_of
+from labctl.classroom.projector.talk import prepare_talk
+from labctl.i18n.text import Text, translations
+from labctl.live.http import HttpRequest
+from labctl.pictures.frames import apply_changes
+from tests.labctl.classroom.test_present import all_variants
+
+
+@cache
+def lesson():
+    return show.prepare("lesson", "", None)
+
+
+def scene_of(shot):
+    entries = shot.recording["entries"][: shot.rest]
+    return reduce(apply_changes, (entry.get("changes", {}) for entry in entries), {})
+
+
+def leaders(shot):
+    servers = scene_of(shot).get("servers", {})
+    return [str(sid) for sid, server in servers.items() if server["leader"] == sid]
+
+
+def spoiled(talk, slides):
+    """Return the questions whose picture has passed all events that prove the answer.
+
+    Earlier steps are the situation. So is `up`, of which only the leader is drawn.
+    """
+    shots = {x.poll: x.shot for x in slides if x.kind == "ask" and x.shot}
+    names = []
+    for step in talk.exercise.steps:
+        for question in step.questions:
+            name = f"{step.id}/{question.id}"
+            shot = shots.get(f"{talk.exercise.id}/{name}")
+            if not shot or "leader" in shot.hides:
+                continue
+            seen = [
+                record
+                for cue in talk.cues[step.id]
+                if cue.verb != "up" or question.kind == "node"
+                for position, record in enumerate(cue.records, cue.start + 1)
+                if position <= shot.rest
+            ]
+            basis = f"{step.id}/{question.basis}"
+            proof = talk.evidence.get(name) or talk.evidence.get(basis)
+            if proof and all(record in seen for record in proof):
+                names.append(name)
+    return names
+
+
+def changed_step(name, **fields):
+    exercise = library.find(name)
+    step = exercise.steps[0]._replace(**fields)
+    return prepare_talk(exercise._replace(steps=(step,)), None)
+
+
+@pytest.mark.system(in_quick=["kill-leader-"])
+@pytest.mark.parametrize(("name", "variant"), all_variants())
+def test_questions_come_before_their_proof_and_have_one_answer(name, variant):
+    talk = prepare_talk(library.find(name, variant), None)
+    slides = slides_of(talk)
+    assert spoiled(talk, slides) == []
+    is_watchable = talk.exercise.can_be_simulated and not talk.exercise.tracks
+    for slide in slides:
+        assert slide.shot or slide.sheets or not is_watchable
+        if slide.kind == "ask":
+            assert not slide.right
+            assert all(row[0] != "marked" for sheet in slide.sheets for row in sheet)
+        elif slide.poll and is_watchable:
+            assert len(slide.right) == 1, slide.poll
+            assert slide.right != [OTHER]
+            if slide.shot and slide.title[0] == f"n{slide.right[0]}":
+                assert slide.right[0] in leaders(slide.shot), slide.poll
+
+
+def test_a_question_that_is_asked_too_late_is_noticed():
+    talk = changed_step("stale-read", ask_after=5)
+    assert spoiled(talk, slides_of(talk)) == ["held/acked", "held/shown"]
+
+
+def test_a_leader_that_is_asked_for_after_its_election_is_hidden():
+    talk = changed_step("first-quorum", do=("labctl up", 'labctl do "create /a 1"'))
+    question, answer = slides_of(talk)
+    assert leaders(question.shot) == answer.right == ["2"]
+    assert "leader" in question.shot.hides
+    assert "leader" not in answer.shot.hides
+
+
+def test_a_crash_is_announced_but_a_level_s_move_is_not():
+    question = slides_of(changed_step("no-majority"))[0]
+    assert question.shot.pins == {1: translations(Text("slides.pin.crash"))}
+    assert scene_of(question.shot)["servers"][1]["state"] == "FOLLOWING"
+    goal, solution = slides_of(changed_step("next-leader"))
+    assert (goal.shot.pins, goal.shot.command, leaders(goal.shot)) == ({}, "", ["2"])
+    assert (solution.shot.command, leaders(solution.shot)) == ("labctl kill 2", ["3"])
+
+
+def test_only_a_server_that_has_never_run_is_unstarted():
+    talk = changed_step("first-quorum", do=("labctl up", "labctl kill 1"))
+    up, kill = talk.cues["in-order"]
+    first_start = scene_of(up.shot(up.positions("NodeStarted")[0]))["servers"]
+    assert [sid for sid in first_start if "unstarted" in first_start[sid]] == [2, 3]
+    killed = scene_of(kill.shot())["servers"][1]
+    assert killed["state"] == "DOWN"
+    assert "unstarted" not in killed
+
+
+@pytest.mark.system
+def test_the_herd_s_answer_shows_as_many_notified_clients_as_it_says():
+    slides = slides_of(prepare_talk(library.find("herd-effect"), None))
+    question, answer = slides[0], slides[2]
+    assert answer.shot.recording["subject"] == "clients"
+    assert not scene_of(question.shot)["clients"]["watches"]
+    clients = scene_of(answer.shot)["clients"]["clients"]
+    assert [str(sum(bool(client["notice"]) for client in clients))] == answer.right
+    numbers = [choice for choice, _ in question.choices]
+    assert numbers == ["1", "5", "6", "7", "8", "9", OTHER]
+
+
+def test_a_log_is_shown_and_the_answer_marks_its_line():
+    slides = slides_of(prepare_talk(library.find("read-the-log"), None))
+    answer = next(slide for slide in slides if slide.kind == "answer")
+    (sheet,) = answer.sheets
+    assert len(sheet) == 27
+    assert [row[1:] for row in sheet if row[0] == "marked"] == [("16 n2", ["LEADING"])]
+
+
+@pytest.mark.system
+def test_the_lesson_s_pictures_show_what_its_words_say():
+    slides = dict(enumerate(lesson().slides, 1))
+    for talk in lesson().talks:
+        assert spoiled(talk, slides.values()) == []
+
+    def disks(number):
+        blocks = scene_of(slides[number].shot)["blocks"]
+        return [[block["label"] for block in blocks[sid]] for sid in sorted(blocks)]
+
+    ann, bo = ["seat=Ann"], ["seat=Bo"]
+    assert disks(5) == [ann, bo, bo]
+    assert disks(7) == disks(8) == disks(9) == [[], ann, ann]
+    assert disks(39) == [ann, ann, ann]
+    assert [len(disk) for disk in disks(18)] == [2, 2, 1]
+    assert [len(disk) for disk in disks(21)] == [2, 2, 1]
+    assert [len(disk) for disk in disks(33)] == [0, 1, 0, 1, 1]
+    crowns = {12: "2", 14: "3", 17: "3", 20: "1", 26: "", 28: "", 30: "2", 32: "35"}
+    crowns |= {33: "5", 35: "5", 37: "4"}
+    assert {x: "".join(leaders(slides[x].shot)) for x in crowns} == crowns
+    for slide in slides.values():
+        if slide.kind == "answer" and slide.poll:
+            assert slide.right[0] in dict(slide.choices)
+
+
+@pytest.mark.system
+def test_votes_that_a_release_stored_are_counted(tmp_path):
+    stored = {
+        "copies": {"a": "2", "b": "3"},
+        "six": {"a": "4"},
+        "first-quorum/in-order/leader": {"a": "3", "b": "3"},
+        "even-numbers/four/failures": {"a": "0", "b": OTHER},
+        "even-numbers/observer/writes": {"a": "no"},
+        "split-brain-impossible/cut/side": {"a": "larger"},
+    }
+    file = tmp_path / "lesson.votes.json"
+    file.write_text(json.dumps(stored))
+    polls = Polls(lesson().slides, "en", file, lesson().count_predictions)
+    for poll, votes in stored.items():
+        request = HttpRequest("POST", f"/{polls.secret}", {}, f"poll={poll}".encode())
+        counts = json.loads(asyncio.run(polls.respond(request)).body)
+        assert counts == Counter(votes.values())
