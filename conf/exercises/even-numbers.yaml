@@ -88,7 +88,7 @@ steps:
         points: 1
       - id: leader
         type: node
-        ask: {en: "Which server led last?", zh: "最后一任 leader 是谁？"}
+        ask: {en: "Who leads after the two crashes?", zh: "两台宕机之后谁是 leader？"}
         answer: "{leader}"
         points: 1
     do:
