@@ -99,9 +99,9 @@ def answer_text(
     """Return an answer as a part of a sentence: servers by name, words in quotes."""
     if question is None or question.kind == "number":
         return answer
-    if question.kind in ("node", "nodes"):
-        return ", ".join(f"n{x}" if x.isdecimal() else x for x in answer.split(","))
-    return Text("ex.quoted", {"answer": question.shown(answer, lang, variables)})
+    shown = question.shown(answer, lang, variables)
+    is_server = question.kind in ("node", "nodes")
+    return shown if is_server else Text("ex.quoted", {"answer": shown})
 
 
 def outcome(mark: Mark, lang: str, variables: Variables) -> Iterator[Text]:
