@@ -16,12 +16,13 @@ BENCH_ENV = .venv/python
 #   lint        `labctl ex lint` of each exercise
 #   feedback    forty feedback pages, beside grading the same submissions
 #   slides      writing the first lesson's slides: time and size
+#   class_size  grading 30 and 300 students in one folder
 #   page        the live page: load time, latency and frame rate
 #   site        the browser lab: start time, frame rate and size
 SUITE = compare
 SERVER_SUITES = compare pythons scale steps
 OTHER_SUITES = stalls commands long_lab first_run simulated code_check lint feedback \
-  slides page site
+  class_size slides page site
 ifneq ($(filter $(SERVER_SUITES),$(SUITE)),)
 bench: $(BENCH_ENV)/ready  ## run a benchmark: make bench SUITE=steps ARGS=--help
 	$(BENCH_ENV)/bin/python -m bench.$(SUITE) $(ARGS)
