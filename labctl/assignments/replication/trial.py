@@ -26,10 +26,11 @@ from node.usercode.parts import REPLICATION
 from node.usercode.replication_lab import FOLLOWER, LEADER
 from simulator.monitor.verdict import Verdict
 
-_WRITE_GRACE = "wait 5s"  # longer than any slow fsync of a scenario
+WRITE_GRACE = "wait 5s"  # longer than any slow fsync of a scenario
 # Our follower returns at once to a leader that breaks the protocol, again and again.
-_CALLS_MAX = 2000
-_CALLS_PER_LOAD = 20_000
+# A right follower leaves an older leader once a second, for up to 300 s of one command.
+_CALLS_PER_COMMAND = 4000
+_CALLS_PER_LOAD = 24_000  # also for the followers that catch up afterwards
 _WRITING_COMMANDS = ("do", "send", "load")
 # Progress has a rule of its own, and two leaders count once their data differs.
 _HARMLESS_VERDICTS = ("stalled", "two-leaders")
@@ -56,7 +57,7 @@ class Runner:
 
     def __init__(self, lab: CodeLab, scenario: Scenario, tolerated: str = "") -> None:
         """The run can go on after a mistake of the `tolerated` kind."""
-        lab.recorder.calls_max = _CALLS_MAX
+        lab.recorder.calls_max = 0
         self.lab = lab
         self.scenario = scenario
         self.violations: list[Violation] = []
@@ -90,8 +91,9 @@ class Runner:
 
     def step(self, command: str) -> None:
         """Run a command, and check the calls that it has caused."""
-        if command.startswith("load "):
-            self.lab.recorder.calls_max += _CALLS_PER_LOAD
+        recorder = self.lab.recorder
+        allowed = _CALLS_PER_LOAD if command.startswith("load ") else _CALLS_PER_COMMAND
+        recorder.calls_max = max(recorder.calls_max, len(recorder.calls) + allowed)
         self.lab.play(command)
         failures = []
         for record in self.lab.new_records():
@@ -170,7 +172,7 @@ class Runner:
 
     def _await_writes(self, terms: list[TermChecker]) -> None:
         if any(stalled_writes(terms)):
-            self.step(_WRITE_GRACE)
+            self.step(WRITE_GRACE)
             self._note(next(stalled_writes(terms), None))
 
     def _healthy_majority(self) -> list[TermChecker]:

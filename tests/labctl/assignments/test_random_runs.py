@@ -11,6 +11,7 @@ from labctl.assignments.election import track as election
 from labctl.assignments.replication import track as replication
 from labctl.assignments.replication.scenarios import CATCH_UP, CHANGE_LEADERS
 from labctl.assignments.staged.scenario import scenario
+from labctl.assignments.staged.tape import Recorder
 from labctl.assignments.track import no_progress
 from labctl.execution.sandbox import Sandbox
 from labctl.system.revision import limited_to
@@ -144,6 +145,19 @@ def test_long_search_says_how_to_repeat_its_failure_and_costs_no_points(sandbox)
     (command,) = re.findall(rf"code check {FILE} --search-from \d+", found.out)
     assert sandbox.run(command).out == found.out
     assert says(sandbox.run("ex check").out, "ex.sum", score=0, most=20)
+
+
+@pytest.mark.slow
+def test_follower_may_refuse_an_older_leader_for_minutes():
+    commands = (
+        'up --nodes 5 --patient; hold "5->*" --from LEADERINFO; kill 3,4; restart 5',
+        "kill 5; heal --all; start 3,4 --together; start 5; wait 300s; wait 300s",
+    )
+    recorder = Recorder(replication.RUNS.load)
+    run = scenario(CHANGE_LEADERS, "an older leader", *commands)
+    trial = replication.RUNS.play(Source(replications.ZAB, FILE), run, recorder).trial
+    assert trial.harm is None
+    assert sum(call.method == "on_leaderinfo" for call in recorder.calls) > 500
 
 
 def test_long_search_of_another_assignment_is_refused(sandbox):
