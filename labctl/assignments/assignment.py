@@ -20,6 +20,7 @@ from labctl.console.streams import redirected
 from labctl.console.theme import Mark
 from labctl.errors import ASKED_FALSE, CONFLICT, DONE, USAGE, CodeTooLarge, LabError
 from labctl.execution.context import Context
+from labctl.i18n.quoting import join_command
 from labctl.i18n.text import Text
 from labctl.runtimes.sim_script import Script, read_script, simulated
 from labctl.system import clock
@@ -31,7 +32,7 @@ from node.usercode.parts import REPLICATION
 LAB = "code"  # holds the latest counterexample
 _POLL_S = 0.3
 
-# Called after a check has been shown, so that an exercise can record it.
+# Called while a check is shown, so that an exercise can record it.
 ReportCallback = Callable[[Source, Report], None]
 
 
@@ -138,15 +139,21 @@ def _show_report(
     console = ctx.console
     if report.next_step:  # the check knows the file's name, but not its folder
         report = report._replace(next_step=report.next_step.with_params(file=str(path)))
-    show.print_report(console, report, source)
+    show.print_story(console, report.failure)
+    show.print_stages(console, report)
+    # A failure's verdict comes last, so that it stays on a small screen. The grader
+    # does not play the runs of a long search, so they cost no points.
+    if report.failure and report.search_seed is None:
+        on_report(source, report)
+    show.print_result(console, report, source)
     if real:
         report = _confirm(ctx, source, report)
     steps = []
     if report.failure and report.failure.commands:
         steps = _open_lab(ctx, path, source, report.failure)
-    if report.search_seed is None:
+    if not report.failure:
         on_report(source, report)
-    else:  # the grader does not play this run, so it costs no points
+    if report.search_seed is not None:
         params = {"path": str(path), "seed": report.search_seed}
         steps.append(Text("code.next.seed", params))
     if isinstance(console, JsonConsole):
@@ -194,10 +201,9 @@ def _open_lab(ctx: Context, path: Path, source: Source, failure: Failure) -> lis
     if not failure.runs_on_servers:
         caller = caller._replace(stored_input=RENEWAL_MARKER)
     with TemporaryDirectory() as temporary, redirected("", StringIO(), StringIO()):
-        if failure.uses_rules:
-            path = Path(temporary, source.filename)  # the lab keeps a copy of its own
-            path.write_text(source.without(failure.replaced).text, encoding="utf-8")
-        commands += failure.lab_commands(str(path))
+        copy = Path(temporary, source.filename)  # of rules, the lab keeps its own
+        copy.write_text(source.without(failure.replaced).text, encoding="utf-8")
+        commands += failure.lab_commands(str(copy if failure.uses_rules else path))
         for args in commands:
             ctx.run_nested(args, caller)
     if not (folder / "lab.json").exists():
@@ -205,4 +211,17 @@ def _open_lab(ctx: Context, path: Path, source: Source, failure: Failure) -> lis
     key = "code.lab-open" if failure.runs_on_servers else "recipes.lab-open"
     if failure.server_code and failure.server_code.part == REPLICATION:
         key = "replication.lab-open"
-    return [Text(key, {"name": name})]
+    steps = [Text(key, {"name": name})]
+    if failure.step and failure.marked_line and ctx.caller.may_debug:
+        steps.append(_debugging_step(failure, path, name))
+    return steps
+
+
+def _debugging_step(failure: Failure, path: Path, lab: str) -> Text:
+    """Return the commands that go back in the kept run, and stop at the marked line."""
+    args, *later = failure.lab_commands(str(path))[failure.step - 1 :]
+    back = ["undo", str(1 + len(later))] if failure.step > 1 else ["down", "--yes"]
+    server = f"@{failure.sid}" if failure.sid else ""
+    again = [*args, "--break", f"{path.name}:{failure.marked_line}{server}"]
+    first, then = (join_command(["labctl", *x, "--lab", lab]) for x in (back, again))
+    return Text("code.next.debug", {"first": first, "then": then})

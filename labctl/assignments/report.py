@@ -88,6 +88,13 @@ class Failure(NamedTuple):
     decision: Decision | None = None  # of rules
     messages: tuple[Messages, ...] = ()  # of an election or replication
     server_code: ServerCode | None = None  # likewise
+    step: int = 0  # of `commands`, from 1, in which a server runs the marked line
+    sid: int = 0  # that server; 0: any
+
+    @property
+    def marked_line(self) -> int:
+        """The line of the student's file to show; 0 if there is none."""
+        return self.line or (self.call.line if self.call else 0)
 
     @property
     def runs_on_servers(self) -> bool:

@@ -17,20 +17,18 @@ _SHORT_STEP_CELLS = 30
 _STEP_MARGIN_CELLS = 10  # the indent, the number, and the # before a remark
 
 
-def print_report(console: Console, report: Report, source: Source) -> None:
-    """Print the checklist of the stages, if there are any, and the result."""
-    _print_stages(console, report)
-    _print_result(console, report, source)
-
-
 def as_text(report: Report, source: Source, lang: str) -> str:
-    """Return the result as plain text, without the stages."""
+    """Return the report as plain text for a page, which is read from the top."""
     out = SpanStream()  # unlike a StringIO, it has an encoding, which allows Chinese
-    _print_result(Console(lang, plain=True, out=out), report, source)
+    console = Console(lang, plain=True, out=out)
+    print_result(console, report, source)
+    print_story(console, report.failure)
     return out.getvalue().rstrip("\n")
 
 
-def _print_stages(console: Console, report: Report) -> None:
+def print_stages(console: Console, report: Report) -> None:
+    """Print the checklist of the stages, if there are any."""
+    console.gap()
     for index, name in enumerate(report.stage_names):
         params = {"number": index + 1, "name": name, "adds": name.variant("{}.adds")}
         if index == len(report.stages):
@@ -40,16 +38,17 @@ def _print_stages(console: Console, report: Report) -> None:
             console.item(mark, Text("code.stage", params))
 
 
-def _print_result(console: Console, report: Report, source: Source) -> None:
+def print_result(console: Console, report: Report, source: Source) -> None:
+    """Print the verdict; that of a failure has the student's line and a hint."""
     if report.status is Status.EMPTY:
         console.result(Mark.WARNING, Text("code.empty", {"file": source.filename}))
     elif report.failure:
         _print_failure(console, report.failure, source)
     else:
-        _print_pass(console, report)
+        _print_pass(console, report, source)
 
 
-def _print_pass(console: Console, report: Report) -> None:
+def _print_pass(console: Console, report: Report, source: Source) -> None:
     headline = report.headline or Text("code.passed", {"names": report.written})
     console.result(Mark.GOOD, headline)
     if report.search_summary:
@@ -57,18 +56,31 @@ def _print_pass(console: Console, report: Report) -> None:
     if report.cost:
         console.field("cost", report.cost.text)
     console.note(Text("code.no-proof"))
+    for line in source.breakpoint_lines():
+        console.warning(
+            Text("code.breakpoint", {"file": source.filename, "line": line})
+        )
     if report.next_step:
         console.suggest(Text("code.next.real", {"command": report.next_step}))
 
 
 def _print_failure(console: Console, failure: Failure, source: Source) -> None:
     console.result(Mark.BAD, failure.summary)
-    _print_code(console, failure, source)
-    for messages in failure.messages:
-        console.heading(messages.heading)
-        console.note(messages.start)
-        for line in messages.lines:
-            console.print(line)
+    if failure.marked_line:
+        console.print(f"{source.filename}:{failure.marked_line}")
+        lines = source.excerpt(failure.marked_line)
+        printable_lines = {number: printable(line) for number, line in lines.items()}
+        console.listing(printable_lines, [failure.marked_line])
+    if failure.call:
+        console.field("call", failure.call.text)
+    if failure.hint:
+        console.suggest(failure.hint, label="hint")
+
+
+def print_story(console: Console, failure: Failure | None) -> None:
+    """Print the run, what the servers said in it, and what the code printed."""
+    if failure is None:
+        return
     if failure.steps:
         key = "code.steps" if failure.runs_on_servers else "recipes.steps"
         console.heading(Text("code.steps.file" if failure.server_code else key))
@@ -76,21 +88,14 @@ def _print_failure(console: Console, failure: Failure, source: Source) -> None:
     if failure.note:
         console.gap()
         console.print(failure.note)
-    if failure.hint:
-        console.suggest(failure.hint, label="hint")
-
-
-def _print_code(console: Console, failure: Failure, source: Source) -> None:
-    """Print the student's lines, the faulty call, and what that call printed."""
-    call = failure.call
-    if marked := failure.line or (call.line if call else 0):
-        console.print(f"{source.filename}:{marked}")
-        lines = source.excerpt(marked)
-        console.listing({n: printable(line) for n, line in lines.items()}, [marked])
-    if call:
-        console.field("call", call.text)
-    for line in call.printed if call else failure.printed:
-        console.field("printed", line)
+    for messages in failure.messages:
+        console.heading(messages.heading)
+        console.note(messages.start)
+        for line in messages.lines:
+            console.print(line)
+    console.gap()
+    for printed in failure.call.printed if failure.call else failure.printed:
+        console.field("printed", printed)
 
 
 def _print_steps(console: Console, steps: Sequence[Step]) -> None:

@@ -139,7 +139,7 @@ def _failure(failure: Failure, positions: list[int]) -> Json:
         "note": _translations_of(failure.note),
         "call": _translations_of(call.text if call else None),
         "printed": call.printed if call else failure.printed,
-        "line": failure.line or (call.line if call else 0),
+        "line": failure.marked_line,
         "hint": _translations_of(failure.hint),
         "frames": to_json(failure.frames) if failure.steps else [],
         "decision": to_json(decision),

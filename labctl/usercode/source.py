@@ -16,6 +16,7 @@ from labctl.i18n.text import Text
 SIZE_MAX = 64 * 1024  # bytes
 _LINES_BEFORE = 2  # of an excerpt
 _BODY_LINES_MAX = 6
+_DEBUGGERS = ("breakpoint", "pdb.set_trace")
 
 
 class CodeError(BaseException):
@@ -90,6 +91,11 @@ class Source(NamedTuple):
         """Return the top-level classes by name."""
         body = self.parse().body
         return {node.name: node for node in body if isinstance(node, ast.ClassDef)}
+
+    def breakpoint_lines(self) -> list[int]:
+        """Return the lines that call the debugger."""
+        calls = (node for node in ast.walk(self.parse()) if isinstance(node, ast.Call))
+        return sorted(x.lineno for x in calls if ast.unparse(x.func) in _DEBUGGERS)
 
     def without(self, names: Sequence[str]) -> "Source":
         """Return the source with these functions deleted, keeping its line numbers."""

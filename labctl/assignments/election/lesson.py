@@ -38,6 +38,7 @@ def lesson(source: Source, scenario: Scenario, run: ElectionRun) -> Failure:
     election = run.elections[harm.nodes[0]]
     if harm.kind not in (NO_LEADER, LEFT_OUT) and (violation := violation_in(election)):
         failure = _mistake(*violation, election)
+        failure = failure._replace(step=len(run.trial.played), sid=harm.nodes[0])
     else:
         failure = _outage(source, run)
     hint = f"election.hint.{failure.kind}"
@@ -113,6 +114,8 @@ def _outage(source: Source, run: ElectionRun) -> Failure:
         messages=tuple(chain(*map(messages_of, shown))),
         printed=_printed(own),
         hint=hint,
+        # The last command is the wait. A timer that is missing calls nothing.
+        step=0 if method == "on_timer" else len(run.trial.played) - 1,
     )
 
 

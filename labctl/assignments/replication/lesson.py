@@ -5,9 +5,10 @@ from collections.abc import Iterator
 from labctl.assignments.replication.harm import harmful_run
 from labctl.assignments.replication.scenarios import JAVA_LEADER
 from labctl.assignments.replication.term_checker import Violation
-from labctl.assignments.replication.trial import RUNS, ReplicationRun
+from labctl.assignments.replication.trial import RUNS, WRITE_GRACE, ReplicationRun
 from labctl.assignments.report import Failure, Messages
 from labctl.assignments.rules.lesson import summary
+from labctl.assignments.staged.lab import GRACE
 from labctl.assignments.staged.scenario import Scenario
 from labctl.i18n.text import Text
 from labctl.usercode.replication import method_lines
@@ -32,6 +33,10 @@ def lesson(source: Source, scenario: Scenario, run: ReplicationRun) -> Failure:
         failure = Failure(run.trial.harm.kind, summary(run.trial))
     else:
         failure = explain_mistake(source, run.violation)
+        # A stall is seen after a wait, but began in the command before.
+        has_waited = run.trial.commands[run.step - 1] in (GRACE, WRITE_GRACE)
+        is_stall = has_waited and not run.violation.line
+        failure = failure._replace(step=run.step - 1 if is_stall else run.step)
     if harmful:
         params = {"step": run.step, "harm": summary(run.trial)}
         failure = failure._replace(setting=Text("replication.harm", params))
@@ -56,6 +61,7 @@ def explain_mistake(source: Source, violation: Violation) -> Failure:
         violation.kind,
         text,
         line=violation.line or method_line,
+        sid=term.sid,
         hint=text.variant("{}.hint"),
         messages=(_trace(violation),),
         printed=tuple(printed[-_PRINTED_MAX:]),

@@ -62,13 +62,16 @@ def lesson(student: StudentRules, trial: Trial) -> Failure:
     assert trial.harm is not None
     question = find_culprit(student, trial)
     is_unfinished = trial.harm.kind in UNFINISHED_KINDS
+    commands = trial.commands[:-1] if is_unfinished else trial.commands
+    asking_steps = _steps_asking(trial, question) if question else ()
     return Failure(
         kind=trial.harm.kind,
         summary=summary(trial),
         steps=steps_of(trial),
         call=_describe_call(student, trial, question) if question else None,
         hint=_hint(question) if question else None,
-        commands=trial.commands[:-1] if is_unfinished else trial.commands,
+        commands=commands,
+        step=max((n for n in asking_steps if n <= len(commands)), default=0),
         seed=SEED,
         uses_rules=True,
         decision=_decision(student, trial, question) if question else None,
