@@ -7,12 +7,13 @@ from typing import NamedTuple
 from labctl.assignments.election.properties import Election, decision_in, violation_in
 from labctl.assignments.election.scenarios import AGREE
 from labctl.assignments.rules.trial import Trial, nodes_of
-from labctl.assignments.staged.lab import GRACE, CodeLab
+from labctl.assignments.staged.lab import GRACE, LEFT_OUT, CodeLab
+from labctl.assignments.staged.random_run import listed
 from labctl.assignments.staged.runs import Runs
 from labctl.assignments.staged.scenario import Scenario
 from labctl.errors import EndlessSimulation
 from labctl.simlab.student_code import StoredElection
-from node.events import ElectionStarted, NodeStarted, Record
+from node.events import ElectionStarted, NodeStarted, NotificationReceived, Record
 from node.usercode.parts import ELECTION
 from simulator.monitor.verdict import Verdict
 
@@ -83,7 +84,12 @@ class _Runner:
     def _await_service(self) -> ElectionRun | None:
         """Give the servers their time; return the run if some still do not serve."""
         began_ms = self.lab.now_ms
-        if failed := self._step(GRACE):
+        failed = self._step(GRACE)
+        if not failed and (
+            starved := listed(filter(self._is_starved, self._waiting()))
+        ):
+            failed = self._step(f"restart {starved}") or self._step(GRACE)
+        if failed:
             return failed
         if not (waiting := self._waiting()):
             return None
@@ -98,6 +104,16 @@ class _Runner:
                     elections[sid] = election  # it shows more than an unfinished one
         trial = Trial(tuple(self.lab.played), Verdict(kind, waiting))
         return ElectionRun(trial, elections, tuple(futile))
+
+    def _is_starved(self, sid: int) -> bool:
+        """Return whether heartbeats keep one of our servers from asking again.
+
+        ZooKeeper repeats its vote only after a silence, even if its answers are stale.
+        """
+        if self.scenario.runs_code(sid) or self.lab.outage_of(sid) != LEFT_OUT:
+            return False
+        latest = self.elections[sid][-1][-2 * self.lab.voter_count :]
+        return all(isinstance(r.event, NotificationReceived) for r in latest)
 
     def _waiting(self) -> tuple[int, ...]:
         return tuple(filter(self._is_judged, self.lab.waiting()))

@@ -108,6 +108,18 @@ def test_paused_leader_is_not_said_to_serve():
 
 
 @pytest.mark.system
+def test_heartbeats_are_not_blamed_for_a_zookeeper_that_never_asks_again():
+    scenario = SCENARIOS[-1]._replace(nodes="1")
+    scenario = scenario.with_commands(["up --nodes 5", "pause 3"])
+    trial = RUNS.play(Source(RIGHT["heartbeats"], FILE), scenario).trial
+    assert (trial.harm, trial.commands[2:4]) == (None, ("wait 60s", "restart 5"))
+    liar = RIGHT["heartbeats"].replace(
+        "self.arm()  #", "self.arm(); self.vote = self.mine  #"
+    )
+    assert RUNS.play(Source(liar, FILE), scenario).trial.harm.kind == "left-out"
+
+
+@pytest.mark.system
 def test_older_vote_is_a_mistake_only_since_its_revision():
     source = Source(WRONG["only-ids"][0], FILE)
     (scenario,) = (item for item in SCENARIOS if item.name == "a newer epoch")
