@@ -19,9 +19,12 @@ SEEDS: dict[str, tuple[int, ...]] = {
     "agree": (2, 1),
     "arrive-late": (1, 0),
     "elect-again": (49, 51, 2, 53),
-    "lose-votes": (86, 44, 84, 4, 70, 102, 29, 100, 42, 2, 78, 153, 54, 124),
+    "lose-votes": (
+        86, 44, 84, 4, 70, 102, 29, 100, 42, 2, 78, 153, 54, 124,
+        342, 311, 399, 336, 306, 368,
+    ),
     "meet-zookeeper": (12, 38, 18, 50, 69, 47, 10, 0, 40, 58, 76, 8, 48),
-}
+}  # fmt: skip
 _MOVES = 6
 
 
@@ -34,6 +37,9 @@ class ElectionRandomRun(RandomRun):
             return self._start_in_any_order()
         if self.stage == ARRIVE_LATE:
             return self._come_and_go()
+        if self.is_everyday and self.stage != ELECT_AGAIN:
+            has_two_sites = len(self.sids) == 5 and self.happens(0.5)
+            return self._vote_from_afar() if has_two_sites else self._leave_minority()
         return self._wander()
 
     def _start_in_any_order(self) -> Commands:
@@ -54,6 +60,30 @@ class ElectionRandomRun(RandomRun):
             if self.stage != ELECT_AGAIN and self.happens(0.35):
                 yield from self.rng.choice((self.delay, self._lose, self._lose))()
             yield from self.rng.choice(self._moves())()
+        yield from self._repair()
+
+    def _leave_minority(self) -> Commands:
+        """Leave too few servers alone for longer than any usual timeout."""
+        minority = self.some(self.sids, self.lab.majority - 1)
+        if self.happens(0.5):
+            yield f"kill {listed(without(self.sids, minority))}"
+        else:
+            yield f"partition {listed(minority)} / rest"
+        yield "wait 70s"
+        yield from self._repair()
+
+    def _vote_from_afar(self) -> Commands:
+        """Let the best vote reach one server long before the majority that it had."""
+        *lowest, third, best = without(self.sids, [self.leader])
+        self.rng.shuffle(lowest)
+        neighbour, other = lowest
+        # No design survives long delays on only some links, unless they end.
+        yield f'delay "{neighbour},{best}->{other},{third}" 600ms --for 2s'
+        yield f'delay "{best}->{neighbour}" {self.rng.choice((20, 50, 100, 150))}ms'
+        yield f"kill {self.leader}"
+        yield from self._repair()
+
+    def _repair(self) -> Commands:
         repairs = [iter(["heal --all"]), self.start(self.down)]
         self.rng.shuffle(repairs)
         for repair in repairs:

@@ -22,12 +22,12 @@ from labctl.assignments.staged.scenario import Scenario
 
 # Chosen for the variety of their situations by tests/mutation/assignments/seeds.py.
 SEEDS: dict[str, tuple[int, ...]] = {
-    "shake-hands": (20, 2, 27, 30, 5),
+    "shake-hands": (20, 2, 27, 30, 5, 328, 384, 312),
     "broadcast": (8, 16, 9),
-    "catch-up": (30, 7, 28, 6, 2),
+    "catch-up": (30, 7, 28, 6, 2, 305, 403, 351, 406, 373, 306),
     "change-leaders": (
         61, 154, 111, 76, 243, 64, 21, 172, 265, 124, 131, 73, 51, 244, 278, 105, 279,
-        177, 86, 24, 215, 168,
+        177, 86, 24, 215, 168, 314, 313,
     ),
     "meet-zookeeper": (10, 7, 1),
 }  # fmt: skip
@@ -81,11 +81,14 @@ class ReplicationRandomRun(RandomRun):
 
     def _episodes(self) -> Sequence[Callable[[], Commands]]:
         writes, handshake = self._stall_writes, self._stall_handshake
+        has_timeouts = _has_timeouts(self.stage, self.seed)
+        if self.is_everyday and self.stage != BROADCAST and not has_timeouts:
+            return self._everyday_episodes()
         if self.stage == SHAKE_HANDS:
             return [handshake] * self.rng.choice((1, 2))
         if self.stage in (BROADCAST, CATCH_UP):
             return [writes]
-        if _has_timeouts(self.stage, self.seed):
+        if has_timeouts:
             return [self._split_during_writes] * 2
         if _wastes_epochs(self.seed):
             return [self._waste_epochs, handshake]
@@ -98,6 +101,15 @@ class ReplicationRandomRun(RandomRun):
             [writes, handshake, handshake],
             [handshake, handshake],
         )
+        return self.rng.choice(plans)
+
+    def _everyday_episodes(self) -> Sequence[Callable[[], Commands]]:
+        reports = [self._waste_epochs, self._report_in_turn]
+        if self.stage == SHAKE_HANDS:
+            return reports
+        plans = [[self._miss_epochs], [self._miss_epochs, self._interrupt_sync]]
+        if self.stage != CATCH_UP:
+            plans += [reports, [self._stall_writes, self._interrupt_sync]]
         return self.rng.choice(plans)
 
     # --- episodes -------------------------------------------------------------------
@@ -128,16 +140,48 @@ class ReplicationRandomRun(RandomRun):
             yield _BURST
 
     def _waste_epochs(self) -> Commands:
-        """Let the next leader die with epochs that no follower has heard of."""
+        """Let the next leader die with epochs that few followers have heard of."""
         followers = without(self.sids, [self.leader])
         members = self.rng.sample(followers, self.lab.majority)
         successor = max(members)
-        yield f'hold "{successor}->*" --from LEADERINFO'
+        uninformed = self.rng.choice(sorted(members)[:-1]) if self.is_everyday else "*"
+        yield f'hold "{successor}->{uninformed}" --from LEADERINFO'
         yield from self._stop(without(self.sids, members))
         for _ in range(self.rng.choice((0, 1, 1))):
             yield f"restart {successor}"
         yield from self._stop([successor])
         yield "heal --all"
+
+    def _report_in_turn(self) -> Commands:
+        """Complete a bare majority, whose followers report in any order."""
+        newcomer = min(self.down)  # the last successor would lead again
+        *followers, successor = sorted([*self.running, newcomer])
+        self.rng.shuffle(followers)
+        yield f'hold "*->{successor}" --from FOLLOWERINFO'
+        yield f"start {newcomer}"
+        yield from (f'heal "{sid}->{successor}"' for sid in followers)
+
+    def _miss_epochs(self) -> Commands:
+        """Keep a follower away while the others write, and restart from snapshots."""
+        if self.happens(0.8):
+            yield from self.write()
+        yield from self._stop([self.rng.choice(without(self.sids, [self.leader]))])
+        for _ in range(self.rng.choice((0, 1, 2, 2))):
+            if self.happens(0.8):
+                yield from self.write()
+            yield f"restart {listed(self.running)}"
+        if self.happens(0.6):
+            yield from self.write()
+
+    def _interrupt_sync(self) -> Commands:
+        """Let a follower die with a part of the history; it returns as the run ends."""
+        if (leader := self.leader) and self.down:
+            sid = self.rng.choice(self.down)
+            yield from self._obstruct(leader, [sid], self.rng.choice(_SYNC))
+            yield f"start {sid}"
+            if self.happens(0.4):
+                yield from self.write()
+            yield from self._stop([sid])
 
     def _stall_handshake(self) -> Commands:
         """Replace the leader, and hold up its successor at one of the steps."""

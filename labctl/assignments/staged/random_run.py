@@ -15,6 +15,7 @@ from labctl.assignments.staged.scenario import MEET_ZOOKEEPER, Scenario
 
 Commands = Iterator[str]
 
+FIRST_EVERYDAY_SEED = 300  # revision 5 has used lower ones, so their runs must stay
 _SIZES = (5, 3, 5, 4, 5, 3)  # by seed; only five leave room between one and a majority
 # A follower gives up on its leader's port after 0.4 s, so long delays on only some
 # links can break any design.
@@ -30,6 +31,8 @@ class RandomRun(ABC):
         self.seed = scenario.seed
         self.runs_code = scenario.runs_code
         self.rng = Random(scenario.name)
+        # Such a run plays one long, ordinary story, which chance would rarely tell.
+        self.is_everyday = (self.seed or 0) >= FIRST_EVERYDAY_SEED and self.happens(0.4)
         self.sids = list(range(1, lab.voter_count + 1))
         self._paths = (f"/k{number}" for number in count(1))
 

@@ -8,6 +8,7 @@ from typing import Generic
 
 from labctl.assignments.report import Answers, Failure, Report, Status
 from labctl.assignments.staged.lab import ERROR
+from labctl.assignments.staged.random_run import FIRST_EVERYDAY_SEED
 from labctl.assignments.staged.runs import RecordingLabs, Run, Runs
 from labctl.assignments.staged.scenario import Scenario
 from labctl.assignments.staged.tape import Player, Recorder, TapeReader
@@ -38,9 +39,8 @@ class StagedCheck(Generic[Run]):
     def scenarios(self, more: Sequence[Scenario] = ()) -> list[Scenario]:
         """Return each stage's fixed runs, then its random runs, and then `more`."""
         scenarios = list(self.fixed_runs())
-        if Departure.PLAYS_RANDOM_RUNS.is_enabled():
-            for stage, seeds in self.seeds.items():
-                scenarios += [self.random_run(stage, seed) for seed in seeds]
+        for stage, seeds in self.seeds.items():
+            scenarios += [self.random_run(stage, s) for s in seeds if _is_enabled(s)]
         scenarios += [scenario for scenario in more if scenario not in scenarios]
         return sorted(scenarios, key=lambda run: self.stages.index(run.stage))
 
@@ -114,3 +114,10 @@ class StagedCheck(Generic[Run]):
         return Report(
             status, self.classes, answers=tapes, stages=passed, stage_names=names
         )
+
+
+def _is_enabled(seed: int) -> bool:
+    """Return whether the revision that is being checked plays one of its `seeds`."""
+    if seed < FIRST_EVERYDAY_SEED:
+        return Departure.PLAYS_RANDOM_RUNS.is_enabled()
+    return Departure.PLAYS_EVERYDAY_RUNS.is_enabled()

@@ -5,7 +5,7 @@
     make code-mutants ARGS=--resume       after an interruption, or a new run in a check
 
 A mutant that escapes is printed with a short run. Name its situation in situations.py,
-and choose the seeds anew with seeds.py.
+and choose more seeds with seeds.py.
 A new track needs a `Subject`, and a line in SUBJECTS.
 """
 

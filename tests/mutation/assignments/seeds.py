@@ -5,6 +5,7 @@
 A check has time for a few dozen random runs, and the first few dozen seeds would repeat
 the common situations and miss the rare ones. So this plays many seeds on a right file,
 and prints those that add the most situations per command, as `SEEDS` for the check.
+The released seeds stay, since the grader repeats their runs.
 """
 
 import gc
@@ -18,24 +19,32 @@ from labctl.assignments.replication import track as replication
 from labctl.assignments.replication.trial import Runner
 from labctl.assignments.report import ServerCode
 from labctl.assignments.staged.lab import CodeLab
+from labctl.assignments.staged.random_run import FIRST_EVERYDAY_SEED
 from labctl.assignments.staged.tape import Recorder
+from labctl.system.revision import limited_to
 from labctl.usercode.source import Source
 from tests.labctl.assignments.elections import EAGER
 from tests.labctl.assignments.replications import ZAB
-from tests.mutation.assignments.situations import situations_in
+from tests.mutation.assignments.situations import (
+    EVERYDAY,
+    RUNS_MIN,
+    everyday_counts,
+    everyday_in,
+    situations_in,
+)
 
-# By stage: how many seeds to try, and how many commands the check can afford. Early
-# stages get few, since every later mistake waits for them.
+# By stage that earns points: how many seeds to try, and how many more commands the
+# check can afford. Early stages get few, since every later mistake waits for them.
 PLANS = {
     "server-election": (
         election.CHECK,
         EAGER,
-        ((4, 10), (6, 12), (60, 70), (160, 300), (80, 250)),
+        ((0, 0), (0, 0), (0, 0), (100, 52)),
     ),
     "server-replication": (
         replication.CHECK,
         ZAB,
-        ((40, 50), (20, 30), (40, 60), (280, 520), (14, 50)),
+        ((150, 42), (0, 0), (150, 85), (100, 42)),
     ),
 }
 _BURST_CALLS = 2000  # a run with more is played last, since it is slow
@@ -61,33 +70,48 @@ def play(check, text, scenario):
         return Played(calls, lab.voter_count, len(trial.played) + len(calls) / 200)
 
 
-def choose(runs, known, budget):
-    """Return seeds, the most useful first; add their situations to `known`."""
+def choose(runs, reached, budget):
+    """Return seeds, the most useful first; add their situations to `reached`."""
     situations = {seed: situations_in(*run[:2]) for seed, run in runs.items()}
+
+    def usefulness(seed):
+        new = situations[seed].difference(*reached)
+        counts = everyday_counts(reached)
+        rare = [
+            name for name in everyday_in(situations[seed]) if counts[name] < RUNS_MIN
+        ]
+        return len(rare), len(everyday_in(new)), len(new) / runs[seed].cost
+
     seeds = []
     while affordable := [seed for seed in situations if runs[seed].cost <= budget]:
-        seed = max(affordable, key=lambda s: len(situations[s] - known) / runs[s].cost)
+        seed = max(affordable, key=usefulness)
         seeds.append(seed)
-        known |= situations.pop(seed)
+        reached.append(situations[seed])
+        situations = {n: x for n, x in situations.items() if x != reached[-1]}
         budget -= runs[seed].cost
-    missed = set().union(*situations.values()) - known
-    sys.stdout.write(f"    # {len(known)} situations, and {len(missed)} missed\n")
-    return tuple(sorted(seeds, key=lambda seed: len(runs[seed].calls) > _BURST_CALLS))
+    return sorted(seeds, key=lambda seed: len(runs[seed].calls) > _BURST_CALLS)
 
 
 def main(track):
+    """Return 1 if the seeds reach an everyday situation too seldom."""
     check, text, plans = PLANS[track]
-    known = set()
-    for stage, (count, budget) in zip(check.stages, plans, strict=True):
-        if stage == check.stages[-1]:
-            known.clear()  # beside the lab's own servers, every situation is new
-        for scenario in check.fixed_runs():
-            if scenario.stage == stage and scenario.commands:
-                known |= situations_in(*play(check, text, scenario)[:2])
-        runs = {n: play(check, text, check.random_run(stage, n)) for n in range(count)}
-        sys.stdout.write(f'    "{stage}": {choose(runs, known, budget)},\n')
+    with limited_to(5):
+        released = [run for run in check.scenarios() if run.commands]
+    reached = []  # by each run
+    for stage, (count, budget) in zip(check.stages[:-1], plans, strict=True):
+        kept = [run for run in released if run.stage == stage]
+        reached += [situations_in(*play(check, text, run)[:2]) for run in kept]
+        candidates = range(FIRST_EVERYDAY_SEED, FIRST_EVERYDAY_SEED + count)
+        runs = {n: play(check, text, check.random_run(stage, n)) for n in candidates}
+        seeds = [run.seed for run in kept if run.generator]
+        seeds += choose(runs, reached, budget)
+        sys.stdout.write(f'    "{stage}": {tuple(seeds)},\n')
+    counts = everyday_counts(reached)
+    for name in EVERYDAY[track]:
+        sys.stdout.write(f"{counts[name]} runs: {name}\n")
+    return int(any(counts[name] < RUNS_MIN for name in EVERYDAY[track]))
 
 
 if __name__ == "__main__":
     commands.load()
-    main(*sys.argv[1:])
+    sys.exit(main(*sys.argv[1:]))

@@ -4,10 +4,23 @@ A situation is what a design could base its decision on, made coarse enough to c
 None of them describes a mistake, so wrong files remain a fair test of the chosen seeds.
 """
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 
 from node.usercode.replication_lab import FOLLOWER, LEADER
 from node.zxid import counter_of, epoch_of
+
+# Ordinary situations that a run reaches only by a long story. The check must have each
+# in RUNS_MIN of the runs that earn points.
+MISSED_END = "recent begins an epoch, and a follower lacks the end of the one before"
+CUT_SYNC = "a follower returns to the leader whose history it did not acknowledge"
+HIGHEST_FIRST = "of five servers, the one with the highest accepted epoch reports first"
+LONE_MINORITY = "a minority is alone for a minute"
+OUTBID = "of five servers, one waits to decide, and then has a vote without a majority"
+EVERYDAY = {
+    "server-election": (LONE_MINORITY, OUTBID),
+    "server-replication": (MISSED_END, CUT_SYNC, HIGHEST_FIRST),
+}
+RUNS_MIN = 3
 
 # The call that counts toward each of a term's majorities, and the action after it.
 _WAITS = (
@@ -27,8 +40,12 @@ def _few(items):
 
 
 class _Leader:
-    def __init__(self, call, size):
+    def __init__(self, call, size, committed):
         self.me, self.term, self.size = call.sid, call.args[0], size
+        self.committed = committed  # by any leader of the run
+        self.ends = {}  # by follower: its last zxid, as it has reported it
+        self.syncs = {}  # by follower: the kind, its log's end, and the leader's
+        self.left_at = {}  # by follower: the leader's last zxid at its disconnection
         self.need = size // 2 + 1
         self.waits = list(_WAITS)
         self.steps = {}  # by follower: its latest call
@@ -81,6 +98,7 @@ class _Leader:
                 yield method, _compare(values[0], zxid), epoch_of(zxid - values[0]) > 0
             self._recount()
             return
+        yield from self._everyday(method, sid, values)
         self.steps[sid] = method
         since = len(self.applied) - self.applied_before.get(sid, len(self.applied))
         self.applied_before[sid] = len(self.applied)
@@ -104,12 +122,41 @@ class _Leader:
             yield method, awaited, age, _compare(zxid, self.term.last_zxid)
             yield method, awaited == "on_ack", self._log(zxid), _few(self.in_flight)
 
+    def _everyday(self, method, sid, values):
+        if method == "on_followerinfo" and (self.size, len(self.reports)) == (5, 2):
+            lead = self.reports[1] - max(self.reports[0], values[0])
+            if lead > 0 and sid not in self.steps:
+                yield HIGHEST_FIRST, lead
+        if method == "on_ackleader":
+            self.syncs.pop(sid, None)
+        if method == "on_disconnect":
+            self.left_at[sid] = self._end()
+        if method != "on_ackepoch":
+            return
+        zxid = self.ends[sid] = values[1]
+        if sid in self.syncs:
+            kind, before, goal = self.syncs.pop(sid)
+            if before != goal:
+                left_at = self.left_at.get(sid)
+                yield CUT_SYNC, kind, zxid == before, zxid >= goal
+                yield CUT_SYNC, left_at == goal, left_at == self._end()
+        first = self.applied[0] if self.applied else 0
+        begins_next = (epoch_of(first), counter_of(first)) == (epoch_of(zxid) + 1, 1)
+        if begins_next and zxid + 1 in self.committed:
+            yield (
+                MISSED_END,
+                bool(self.term.recent),
+                self._end() > self.term.last_zxid,
+            )
+
+    def _end(self):
+        return max([self.term.last_zxid, *self.applied])
+
     def _log(self, zxid):
         """Say where a follower's log ends, as seen from the leader's."""
-        end = max([self.term.last_zxid, *self.applied])
         return (
             zxid == 0,
-            _compare(zxid, end),
+            _compare(zxid, self._end()),
             zxid in self.applied,
             zxid in self.in_flight,
             bool(self.applied) and zxid > self.applied[0],
@@ -126,12 +173,16 @@ class _Leader:
             self.counted, self.former = {self.me}, set()
         elif action.name == "apply":
             self.applied.append(self.in_flight.pop(0))
+            self.committed.add(self.applied[-1])
             self.former = set()
             self._recount()
+        elif action.name == "send" and action.args[1] in ("DIFF", "TRUNC", "SNAP"):
+            sid, kind, *_ = action.args
+            self.syncs[sid] = kind, self.ends[sid], self._end()
 
 
 class _Follower:
-    def __init__(self, call, _size):
+    def __init__(self, call, _size, _committed):
         self.term = call.args[0]
         self.step = self.repair = None
         self.unsynced, self.uncommitted = [], []
@@ -171,18 +222,22 @@ def _rank(vote):
 
 
 class _Election:
-    def __init__(self, call, size):
+    def __init__(self, call, size, _committed):
         self.me, self.size = call.sid, size
         self.mine = self.vote = call.args[0]
         self.round = 0
         self.has_decided = False
         self.idle_timers = 0  # since the latest vote that arrived
         self.heard = {}  # by sender: its state, round and candidate
+        self.timers = {}  # by name: the latest duration
+        self.elapsed_ms = Counter()  # by the name of the timer that measures it
+        self.outbid = None  # the candidate that had a majority, until the next timer
 
     def situations(self, call):
         if call.method == "on_timer":
             states = frozenset(state for state, _, _ in self.heard.values())
             yield *call.args, *self._missing(self.vote.leader), states
+            yield from self._everyday(*call.args)
             self.idle_timers += 1
             return
         sender, state, round_, vote = call.args
@@ -202,6 +257,14 @@ class _Election:
             yield *moment, vote.leader == sender, vote.leader == self.me, None
             yield *moment, self._missing(vote.leader)
 
+    def _everyday(self, timer):
+        self.elapsed_ms[timer] += self.timers[timer]
+        if self.elapsed_ms[timer] > 60_000 and len(self.heard) < self.size // 2:
+            yield LONE_MINORITY, self.size, len(self.heard), self.vote == self.mine
+        if self.outbid and self.size == 5 and self._missing(self.vote.leader)[1]:
+            yield OUTBID, self.me, self.outbid
+        self.outbid = None
+
     def _missing(self, leader):
         """Return how many votes a candidate lacks in this round, and in all rounds."""
         rounds = [round_ for _, round_, sid in self.heard.values() if sid == leader]
@@ -210,7 +273,13 @@ class _Election:
 
     def act(self, action):
         if action.name == "send":
+            leader = self.vote.leader
+            if action.args[2].leader != leader and not self._missing(leader)[0]:
+                self.outbid = leader
             _, self.round, self.vote = action.args
+        elif action.name == "set_timer":
+            name, ms = action.args
+            self.timers[name] = ms
         elif action.name == "decide":
             self.has_decided, self.vote = True, action.args[0]
 
@@ -222,9 +291,10 @@ def situations_in(calls, size):
     """Return the situations of a run's calls, on `size` servers."""
     found = set()
     roles = {}
+    committed = set()
     for call in calls:
         if call.method in _BEGINNINGS:
-            roles[call.sid] = _BEGINNINGS[call.method](call, size)
+            roles[call.sid] = _BEGINNINGS[call.method](call, size, committed)
         elif call.sid in roles:
             role = roles[call.sid]
             found |= {(type(role), *situation) for situation in role.situations(call)}
@@ -232,3 +302,15 @@ def situations_in(calls, size):
             if call.sid in roles:
                 roles[call.sid].act(action)
     return found
+
+
+def everyday_in(situations):
+    """Return the names of the everyday situations among these."""
+    names = {name for names in EVERYDAY.values() for name in names}
+    return names & {situation[1] for situation in situations}
+
+
+def everyday_counts(runs):
+    """Return how many different runs, given as their situations, reach each name."""
+    different = set(map(frozenset, runs))
+    return Counter(name for situations in different for name in everyday_in(situations))
