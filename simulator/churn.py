@@ -39,6 +39,7 @@ STEPS = (
 POLL_MS = 10
 LINK_DELAYS_MS = (2, 2, 2, 10, 40)
 DISK_DELAYS_MS = (3, 3, 15, 60)
+SYNC_STEPS_MAX = 50  # more than a learner's crash points from SyncReceived to its ACK
 
 
 class Churn:
@@ -68,7 +69,9 @@ class Churn:
         if self.rng.random() >= odds:
             return
         roll = self.rng.random()
-        if roll < (0.5 if isinstance(event, events.ConfigProposed) else 0.1):
+        if isinstance(event, events.ConfigProposed | events.UpToDate) and roll > 0.7:
+            self._resynchronize(host)
+        elif roll < (0.5 if isinstance(event, events.ConfigProposed) else 0.1):
             self._strand(host)
         elif roll < 0.6:  # within the effects of this step
             host.crash_countdown = self.rng.randint(0, 9)
@@ -155,6 +158,21 @@ class Churn:
                 self._later(after_ms, self._reset, host)
             self._later(after_ms, world.network.release, link)
         self._later(rng.randint(0, 50), world.boot_all)
+
+    def _resynchronize(self, host: Host) -> None:
+        """Hold the commits, and crash a learner at any step of another sync."""
+        world, rng = self.world, self.rng
+        leader = world.leader()
+        if leader is None or leader is host:
+            return
+        links = [(sid, leader.sid) for sid in world.hosts if sid != host.sid]
+        links = [link for link in links if link not in world.network.held_links]
+        world.network.hold(links, "ACK")
+        self._later(rng.randint(150, 400), world.network.release, links)
+        leader.server.peer.history.force_snap_sync = rng.random() < 0.7
+        steps = rng.randint(0, SYNC_STEPS_MAX)
+        host.crash_trigger = "SyncReceived", steps, rng.choice((KILL, POWER_CUT))
+        self._later(rng.randint(5, 60), self._reset, host)
 
     def _crash(self, host: Host) -> None:
         self.world.crash_and_restart(host, self.rng.choice((KILL, POWER_CUT)))

@@ -308,16 +308,24 @@ class Learner:
         self.acked_newleader = True
         return [
             note(NewLeaderReceived(self.epoch)),
-            *self.config.accept(packet.data),
             *_in_order(
                 rules.newleader_steps(),
-                write=self._write_history(),
+                write=self._write_members_and_history(packet.data),
                 fsync=[do.BlockingFsync()],
                 save_epoch=self._save_current_epoch(),
                 ack=self._ack_history(packet.zxid),
             ),
             *self._apply_commits(),
         ]
+
+    def _write_members_and_history(self, config: bytes | None) -> list[do.Effect]:
+        """Write both, so that no crash leaves a reconfig without its members."""
+        known_version = self.config.membership.last_seen.version
+        members = self.config.accept(config)
+        history = self._write_history()
+        if self.config.membership.last_seen.version < known_version:
+            return history + members  # our old log may hold the reconfig that we forget
+        return members + history
 
     def _write_history(self) -> list[do.Effect]:
         """Persist the snapshot and the proposals that arrived before NEWLEADER."""

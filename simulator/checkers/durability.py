@@ -130,16 +130,27 @@ class DurabilityChecker:
     def on_members_changed(self, sid: int) -> None:
         """Check that a server forgets members only if NEWLEADER replaces them.
 
-        A removed server restarts one version below: see `members_for_restart`.
+        Their reconfig must have left its log first. A removed server restarts one
+        version below: see `members_for_restart`.
         """
         old, new = self.configs[sid], self.hosts[sid].config
         self.configs[sid] = new
         due = _newest_version(old)
-        if sid in self.terms and (told := self.terms[sid].members):
+        told = self.terms[sid].members if sid in self.terms else None
+        if told and not self._is_on_disk(sid, due):
             due = min(due, told.version)
-        slack = sid in new.observers and new.version != old.version
+        proposed = old.next_ensemble
+        has_same_voters = proposed and proposed.quorum.voters == set(new.voters)
+        is_rewritten = new.version != old.version or bool(has_same_voters)
+        slack = sid in new.observers and is_rewritten
         if new.version + slack < old.version or _newest_version(new) + slack < due:
             raise Violation(f"Durability: n{sid}'s disk loses the members {due:#x}")
+
+    def _is_on_disk(self, sid: int, zxid: int) -> bool:
+        last_zxid = self.synced[sid].last_zxid
+        while epoch_of(last_zxid) > epoch_of(zxid):
+            last_zxid = self.epochs[epoch_of(last_zxid)].start_zxid
+        return zxid in self.proposed and last_zxid >= zxid
 
     def _check_current_epoch(self, sid: int, disk: Synced) -> None:
         """A currentEpoch vouches for the history that the epoch began with."""

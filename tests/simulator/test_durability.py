@@ -25,10 +25,10 @@ def first(kind):
     return lambda effects: sorted(effects, key=lambda e: not isinstance(e, kind))
 
 
-def first_violation():
+def first_violation(seeds=SEEDS_MAX):
     runs = (
         run_schedule(seed, churning=True, reconfiguring=True)
-        for seed in range(SEEDS_MAX)
+        for seed in range(seeds)
     )
     return next((run.broken for run in runs if run.broken), "")
 
@@ -62,6 +62,15 @@ def test_epoch_without_a_quorum_of_promises_is_found(monkeypatch):
 
     monkeypatch.setattr(Leader, "_start_synchronization", count_all_who_reported)
     assert "with the promises of" in first_violation()
+
+
+@pytest.mark.slow
+def test_members_that_go_before_their_reconfig_are_found(monkeypatch):
+    def write_members_first(self, config):
+        return self.config.accept(config) + self._write_history()
+
+    monkeypatch.setattr(Learner, "_write_members_and_history", write_members_first)
+    assert "loses the members" in first_violation(seeds=200)
 
 
 def test_truncation_that_misses_the_disk_is_found(monkeypatch):

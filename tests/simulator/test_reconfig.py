@@ -1,10 +1,15 @@
 """Seeded reconfigurations under crashes, power cuts and partitions."""
 
 from collections.abc import Iterable
+from random import Random
 
 import pytest
 
 from node.quorum import JointMajority, ensemble_of
+from node.wire.client import Op, ReconfigRequest
+from node.wire.jute import pack
+from simulator.churn import SYNC_STEPS_MAX
+from simulator.clients import ReconfigClient
 from simulator.host import KILL, server_spec
 from simulator.world import Scenario
 from tests.simulator.fast_mode import FastWorld, run_schedule
@@ -54,3 +59,42 @@ def test_restarted_leader_that_removed_itself_needs_the_new_majority():
     world.run(30_000)
     assert n1.server.peer.serving
     assert set(n1.config.servers) == {1, 2, 5}
+
+
+def world_with_a_reconfig_in_flight():
+    """n1 to n3 have logged a change to the voters n3 and n4, which awaits n4's ACK."""
+    world = FastWorld(1, Scenario(5, 0, 100_000, reconfiguring=True))
+    world.network.loss_probability = 0
+    world.boot_all()
+    world.run(3000)
+    client = ReconfigClient(world, -1, Random(1))
+    client.busy, client.hosts = False, [world.hosts[3]]
+    client.connect()
+    world.run(300)
+    world.network.cut_links([(4, 3)])
+    lines = ",".join(f"server.{sid}={server_spec(sid).describe()}" for sid in (3, 4))
+    change = ReconfigRequest(None, None, lines, -1)
+    client.request(Op.RECONFIG, "/zookeeper/config", pack(change))
+    world.run(100)
+    return world
+
+
+def test_crash_at_any_step_of_a_snap_leaves_no_reconfig_without_its_members():
+    outcomes = set()
+    for steps in range(SYNC_STEPS_MAX):
+        world = world_with_a_reconfig_in_flight()
+        follower = world.hosts[1]
+        version = follower.config.next_ensemble.version
+        world.leader().server.peer.history.force_snap_sync = True
+        follower.crash_trigger = "SyncReceived", steps, KILL
+        world.kept_down = {1}
+        follower.reset()
+        world.run(600)
+        if follower.up:
+            break
+        world.kept_down = set()
+        world.boot(follower)
+        peer = follower.server.peer
+        is_logged = peer.history.last_zxid >= version
+        outcomes.add((is_logged, follower.config.next_ensemble is not None))
+    assert outcomes == {(True, True), (False, True), (False, False)}
