@@ -306,26 +306,32 @@ class Learner:
         if epoch_of(packet.zxid) != self.epoch or self.acked_newleader:
             raise ProtocolViolation(f"NEWLEADER 0x{packet.zxid:x} in {self.epoch}")
         self.acked_newleader = True
+        members_before, members_after = self._accept_members(packet.data)
         return [
             note(NewLeaderReceived(self.epoch)),
+            *members_before,
             *_in_order(
                 rules.newleader_steps(),
-                write=self._write_members_and_history(packet.data),
-                fsync=[do.BlockingFsync()],
+                write=self._write_history(),
+                fsync=[do.BlockingFsync(), *members_after],
                 save_epoch=self._save_current_epoch(),
                 ack=self._ack_history(packet.zxid),
             ),
             *self._apply_commits(),
         ]
 
-    def _write_members_and_history(self, config: bytes | None) -> list[do.Effect]:
-        """Write both, so that no crash leaves a reconfig without its members."""
+    def _accept_members(
+        self, config: bytes | None
+    ) -> tuple[list[do.Effect], list[do.Effect]]:
+        """Save NEWLEADER's members: newer ones before the history, older ones after.
+
+        So no crash leaves a reconfig in our log without its members.
+        """
         known_version = self.config.membership.last_seen.version
-        members = self.config.accept(config)
-        history = self._write_history()
+        effects = self.config.accept(config)
         if self.config.membership.last_seen.version < known_version:
-            return history + members  # our old log may hold the reconfig that we forget
-        return members + history
+            return [], effects
+        return effects, []
 
     def _write_history(self) -> list[do.Effect]:
         """Persist the snapshot and the proposals that arrived before NEWLEADER."""

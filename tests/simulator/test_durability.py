@@ -27,8 +27,7 @@ def first(kind):
 
 def first_violation(seeds=SEEDS_MAX):
     runs = (
-        run_schedule(seed, churning=True, reconfiguring=True)
-        for seed in range(seeds)
+        run_schedule(seed, churning=True, reconfiguring=True) for seed in range(seeds)
     )
     return next((run.broken for run in runs if run.broken), "")
 
@@ -67,9 +66,9 @@ def test_epoch_without_a_quorum_of_promises_is_found(monkeypatch):
 @pytest.mark.slow
 def test_members_that_go_before_their_reconfig_are_found(monkeypatch):
     def write_members_first(self, config):
-        return self.config.accept(config) + self._write_history()
+        return self.config.accept(config), []
 
-    monkeypatch.setattr(Learner, "_write_members_and_history", write_members_first)
+    monkeypatch.setattr(Learner, "_accept_members", write_members_first)
     assert "loses the members" in first_violation(seeds=200)
 
 
