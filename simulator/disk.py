@@ -212,7 +212,8 @@ class SimWorker:
 
     def _run_queued(self) -> None:
         while self.queued:
-            run_now(*self.queued.popleft())
+            run_now(*self.queued[0])
+            self.queued.popleft()  # only now, so that no job overtakes a crashed one
 
     def finish(self) -> None:
         """Run the pending jobs at once."""

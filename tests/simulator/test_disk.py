@@ -5,7 +5,8 @@ from random import Random
 import pytest
 
 from node.storage.disk import Disk
-from simulator.disk import SECTOR_BYTES, SimDisk
+from simulator.disk import SECTOR_BYTES, SimDisk, SimWorker
+from simulator.host import KILL, Crashed
 
 
 def disk() -> SimDisk:
@@ -69,3 +70,17 @@ def test_replace_is_atomic_under_power_cuts() -> None:
             storage.lose_power(Random(seed))
         found.add(storage.read("epoch"))
     assert found == {b"1", b"2"}
+
+
+def test_job_does_not_overtake_a_queued_one_that_crashed():
+    def crash():
+        raise Crashed(KILL)
+
+    finished = []
+    worker = SimWorker(lambda *_: None)
+    worker.enqueue(crash, finished.append)
+    worker.start(lambda: finished.append("log"), finished.append)
+    for _ in range(2):  # at the crash, and when the host interrupts its disk jobs
+        with pytest.raises(Crashed):
+            worker.finish()
+    assert finished == []
