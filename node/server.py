@@ -106,6 +106,7 @@ class Server:
     def boot(self) -> None:
         """Start the server: begin the first election."""
         self.audit("serverStart", "success")
+        self.service.state.clock.tick(self.env.now_ms())  # a stall may begin at once
         self.handle(Boot())
         self.settle()
 

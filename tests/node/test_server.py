@@ -264,6 +264,15 @@ def test_standalone_server_ignores_local_sessions(
     assert not server.service.settings.local_sessions
 
 
+def test_stall_before_the_first_tick_expires_no_session(
+    world: StubEnvironment, standalone: Server
+) -> None:
+    standalone.requests.tracker.add(1, 4000, 0)
+    world.clock_ms = 6000
+    standalone.half_tick()
+    assert not world.store.appended
+
+
 def test_simultaneous_expirations_are_processed_in_batches(
     world: StubEnvironment, standalone: Server
 ) -> None:
@@ -271,7 +280,7 @@ def test_simultaneous_expirations_are_processed_in_batches(
     for session in range(1, count + 1):
         standalone.requests.tracker.add(session, 4000, 0)
     world.clock_ms = 6000
-    standalone.half_tick()
+    standalone.on_clock_moved()
     proposed = [0, len(world.store.appended)]
     while world.store.on_durable:
         world.store.synced()
@@ -294,7 +303,7 @@ def test_expiry_batch_shrinks_for_sessions_with_many_ephemerals(
             node = Znode(b"", OPEN_ACL_ID, session, 1)
             standalone.service.tree.insert(f"/{session}-{number}", node)
     world.clock_ms = 6000
-    standalone.half_tick()
+    standalone.on_clock_moved()
     assert len(world.store.appended) == EXPIRY_BATCH_MAX // 51
 
 
@@ -304,6 +313,7 @@ def test_next_expiry_batch_waits_for_the_previous_one(
     for session in range(1, 3 * EXPIRY_BATCH_MAX):
         standalone.requests.tracker.add(session, 4000, 0)
     world.clock_ms = 6000
+    standalone.on_clock_moved()
     for _ in range(4):
         standalone.half_tick()
         assert len(world.store.appended) == EXPIRY_BATCH_MAX
