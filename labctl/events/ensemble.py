@@ -362,13 +362,8 @@ class Ensemble:
 
     def hindered(self, committer: int | None) -> Hindered | None:
         """Return the servers that do not serve, if a fault may be slowing them."""
-        cuts = [fault for fault in self.hindrances if fault.what.effect.holds_from]
-        absent = tuple(
-            sid
-            for sid, server in self.running.items()
-            if not server.serving
-            and not any((sid, committer) in links_of(cut) for cut in cuts)
-        )
+        idle = (sid for sid, server in self.running.items() if not server.serving)
+        absent = tuple(sid for sid in idle if not self._is_behind_cuts(sid, committer))
         if not absent or not self.suffice(self.running):
             return None
         suspects = []
@@ -384,6 +379,13 @@ class Ensemble:
                 if any(sid in concerned for sid in fault.nodes):
                     suspects.append(fault)
         return Hindered(absent, _distinct(suspects)) if suspects else None
+
+    def _is_behind_cuts(self, sid: int, committer: int | None) -> bool:
+        """Return whether cuts alone keep a server from the leader or a quorum."""
+        cuts = (fault for fault in self.hindrances if fault.what.effect.holds_from)
+        cut_pairs = [{*link} for fault in cuts for link in links_of(fault)]
+        near = [other for other in self.running if {sid, other} not in cut_pairs]
+        return committer not in (None, *near) or not self.suffice(near)
 
     def suspects_files(self, wait: Wait | None) -> bool:
         """Return whether an edit may be needed to end the wait."""

@@ -11,6 +11,14 @@ from labctl.system import clock
 _DELAY_MS = 0.001
 
 
+def is_rule_changed(voters: tuple[int, ...]) -> bool:
+    """Return whether so many simulated servers need another count than a majority."""
+    virtual_clock = clock.current_virtual()
+    if virtual_clock is None:
+        return False
+    return virtual_clock.machine.votes_needed(voters) != Quorum(voters).need
+
+
 def record_rule(folder: Path, voters: tuple[int, ...]) -> None:
     """Record the quorum size of a simulated lab's servers, unless it is a majority.
 
@@ -18,14 +26,11 @@ def record_rule(folder: Path, voters: tuple[int, ...]) -> None:
     `Recorder.record` would advance the virtual clock, and so change the run.
     """
     virtual_clock = clock.current_virtual()
-    if virtual_clock is None:
+    grown = (*voters, max(voters, default=0) + 1)
+    members = next(filter(is_rule_changed, (voters, grown)), None)
+    if virtual_clock is None or members is None:
         return
-    for members in (voters, (*voters, max(voters, default=0) + 1)):
-        quorum_size = virtual_clock.machine.votes_needed(members)
-        if quorum_size != Quorum(members).need:
-            break
-    else:
-        return
+    quorum_size = virtual_clock.machine.votes_needed(members)
     at_ms = virtual_clock.machine.now_ms + _DELAY_MS
     event = QuorumRuleChanged(quorum_size, len(members))
     Recorder(folder.name, folder, "rule").append(event, 1, at_ms, "node/quorum.py:1")

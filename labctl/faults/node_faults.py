@@ -79,7 +79,7 @@ def wipe(lab: OpenLab, sids: Sequence[int], what: str) -> None:
     """Empty the disks of nodes that are down."""
     for sid in sids:
         removed = servers.wipe(lab.runtime, sid, WIPE_GLOBS[what])
-        lab.recorder.record(NodeWiped(sid, what))
+        lab.record_event(NodeWiped(sid, what))
         params = {"sid": sid, "count": removed, "what": Text(f"wipe-of.{what}")}
         lab.console.print(Text("wiped", params))
 

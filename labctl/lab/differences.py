@@ -44,7 +44,7 @@ from node import events
 from node.events import Record
 
 _STARTING_VERBS = ("up", "start", "restart", "add", "swap", "chaos")
-_STOPPING_VERBS = ("kill", "stop", "crash", "remove", "down")
+_STOPPING_VERBS = ("kill", "stop", "crash", "wipe", "remove", "down")
 _EXIT_SIGKILL, _EXIT_SIGTERM = 137, 143
 _OOM_TO_DEATH_MS = 5_000
 _BEFORE_MS = 0.01  # records keep microseconds

@@ -1,6 +1,7 @@
 """Explain the state of a node or of the lab, from the timeline of a recording."""
 
 import itertools
+from collections.abc import Iterable
 from typing import NamedTuple
 
 from labctl.console.glyphs import state_label
@@ -12,6 +13,7 @@ from labctl.events.lab_events import (
     FaultSet,
     NodeEnded,
     NodePaused,
+    NodeWiped,
     reporter_of,
     silent_host_of,
 )
@@ -138,7 +140,52 @@ def explain_node(timeline: Timeline, sid: int) -> Reason:
         )
     headline = _node_headline(reason.election, cluster.peers[sid])
     reason = reason._replace(state=state, chain=chain, headline=headline)
-    return _with_reach(_with_verdict(reason, cluster), cluster.seen_by(sid), sid)
+    reason = _with_reach(_with_verdict(reason, cluster), cluster.seen_by(sid), sid)
+    if cluster.peers[sid].status == LOOKING:
+        return _with_outage_events(reason, timeline)
+    return reason
+
+
+def _with_events(reason: Reason, timeline: Timeline, numbers: Iterable[int]) -> Reason:
+    """Add these events to the history, each with its own causes."""
+    added = {cause for number in numbers for cause in timeline.chain(number)}
+    added -= {step.number for step in reason.chain}
+    steps = [step for number in added if (step := _chain_step(timeline, number))]
+    chain = sorted((*reason.chain, *steps), key=lambda step: step.number)
+    return reason._replace(chain=tuple(chain))
+
+
+def _with_outage_events(reason: Reason, timeline: Timeline) -> Reason:
+    """Add all that ended a quorum, although only the last event has set it off."""
+    cluster = timeline.at(timeline.end)
+    verdict = cluster.verdict()
+    if verdict.can_commit:
+        return reason
+    halts = [_deciding_event(timeline, s) for s in (*verdict.stopped, *verdict.paused)]
+    faults = {
+        record.event.fault: number
+        for number, record in enumerate(timeline.recording.records, start=1)
+        if isinstance(record.event, FaultSet)
+        and record.event.fault in verdict.obstacles
+    }
+    return _with_events(reason, timeline, filter(None, (*halts, *faults.values())))
+
+
+def _with_wipes(
+    reason: Reason, timeline: Timeline, decision: events.ElectionDecided
+) -> Reason:
+    """Name the voters of an election that no leader had synchronized since a wipe."""
+    wipes: dict[int, int] = {}
+    for number, record in enumerate(timeline.recording.records[: reason.number], 1):
+        if isinstance(record.event, NodeWiped) and record.event.sid in decision.votes:
+            wipes[record.event.sid] = number
+        elif isinstance(record.event, events.UpToDate | events.LeaderEstablished):
+            wipes.pop(record.node, None)
+    if not wipes:
+        return reason
+    remark = Text("why.wiped", {"nodes": tuple(sorted(wipes))})
+    grounds = reason.grounds._replace(remarks=(*reason.grounds.remarks, remark))
+    return _with_events(reason._replace(grounds=grounds), timeline, wipes.values())
 
 
 def _is_ordinary_election(cluster: ClusterState, record: Record) -> bool:
@@ -215,7 +262,7 @@ def explain_event(timeline: Timeline, number: int, sid: int | None = None) -> Re
     description = line.what if line else Text("as-is", {"text": type(event).__name__})
     steps = [step for n in timeline.chain(number) if (step := _chain_step(timeline, n))]
     is_election = isinstance(event, _ELECTION_EVENTS) and record.node in cluster.peers
-    return Reason(
+    reason = Reason(
         sid=subject_sid,
         number=number,
         state=description,
@@ -225,6 +272,9 @@ def explain_event(timeline: Timeline, number: int, sid: int | None = None) -> Re
         chain=tuple(steps),
         election=event if _is_ordinary_election(cluster, record) else None,
     )
+    if isinstance(event, events.ElectionDecided) and event.how == "vote":
+        return _with_wipes(reason, timeline, event)
+    return reason
 
 
 def explain_lab(timeline: Timeline) -> Reason:
@@ -256,7 +306,7 @@ def explain_lab(timeline: Timeline) -> Reason:
         headline=headline,
         failures=tuple(failures),
     )
-    return _with_verdict(reason, cluster)
+    return _with_verdict(_with_outage_events(reason, timeline), cluster)
 
 
 def _outage_event(timeline: Timeline, causes: tuple[str, ...]) -> int:

@@ -27,12 +27,14 @@ def wipe(
     """Empty the disks of nodes; running nodes are killed first."""
     views = lab.look()
     sids = lab.select(targets, views)
-    lab.record_command("wipe", targets, sids)
+    options = [] if kind == "all" else [f"--what {kind}"]
+    if out_of_model:
+        options.append("--out-of-model")
+    lab.record_command("wipe", [*targets, *options], sids)
     warning = node_faults.check_wipe_is_safe(views, sids, out_of_model=out_of_model)
     if running := lab.nodes(UP, PAUSED, among=sids):
         lab.console.heading(Text("wipe.kills", {"nodes": tuple(running)}))
         with lab.monitor() as monitor:
-            lab.record_command("kill", [*map(str, running)], running)
             stop_nodes(lab, monitor, running, graceful=False)
             if not skips_settling(lab, monitor):
                 settle(lab, monitor)
@@ -49,7 +51,7 @@ def inject(lab: OpenLab, targets: Sequence[str], fault: NodeFault, for_ms: int) 
     sids = lab.select(targets, views)
     if fault.effect.fails_writes:
         check_command(lab.runtime, "exit", sids)
-    lab.record_command(fault.kind, [*targets, fault.detail], sids)
+    lab.record_command(fault.command, [*targets, *fault.options], sids)
     with lab.monitor() as monitor:
         fault_id = node_faults.set_node_fault(lab, sids, fault, for_ms)
         for view in views:

@@ -23,6 +23,7 @@ from labctl.console.line import BRIEF
 from labctl.console.roles import Role
 from labctl.console.theme import NOTE
 from labctl.events.quorum import Quorum
+from labctl.events.quorum_rule import is_rule_changed
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
 
@@ -65,7 +66,7 @@ def _print_heading(topology: Topology, console: Console, *, together: bool) -> N
     heading = Text("plan.together" if together else "plan.start", params)
     # A user's own files may define groups, for which a majority is not the rule.
     has_groups = any(key.startswith("group.") for key in topology.settings)
-    if not (topology.files or has_groups):
+    if not (topology.files or has_groups or is_rule_changed(topology.voters)):
         key = "plan.observers" if topology.observers else "plan.quorum"
         heading = Text(key, {**params, "start": heading})
     console.heading(heading)

@@ -31,7 +31,9 @@ def examine(server: Server, others: Sequence[Finding]) -> Iterator[Finding]:
             yield consider("trailing", location, line=shown_line)
     for location, cause in refusals.items():
         if location not in faulty_locations:
-            yield fix(JAVA_ONLY, location, why=cause)
+            is_server_line = cause.startswith("server.")
+            repair = None if is_server_line else Text("doctor.change-value")
+            yield fix(JAVA_ONLY, location, why=cause)._replace(other_repair=repair)
     if not faulty_locations:
         yield from _check_python_parser(server, java_refuses=bool(refusals))
 

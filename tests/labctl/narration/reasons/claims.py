@@ -747,7 +747,7 @@ def is_cut_off_from_its_voters(c, candidate, voters):
     return not any(c.facts.can_exchange_votes(candidate, sid) for sid in voters)
 
 
-@claim("but it can count only <L>")
+@claim("can count only the votes of <L>")
 def reaches_too_few(c, sids):
     return sids <= c.facts.running() and len(sids) < c.facts.need
 

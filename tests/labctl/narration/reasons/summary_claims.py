@@ -89,7 +89,7 @@ def won_a_majority(c, count, voters, sids):
     return sizes_match and sids == counted <= eligible and count >= c.facts.majority
 
 
-@claim("<#> of <#> votes, so it is the leader")
+@claim("<#> of <#> votes, so it is chosen")
 def chose_by_majority(c, count, voters):
     return won_a_majority(c, count, voters, set(c.event.votes))
 
