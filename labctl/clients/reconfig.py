@@ -1,20 +1,22 @@
 """Change the membership of a lab's ensemble, as its superuser."""
 
 import asyncio
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from contextlib import suppress
 from typing import NamedTuple
 
 from labctl.clients.client import AllServersDown, Client, ConnectionLost
 from labctl.clients.endpoints import run_in_session, with_timeout
 from labctl.clients.execute import ERROR_NAMES
-from labctl.config.config_files import server_line
+from labctl.config.config_files import server_spec
 from labctl.config.fault_ledger import token
+from labctl.config.server_config import listed_members
+from labctl.config.server_files import settings_in
 from labctl.config.topology import Topology
 from labctl.errors import ASKED_FALSE, TIMED_OUT, LabError, NoReply
 from labctl.i18n.text import text_or_literal
 from labctl.lab.open_lab import OpenLab
-from node.members import parse_server
+from node.members import OBSERVER, ServerSpec
 from node.wire.client import Err, Op, ReconfigRequest
 from node.wire.jute import pack
 
@@ -33,8 +35,12 @@ class Members(NamedTuple):
     """The ensemble's active membership configuration."""
 
     version: int
-    roles: Mapping[int, str]  # participant | observer, by sid
+    servers: Mapping[int, ServerSpec]
     text: str  # as in the znode
+
+    def with_role(self, role: str) -> tuple[int, ...]:
+        """Return the ids of the participants, or of the observers."""
+        return tuple(sid for sid, server in self.servers.items() if server.role == role)
 
 
 def read_members(lab: OpenLab, sids: Sequence[int]) -> Members:
@@ -44,39 +50,45 @@ def read_members(lab: OpenLab, sids: Sequence[int]) -> Members:
     )
 
 
-def reconfigure(lab: OpenLab, sids: Sequence[int], target: Topology) -> Members | None:
-    """Reconfigure the ensemble to these members; return the new configuration.
+def reconfigure(
+    lab: OpenLab, sids: Sequence[int], target: Topology, changed: Collection[int]
+) -> Members | None:
+    """Give the `changed` servers their places in `target`; return the new members.
 
-    Return None if it already had them.
+    Return None if they already had them. All other members stay as they are.
 
     `sids` are tried in turn. A reply may be lost with its server, so each attempt first
     reads the configuration and makes its request conditional on that version.
     """
-    return run_in_session(lab, sids, lambda client: _reconfigure(lab, client, target))
+    return run_in_session(
+        lab, sids, lambda client: _reconfigure(lab, client, target, changed)
+    )
 
 
 async def _reconfigure(
-    lab: OpenLab, client: Client, target: Topology
+    lab: OpenLab, client: Client, target: Topology, changed: Collection[int]
 ) -> Members | None:
-    roles = {node.sid: node.role for node in target.nodes}
     err = 0
     attempts = 0
     unanswered = 0  # requests that may still take effect
     with suppress(TimeoutError, AllServersDown):
         async with asyncio.timeout(LIMIT_S):
             while True:
+                was_denied = err == Err.NO_AUTH
                 try:
                     await client.authenticate("digest", f"super:{token(lab.folder)}")
                     current = await _read_config(client)
-                    if current.roles == roles:
+                    request = _request(target, changed, current)
+                    if not (request.joining or request.leaving):
                         return current if attempts else None
-                    request = _request(target, current)
                     attempts += 1
                     unanswered += 1
                     err = (await client.request_raw(Op.RECONFIG, pack(request))).err
                     unanswered -= 1
                 except ConnectionLost:
                     continue
+                if err == Err.NO_AUTH and was_denied:
+                    raise _login_error(request)
                 if err and err not in _TRANSIENT_ERRORS:
                     break
                 await asyncio.sleep(_RETRY_DELAY_S * attempts if err else 0)
@@ -85,25 +97,37 @@ async def _reconfigure(
     name = ERROR_NAMES.get(err, str(err))
     reason = text_or_literal(f"reconfig.err.{name}", name)
     code = TIMED_OUT if err in _TRANSIENT_ERRORS else ASKED_FALSE
+    observers = {*current.with_role(OBSERVER)} & {*target.voters} & {*changed}
+    if err == Err.NEW_CONFIG_NO_QUORUM and observers:
+        ids = ",".join(map(str, sorted(observers)))
+        raise LabError.of("reconfig.observer", code, why=reason, ids=ids)
     raise LabError.of("reconfig.refused", code, why=reason)
+
+
+def _login_error(request: ReconfigRequest) -> LabError:
+    changes = {"-add": request.joining, "-remove": request.leaving}
+    args = " ".join(f"{flag} {value}" for flag, value in changes.items() if value)
+    return LabError.of("reconfig.no-login", ASKED_FALSE, args=args)
 
 
 async def _read_config(client: Client) -> Members:
     text = (await client.call("get", CONFIG_PATH)).value or ""
-    pairs = [line.partition("=")[::2] for line in text.splitlines()]
-    servers = {
-        int(key.removeprefix("server.")): parse_server(value)
-        for key, value in pairs
-        if key.startswith("server.")
-    }
-    roles = {sid: server.role for sid, server in servers.items() if server is not None}
-    return Members(int(dict(pairs).get("version", "0"), 16), roles, text)
+    settings = settings_in(text)
+    return Members(
+        int(settings.get("version", "0"), 16), listed_members(settings), text
+    )
 
 
-def _request(target: Topology, current: Members) -> ReconfigRequest:
-    """Return the request that turns the current members into the wanted ones."""
-    joining = [n for n in target.nodes if current.roles.get(n.sid) != n.role]
-    leaving_sids = [sid for sid in current.roles if sid not in target.sids]
-    to_add = ",".join(server_line(target, node) for node in joining)
-    to_remove = ",".join(map(str, leaving_sids))
+def _request(
+    target: Topology, changed: Collection[int], current: Members
+) -> ReconfigRequest:
+    """Return the request for these changes; a member keeps its addresses."""
+    joining = []
+    for node in target.nodes:
+        listed = current.servers.get(node.sid)
+        server = (listed or server_spec(target, node))._replace(role=node.role)
+        if node.sid in changed and server != listed:
+            joining.append(f"server.{node.sid}={server.describe()}")
+    leaving = (current.servers.keys() & {*changed}) - {*target.sids}
+    to_add, to_remove = ",".join(joining), ",".join(map(str, sorted(leaving)))
     return ReconfigRequest(to_add or None, to_remove or None, None, current.version)

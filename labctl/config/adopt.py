@@ -20,6 +20,7 @@ from labctl.config.own_files import (
     standalone_error,
 )
 from labctl.config.server_ids import WILDCARD_HOSTS, read_my_id, server_ids
+from labctl.config.starts import read_starts
 from labctl.config.topology import OBSERVER, LabSpec, Node, Topology
 from labctl.errors import ENVIRONMENT, NO_MATCH, USAGE, LabError
 from labctl.i18n.text import Text
@@ -78,7 +79,23 @@ def new_members(topology: Topology, pattern: str) -> tuple[int, ...]:
     has_new_files = len(files) > len(topology.sids)
     members = [member for file in files for member in file.members().values()]
     wanted = {m.sid for m in members if has_new_files or m.role != OBSERVER}
-    return tuple(sorted(wanted - {*topology.sids}))
+    return tuple(sorted(wanted - {*topology.sids, *topology.left}))
+
+
+def with_former_nodes(
+    topology: Topology, sids: Sequence[int], folder: Path
+) -> Topology:
+    """Give a lab of own files back its removed nodes, with their first ports."""
+    if not topology.files:
+        return topology
+    nodes = list(topology.nodes)
+    for sid in sorted({*sids} - {*topology.sids}):
+        starts = read_starts(folder / f"n{sid}")
+        if not starts or starts[0].config is None:
+            raise LabError.of("add.no-file", USAGE, sid=sid)
+        node = _node(sid, files_of(topology)[sid], folder, topology.runtime)
+        nodes.append(starts[0].config.with_ports(node))
+    return topology._replace(nodes=tuple(nodes))
 
 
 def check(path: Path) -> Config:

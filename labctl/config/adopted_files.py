@@ -135,7 +135,7 @@ def _member_lines(
         if sid not in files and listed.role != OBSERVER:
             params = {"nodes": (sid,), "name": topology.lab}
             raise LabError.of("config.grown", CONFLICT, "up.conflict.hint", **params)
-        if sid not in files:  # the lab leaves out an observer that has no file
+        if sid not in topology.sids:  # it was removed, or is an observer without a file
             lines[f"server.{sid}"] = None
             continue
         moved = _moved(listed, topology.node(sid))
@@ -200,7 +200,9 @@ def adoption_notes(topology: Topology) -> Iterator[Text]:
         yield Text("plan.left-out", {"nodes": tuple(sorted(absent))})
     if len(topology.voters) == 2:
         yield Text("plan.two-voters")
-    folders = [p for sid in files for p in _data_folders(topology, sid, files[sid])]
+    folders = [
+        p for sid in topology.sids for p in _data_folders(topology, sid, files[sid])
+    ]
     if folders:
         yield Text("plan.copied", {"folders": ", ".join(map(str, folders))})
 

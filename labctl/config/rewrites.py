@@ -5,6 +5,7 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 
 from labctl.config.lab_configs import config_bytes
+from labctl.config.server_files import settings_in
 from labctl.errors import LabError
 from labctl.i18n.decoding import decode_text
 from labctl.i18n.text import Text
@@ -17,6 +18,7 @@ _MEMBERSHIP = (
     "weight.",
     "clientPort",
     "dynamicConfigFile",
+    "peerType",
     "version=",
 )
 
@@ -45,10 +47,12 @@ def changed_lines(old_text: str, new_text: str) -> list[str]:
 
 def _own_lines(text: str) -> dict[str, None]:
     """Return the lines that only a user or the lab changes, as an ordered set."""
-    lines = list(filter(str.strip, text.splitlines()))
-    if "reconfigEnabled=true" in lines:
-        lines = [line for line in lines if not line.startswith(_MEMBERSHIP)]
-    return dict.fromkeys(lines)
+    settings = settings_in(text)
+    if settings.get("reconfigEnabled", "").lower() != "true":
+        return dict.fromkeys(filter(str.strip, text.splitlines()))
+    # Java writes the file anew, without comments and spaces.
+    lines = (f"{key}={value}" for key, value in settings.items())
+    return dict.fromkeys(line for line in lines if not line.startswith(_MEMBERSHIP))
 
 
 def _texts_by_node(folder: Path) -> dict[str, str]:

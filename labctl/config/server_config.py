@@ -86,7 +86,7 @@ def parse_config(files: ServerFiles) -> ServerConfig | None:
         value = _number(settings.get(key, ""))
         return default if value is None else value
 
-    members = _members(settings)
+    members = listed_members(settings)
     voters = [sid for sid, member in members.items() if member.role != OBSERVER]
     may_be_standalone = settings.get("standaloneEnabled", "").lower() != "false"
     lacks_members = "dynamicConfigFile" in settings and not members
@@ -113,7 +113,8 @@ def _number(text: str) -> int | None:
     return int(digits) if digits.isdecimal() and len(digits) < 20 else None
 
 
-def _members(settings: Mapping[str, str]) -> dict[int, ServerSpec]:
+def listed_members(settings: Mapping[str, str]) -> dict[int, ServerSpec]:
+    """Return the valid `server.N` lines, in the order of their ids."""
     members = {}
     for key, value in settings.items():
         sid = (

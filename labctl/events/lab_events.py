@@ -70,6 +70,13 @@ class ConfigsCompared(NamedTuple):
     retimed: tuple[int, ...] = ()  # those of them that differ only in timing
 
 
+class MembersFound(NamedTuple):
+    """A Java server has saved new members; its log does not list them."""
+
+    version: int
+    voters: tuple[int, ...]
+
+
 class JavaStarted(NamedTuple):
     """A node started as a Java ZooKeeper server; its events are parsed from its log."""
 

@@ -11,6 +11,7 @@ from pathlib import Path
 from labctl.config.capabilities import EngineProvisioning
 from labctl.config.fault_ledger import TOKEN_FILE
 from labctl.config.topology import Topology, from_json, save
+from labctl.console.console import Console
 from labctl.errors import LabError
 from labctl.i18n.text import Text
 from labctl.runtimes import servers
@@ -20,7 +21,7 @@ from labctl.system.atomic import write_secret
 from labctl.system.home import home
 
 
-def recovered(name: str, folder: Path) -> Topology | None:
+def recovered(name: str, folder: Path, console: Console) -> Topology | None:
     """Recreate a lab's state folder; None if none of its resources remain."""
     for read_topology in (_read_from_engine, _read_from_kubernetes):
         try:
@@ -39,10 +40,12 @@ def recovered(name: str, folder: Path) -> Topology | None:
                 servers.configure(runtime, sid)
         save(topology, folder)  # last: this file is what makes it a lab
         return topology
-    return compose_lab(name, folder, None)
+    return compose_lab(name, folder, None, console)
 
 
-def compose_lab(name: str, folder: Path, known: Topology | None) -> Topology | None:
+def compose_lab(
+    name: str, folder: Path, known: Topology | None, console: Console
+) -> Topology | None:
     """Return the lab that `docker compose up` has made, with its current members.
 
     A LabError says what its containers lack.
@@ -56,7 +59,8 @@ def compose_lab(name: str, folder: Path, known: Topology | None) -> Topology | N
     except LabError:
         return known  # no engine
     with closing(client):
-        found = find_servers(client, name, folder, known.source if known else "")
+        project = known.source if known else ""
+        found = find_servers(client, name, folder, project, console.remark_once)
         return adopt(client, url, folder, found, known) if found else known
 
 

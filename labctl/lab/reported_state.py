@@ -75,6 +75,8 @@ def state_from_views(topology: Topology, views: Sequence[NodeView]) -> ClusterSt
     return ClusterState(
         peers,
         faults,
+        config=views[0].members.version,
+        config_voters=views[0].members.voters,
         groups=shared_quorum(views).groups,
         server_ids={
             v.node.sid: v.server_id for v in views if v.server_id != v.node.sid

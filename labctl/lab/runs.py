@@ -17,7 +17,8 @@ from itertools import chain, islice
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
-from labctl.config.capabilities import VirtualTime, has
+from labctl.config.capabilities import Adopted, VirtualTime, has
+from labctl.config.starts import may_reconfigure
 from labctl.console.console import Console
 from labctl.errors import NO_MATCH, USAGE, LabError, NoLab, newer_format_error
 from labctl.events.lines import batches, in_time_order
@@ -25,6 +26,7 @@ from labctl.events.recorder import pending_since_ms
 from labctl.events.recording import Parse, Recording, parse, parse_condensed
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab, find_topology, missing_lab_hint, open_lab
+from labctl.lab.saved_members import record_java_members
 from labctl.runtimes.java.streams import event_streams
 from labctl.system import clock
 from labctl.system.atomic import write_atomically
@@ -270,11 +272,13 @@ def summaries(console: Console) -> tuple[list[RecordingSummary], dict[str, Text]
 def current_recording(lab: OpenLab, parser: Parse = parse) -> Recording:
     """Return the recording so far of a lab that still exists."""
     lab.detector.check()
+    record_java_members(lab.runtime)
     recording = parser(lab.topology.lab, chain(*_streams(lab)))
     if lab.detector.complete(recording.records):
         recording = parser(lab.topology.lab, chain(*_streams(lab)))
     topology = lab.topology
-    if not topology.dynamic:  # else it began with other members
+    # `add` records a new server, but nothing records a user's new container.
+    if has(topology.runtime, Adopted) or not may_reconfigure(topology, lab.folder):
         recording = recording._replace(
             voters=topology.voters, observers=topology.observers
         )

@@ -17,6 +17,7 @@ from labctl.config.server_files import settings_in
 from labctl.config.starts import last_start, read_starts, started_configs
 from labctl.console.remark import Remark
 from labctl.errors import LabError
+from labctl.events.states import FOLLOWING
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.solo_history import solo_history_texts
@@ -36,6 +37,7 @@ _CONTAINER_KEYS = {  # by the reason for which a container keeps them
 
 def config_remarks(lab: OpenLab, views: Sequence[NodeView]) -> Iterator[Remark]:
     """Yield what is wrong with the files that the servers started with."""
+    yield from map(Remark, _member_remarks(views))
     remarks = [*_file_remarks(lab, views)]
     if not remarks:
         return
@@ -44,6 +46,16 @@ def config_remarks(lab: OpenLab, views: Sequence[NodeView]) -> Iterator[Remark]:
         if fault := full_disk(faults, sid):
             yield Remark(Text("files.full-disk", {"sid": sid, "fault": fault}))
     yield from remarks
+
+
+def _member_remarks(views: Sequence[NodeView]) -> Iterator[Text]:
+    """Say where the members that the servers report differ from the lab's nodes."""
+    voters = {*views[0].members.voters}
+    if outside := voters - {view.server_id for view in views}:
+        yield Text("members.outside", {"nodes": tuple(sorted(outside))})
+    for view in views:  # a member without a vote would be OBSERVING
+        if voters and view.state == FOLLOWING and view.server_id not in voters:
+            yield Text("members.not-one", {"sid": view.node.sid})
 
 
 def _file_remarks(lab: OpenLab, views: Sequence[NodeView]) -> Iterator[Remark]:
@@ -147,7 +159,7 @@ def _started_texts(lab: OpenLab, sid: int) -> Iterator[tuple[Path, str]]:
     start = last_start(folder)
     if start is None or start.files.editable_path != str(folder / "zoo.cfg"):
         return
-    if not lab.topology.dynamic:  # else the server rewrites the file itself
+    if not (start.config and start.config.is_dynamic):  # else the server rewrites it
         yield folder / "zoo.cfg", start.files.configs[0].text
     if has(lab.topology.runtime, LocalServers):
         yield folder / start.files.myid.path, start.files.myid.text

@@ -57,7 +57,7 @@ def down(name: str, console: Console, *, sure: bool) -> None:
             from labctl.lab.recovery import compose_lab
 
             with suppress(LabError):  # containers that form no lab are not ours to end
-                topology = compose_lab(name, folder, None)
+                topology = compose_lab(name, folder, None, console)
         is_gone = topology is None or _take_down(topology, folder, console, sure=sure)
     if topology is None:
         _remove_orphans(name, console, sure=sure)

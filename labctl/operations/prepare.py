@@ -7,6 +7,7 @@ from labctl.config import topology as plans
 from labctl.config.capabilities import Provisioning, VirtualTime, has
 from labctl.config.custom_settings import custom_settings
 from labctl.config.rewrites import reporting_rewrites
+from labctl.config.starts import may_reconfigure
 from labctl.console.progress import print_progress
 from labctl.events.lab_events import LabOpened
 from labctl.lab.open_lab import OpenLab
@@ -45,7 +46,7 @@ def _settings_to_record(lab: OpenLab) -> tuple[str, ...]:
 def _is_config_outdated(lab: OpenLab, sid: int, *, fresh: bool) -> bool:
     """Return whether a zoo.cfg is an earlier lab's, or older than its original."""
     topology = lab.topology
-    if topology.dynamic or has(topology.runtime, VirtualTime):
+    if may_reconfigure(topology, lab.folder) or has(topology.runtime, VirtualTime):
         return False  # the file belongs to the server, or to the simulation's script
     if not lab.runtime.has_config(sid):
         return False

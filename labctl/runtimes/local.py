@@ -32,8 +32,11 @@ class LocalFiles(Runtime):
             self._write_config(sid)
             return
         from labctl.config.config_files import zoo_cfg
+        from node.dynamic_files import with_members
 
         text = zoo_cfg(self.topology, self.topology.node(sid), self.folder, members)
+        if self.topology.files:
+            text = with_members(self.server_files(sid).configs[0].text, members)
         write_atomically(self.node_folder(sid) / "zoo.cfg", text.encode())
 
     def _write_config(self, sid: int) -> "Config":

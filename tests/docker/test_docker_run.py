@@ -7,6 +7,7 @@ import pytest
 from tests.docker.advice import STOP
 from tests.docker.docker_run import SIDS, docker
 from tests.support.messages import says
+from tools.harness.kazoos import connected
 from tools.harness.waiting import wait_for
 
 pytestmark = [pytest.mark.docker, pytest.mark.slow]
@@ -75,3 +76,47 @@ def test_repair_restores_an_address_that_the_lab_has_never_seen(ensemble, cli):
 
 def _restarts(ensemble):
     return int(docker("inspect", "-f", "{{.RestartCount}}", f"{ensemble.name}-1"))
+
+
+@pytest.mark.full
+def test_server_that_waits_to_be_added_is_a_row_until_a_client_adds_it(ensemble, cli):
+    lines = [f"server.{sid}=zk{sid}:2888:3888;2181" for sid in SIDS]
+    dynamic = "-eZOO_CFG_EXTRA=reconfigEnabled=true skipACL=yes"
+    pair = f"-eZOO_SERVERS={' '.join(lines[:2])}"
+    ensemble.run(1, dynamic, pair, f"-p127.0.0.1:{cli.base_port}:2181")
+    ensemble.run(2, dynamic, pair)
+    ensemble.wait_serving((1, 2))
+    ensemble.run(3, dynamic)
+    ensemble.wait_serving(SIDS)
+    status = cli.ok("status")
+    assert says(status, "verdict.yes", have=2, voters=2)
+    assert says(status, "members.not-one", sid=3)
+    assert says(cli.ok("why"), "members.not-one", sid=3)
+    assert says(cli.run("add", "3").stderr, "compose.reconfig")
+    with connected(f"127.0.0.1:{cli.base_port}") as client:
+        client.reconfig(lines[2], None, None)
+    assert says(cli.ok("status"), "verdict.yes", have=3, voters=3)
+    with connected(f"127.0.0.1:{cli.base_port}") as client:
+        client.reconfig(None, "3", None)
+    assert says(cli.ok("status"), "verdict.yes", have=2, voters=2)
+    cli.ok("kill", "2")
+    assert says(cli.run("why").stdout, "why.no-quorum", have=1, voters=2)
+
+
+@pytest.mark.full
+def test_container_with_an_empty_myid_is_a_row_with_its_refusal(ensemble, cli):
+    for sid in SIDS:
+        ensemble.run(sid, "-eZOO_MY_ID=" if sid == 3 else f"-eZOO_MY_ID={sid}")
+    ensemble.wait_serving((1, 2))
+    assert [node["id"] for node in cli.status()["nodes"]] == list(SIDS)
+    assert says(cli.ok("status"), "status.refused", sid=3)
+    cli.ok("why")
+
+
+@pytest.mark.full
+def test_server_whose_myid_was_emptied_still_counts_while_it_serves(ensemble):
+    for sid in SIDS:
+        ensemble.run(sid)
+    wait_for(lambda: "LOOKING" in docker("logs", ensemble.names[2]), "n3 has read myid")
+    docker("exec", ensemble.names[2], "sh", "-c", "echo > /data/myid")
+    ensemble.wait_serving(SIDS)

@@ -56,6 +56,13 @@ def member_ids(cli):
     return [node["id"] for node in cli.status()["nodes"]]
 
 
+def remark_of(cli):
+    """Return what `status` says beside its table, which it must still show."""
+    result = cli.run("status")
+    assert says(result.stdout, "status.lab"), result.stderr
+    return result.stderr
+
+
 def wait_started(container):
     started = docker("inspect", "-f", "{{.State.StartedAt}}", container).strip()
     logs = "logs", "--since", started, container
@@ -95,7 +102,7 @@ def test_service_with_the_same_id_is_stopped_or_gets_another(project, document, 
     project.up(document)
     gamma = project.container("gamma")
     wait_started(gamma)
-    hint = hint_of(cli, "status").replace("CONTAINER", gamma)
+    hint = remark_of(cli).replace("CONTAINER", gamma)
     follow(cli, hint, f"(docker stop {gamma})")
     cli.ok("wait", "quorum")
 
@@ -112,7 +119,7 @@ def test_container_with_the_same_id_gets_another(ensemble, cli):
     create(ensemble, "mixed", *mistake, storage="named", order=(1,))
     first = ensemble.names[0]
     wait_started(first)
-    follow(cli, hint_of(cli, "status").replace("CONTAINER", first), MOVE_MYID)
+    follow(cli, remark_of(cli).replace("CONTAINER", first), MOVE_MYID)
     docker("rm", "-f", first)
     start(ensemble, "mixed", storage="named", order=(1,))
 

@@ -6,6 +6,13 @@ import signal
 import pytest
 
 from labctl.clients.background import running
+from tests.e2e.client_reconfigs import (
+    follow_a_clients_changes,
+    own_files,
+    reconfig,
+    wait_for_count,
+)
+from tests.e2e.reconfiguring import superuser_client
 from tests.support.messages import says
 from tools.harness.labs import Cli
 from tools.harness.waiting import wait_for
@@ -48,3 +55,38 @@ def test_add_on_a_static_lab_suggests_up_dynamic(cli: Cli) -> None:
     result = cli.run("add")
     assert result.returncode == 5
     assert "labctl up --dynamic" in result.stderr + result.stdout
+
+
+def test_lab_of_own_files_follows_a_clients_reconfigs(cli, tmp_path):
+    cli.ok(*own_files(cli, tmp_path, skips_acls=True))
+    follow_a_clients_changes(cli)
+    cli.ok("add", "3")
+    wait_for_count(cli, 3, 4)
+    assert says(cli.run("add", "5").stderr, "add.no-file", sid=5)
+
+
+@pytest.mark.full
+def test_generated_lab_follows_a_clients_reconfigs(cli, tmp_path):
+    file = tmp_path / "lab.yaml"
+    settings = "{skipACL: 'yes'}"
+    file.write_text(f"apiVersion: labctl/v1\nkind: Lab\nsettings: {settings}\n")
+    cli.up("-f", str(file), "--dynamic")
+    follow_a_clients_changes(cli)
+
+
+def test_add_brings_back_a_server_that_a_client_removed(cli, tmp_path):
+    cli.ok(*own_files(cli, tmp_path, skips_acls=True))
+    reconfig(cli, leaving="3")
+    assert says(cli.run("restart", "3").stderr, "files.removed", sid=3)
+    assert says(cli.ok("add", "3"), "verdict.yes", have=3, voters=3)
+
+
+def test_remove_without_the_password_names_the_clients_command(cli, tmp_path):
+    cli.ok(*own_files(cli, tmp_path, skips_acls=False))
+    refusal = cli.run("remove", "3")
+    assert refusal.returncode == 1
+    assert says(refusal.stderr, "reconfig.no-login.hint", args="-remove 3")
+    with superuser_client(f"127.0.0.1:{cli.base_port}") as client:
+        client.reconfig(None, "3", None)
+    cli.ok("remove", "3")  # only the lab is left to change
+    assert [node["id"] for node in cli.status()["nodes"]] == [1, 2]

@@ -9,6 +9,7 @@ import pytest
 
 from labctl.runtimes.java import container, distribution
 from tests.docker.engine import base_image
+from tests.e2e.client_reconfigs import follow_a_clients_changes, own_files
 from tests.interop.workload import servers
 from tests.support.messages import pattern_of, says, wording
 from tools.harness.java import classpath
@@ -100,6 +101,12 @@ def test_reconfig_works_on_java_servers(cli):
     cli.ok("swap", "4", "--impl", "java")
     cli.ok("remove", "leader")
     assert sorted(states(cli)) == ["FOLLOWING", "FOLLOWING", "LEADING"]
+
+
+@pytest.mark.full
+def test_java_lab_follows_a_clients_reconfigs(cli, tmp_path):
+    cli.ok(*own_files(cli, tmp_path, skips_acls=True), "--impl", "java")
+    follow_a_clients_changes(cli)
 
 
 def test_compare_finds_only_the_known_differences(cli):

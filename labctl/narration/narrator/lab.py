@@ -105,6 +105,7 @@ NARRATORS: Narrators = {
     lab_events.VerbGiven: _command,
     lab_events.NodeAdded: turning("NodeAdded", "NodeAdded.why"),
     lab_events.ConfigEdited: _config_edited,
+    lab_events.MembersFound: detail("MembersFound"),
     lab_events.ConfigsCompared: _configs_compared,
     lab_events.JavaStarted: detail("JavaStarted", "JavaStarted.why"),
     lab_events.NodeStartedOutside: turning("NodeStartedOutside", "outside.timed"),

@@ -17,6 +17,7 @@ from docker.models.containers import Container
 
 from labctl.config.capabilities import ComposeCapabilities, Impairments, Sighting
 from labctl.config.server_files import ServerFiles, read_server_files
+from labctl.config.starts import may_reconfigure
 from labctl.config.topology import DOCKER_RUN, Node, Topology
 from labctl.errors import CONFLICT, LabError
 from labctl.events.recorder import read_events
@@ -82,6 +83,8 @@ class ComposeRuntime(RemoteRuntime, ComposeCapabilities):
         """Refuse what is Compose's to do, and faults that its file does not allow."""
         if command == "wipe":
             return self._error("compose.wipe")
+        if command == "reconfig" and may_reconfigure(self.topology, self.folder):
+            return self._error("compose.reconfig")
         if command == "reconfig":
             return self._replacing_error("compose.members", self.topology.sids)
         if command == "down":

@@ -4,7 +4,7 @@ A container opts in with QUORUMLAB_LAB. The topology's `source` is the Compose p
 all containers outside any project count as one, DOCKER_RUN.
 """
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -51,11 +51,16 @@ _WILDCARDS = ("", "0.0.0.0", "::")
 
 
 def find_servers(
-    client: DockerClient, name: str, folder: Path, project: str
+    client: DockerClient,
+    name: str,
+    folder: Path,
+    project: str,
+    report: Callable[[Text], None],
 ) -> list[Server]:
     """Return the servers of a lab, by id; LabError if they cannot form one.
 
     Of several projects with this lab's name, the running one counts, or else `project`.
+    A minority of containers with faulty settings is passed to `report`.
     """
     candidates = list(filter(runs_server, users_containers(client)))
     joined = [container for container in candidates if lab_of(container) == name]
@@ -73,26 +78,70 @@ def find_servers(
             c.attrs["Created"],
         ),
     )
-    servers: dict[int, Server] = {}
-    for container in sorted(joined, key=_precedence):
-        if project_of(container) != project_of(first):
-            continue
-        try:
-            server = read_server(container, folder)
-        except LabError as error:
-            if error.code != USAGE:  # the engine has failed, not the settings
-                raise
-            raise advice.replacing(error, [container]) from error
+    ours = [c for c in joined if project_of(c) == project_of(first)]
+    readable, unreadable = _read_servers(ours, folder)
+    for server in readable:
         _check_reachable(server, joined, name)
-        other = servers.setdefault(server.sid, server)
-        # One that has exited is a renamed service's, or the runtime gives its error.
-        is_running = is_alive(container) and not Description(container).has_failed
-        if other is not server and is_running:
-            raise _same_id_error(other, server)
+    servers, duplicates = _assign_ids(readable)
+    problems = unreadable | duplicates
+    if len(problems) >= len(servers):
+        raise next(iter(problems.values()))
+    for container, error in problems.items():
+        _add_by_host_name(servers, container)
+        report(Text("compose.lacks", {"what": error.message, "remedy": error.hint}))
     found = [servers[sid] for sid in sorted(servers)]
     _check_some_server_starts(found)
     _check_no_member_is_outside(client, found, name)
     return found
+
+
+def _read_servers(
+    containers: Sequence[Container], folder: Path
+) -> tuple[list[Server], dict[Container, LabError]]:
+    """Return the servers, and what is wrong with each other container."""
+    servers = []
+    problems = {}
+    for container in sorted(containers, key=_precedence):
+        try:
+            servers.append(read_server(container, folder))
+        except LabError as error:
+            if error.code != USAGE:  # the engine has failed, not the settings
+                raise
+            problems[container] = advice.replacing(error, [container])
+    return servers, problems
+
+
+def _assign_ids(
+    servers: Sequence[Server],
+) -> tuple[dict[int, Server], dict[Container, LabError]]:
+    """Give each id to one server; of two, to the one that the others seek for it."""
+    hosts = _hosts(servers)
+
+    def is_sought(server: Server) -> bool:
+        return hosts.get(server.sid) in _names_of(server.container)
+
+    by_id: dict[int, Server] = {}
+    problems = {}
+    for server in servers:
+        container, other = server.container, by_id.setdefault(server.sid, server)
+        # One that has exited is a renamed service's, or the runtime gives its error.
+        is_running = is_alive(container) and not Description(container).has_failed
+        if other is not server and is_running:
+            error = _same_id_error(other, server)
+            if is_sought(server) == is_sought(other):
+                raise error  # a command could act on the wrong one
+            odd, by_id[server.sid] = sorted((other, server), key=is_sought)
+            problems[odd.container] = error
+    return by_id, problems
+
+
+def _add_by_host_name(servers: dict[int, Server], container: Container) -> None:
+    """Take a container without an id for the member that the others seek there."""
+    for peer in list(servers.values()):
+        for sid, host in _hosts([peer]).items():
+            if host in _names_of(container):
+                guess = peer._replace(container=container, sid=sid, is_final=False)
+                servers.setdefault(sid, guess)
 
 
 def _precedence(container: Container) -> tuple[bool, bool]:

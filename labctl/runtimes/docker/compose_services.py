@@ -8,12 +8,14 @@ import json
 import posixpath
 import re
 from collections.abc import Iterable, Mapping
+from contextlib import suppress
 from pathlib import Path
 from typing import Any, NamedTuple
 
 from docker import DockerClient
 from docker.models.containers import Container
 
+from labctl.config.config_files import CONTAINER_CLIENT
 from labctl.config.lab_configs import config_text
 from labctl.config.topology import DOCKER_RUN, OBSERVER, VOTER
 from labctl.errors import USAGE, LabError
@@ -300,11 +302,22 @@ def read_server(container: Container, folder: Path) -> Server:
         raise service_error("compose.invalid", container, why=error) from error
     if len(members) < 2 and settings.get("standaloneEnabled") != "false":
         raise service_error("compose.standalone", container)
+    is_dynamic = settings.get("reconfigEnabled") == "true"
+    if is_dynamic and sid.isdecimal() and int(sid) not in members:
+        members[int(sid)] = _line_of_non_member(container, int(sid))
     if not sid.isdecimal() or int(sid) not in members:
         ids = ", ".join(map(str, members))
         raise service_error("compose.no-id", container, ids=ids)
-    is_final = is_written and settings.get("reconfigEnabled") != "true"
+    is_final = is_written and not is_dynamic
     return Server(container, int(sid), text, settings, members, is_final)
+
+
+def _line_of_non_member(container: Container, sid: int) -> ServerSpec:
+    """Return the addresses of a server that waits to be added, or was removed."""
+    line = ServerSpec(sid, str(container.name), 0, 0, client_port=CONTAINER_CLIENT)
+    with suppress(ImageError, ValueError):
+        line = _members(_settings(_generated_config(container)[1])).get(sid, line)
+    return line._replace(role=OBSERVER)
 
 
 def config_path(container: Container) -> str:
@@ -332,7 +345,7 @@ def _written_config(container: Container) -> tuple[str, str]:
     for path in image_variables.config_paths(variables):
         if text := read_text(container, path):
             myid_path = posixpath.join(_settings(text).get("dataDir", ""), "myid")
-            sid = read_text(container, myid_path)
+            sid = read_text(container, myid_path).strip()
             sid = sid or variables.get(dialect_of(variables).my_id, "")
             return sid.strip(), text
     return "", ""

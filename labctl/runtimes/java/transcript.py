@@ -68,7 +68,7 @@ class Transcript:
             self.boot.reads_file_again = False
             return
         config = self.config_at(_timestamp_ms(line))
-        if config is None or config.is_dynamic:
+        if config is None or self.topology.dynamic:
             config = _planned_config(self.topology, self.sid)
         self.boot = _Boot(self.topology, self.sid, config, line)
 

@@ -58,7 +58,7 @@ def test_refused_reconfig_leaves_few_transactions(lab):
 
 def test_status_and_why_begin_with_two_leaders_that_can_commit(lab, monkeypatch):
     monkeypatch.setattr(members, "members_for_restart", lambda *_: "")  # it forgets
-    said(lab, RETURN_BESIDE_A_STALE_MEMBER, code=TIMED_OUT)
+    said(lab, RETURN_BESIDE_A_STALE_MEMBER)
     for command in ("status", "why"):
         split_brain = pattern_of("verdict.split-brain", leaders="n2, n3")
         assert re.match(f"✗ {split_brain}", lab.run(command)[1])
@@ -97,3 +97,10 @@ def test_new_servers_are_no_majority_by_their_own_files(lab, monkeypatch):
     said(lab, "add 4,5")
     old = {"server.1", "server.2", "server.3"}
     assert lists == {4: {*old, "server.4"}, 5: {*old, "server.5"}}
+
+
+def test_refused_promotion_names_a_way_that_works(lab):
+    said(lab, "up --dynamic --observers 1; kill 1")
+    refusal = said(lab, "reconfig 4=voter", code=TIMED_OUT)
+    assert says(refusal, "reconfig.observer.hint", ids=4)
+    assert says(said(lab, "remove 4; add 4"), "verdict.yes", have=3, voters=4)

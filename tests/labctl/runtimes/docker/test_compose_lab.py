@@ -344,3 +344,22 @@ def test_advice_on_invalid_settings_warns_of_data_that_is_on_no_volume(
     docker.up(ZOO_DATA_LOG_DIR="/elsewhere")
     monkeypatch.setattr(compose_lab, "refusal_of", lambda _: "tickTime is invalid")
     assert "without the data of zoo1, zoo2, zoo3 in /else" in refusal(docker.topology)
+
+
+@pytest.mark.parametrize(
+    "mistake", ["ZOO_MY_ID=7", "ZOO_MY_ID=2", "ZOO_SERVERS=", "ZOO_SERVERS=server.3=x"]
+)
+def test_one_odd_container_is_the_member_with_its_host_name(docker, capsys, mistake):
+    docker.up()
+    docker.all[2].attrs["Config"]["Env"].append(mistake)
+    docker.all.reverse()  # it must not win its id by coming first
+    runtime = docker.runtime()
+    assert [runtime.services[sid].name for sid in SIDS] == ["zoo1", "zoo2", "zoo3"]
+    assert "zoo3" in capsys.readouterr().err
+
+
+def test_odd_majority_is_no_lab(docker):
+    docker.up()
+    for container in docker.all[1:]:
+        container.attrs["Config"]["Env"].append("ZOO_MY_ID=7")
+    assert "ZOO_SERVERS has no server.7" in refusal(docker.topology)
