@@ -109,7 +109,9 @@ def comparable(text, ids):
     # An SVG label is placed and shortened to fit; its arrow's <desc> has all of it.
     text = re.sub(r'<rect [^>]*/><text [^>]*textLength="\d+">', "LABEL ", text)
     text = re.sub(r"(?<=LABEL NOTIFICATION)[^<]*", "", text)
-    text = re.sub(r"─* (vote: n\d+(?: x\d+)?) ─*", r"─ \1 ─", text)  # it is centred on its arrow
+    text = re.sub(
+        r"─* (vote: n\d+(?: x\d+)?) ─*", r"─ \1 ─", text
+    )  # it is centred on its arrow
     return [" ".join(line.split()) for line in text.splitlines()]
 
 
