@@ -1,6 +1,7 @@
 """Checks a command's `--break` options, and runs the command under the debugger."""
 
-from collections.abc import Callable
+from collections.abc import Iterator
+from contextlib import contextmanager
 from types import FrameType
 from typing import TYPE_CHECKING
 
@@ -51,8 +52,9 @@ def _is_simulated(ctx: Context) -> bool:
     return has(runtime, VirtualTime)
 
 
-def run_with_breakpoints(ctx: Context, action: Callable[[], int]) -> int:
-    """Run a simulated command; stop at its `--break`s and at any `breakpoint()`."""
+@contextmanager
+def stopping_at_breakpoints(ctx: Context) -> Iterator[None]:
+    """Stop a simulated command at its `--break`s, and at any `breakpoint()`."""
     debugger: ServerPdb | None = None
 
     def get_debugger() -> "ServerPdb":
@@ -72,11 +74,10 @@ def run_with_breakpoints(ctx: Context, action: Callable[[], int]) -> int:
         with handling_breakpoints(stop_after):
             if ctx.breakpoints:
                 get_debugger().start(ctx.breakpoints)
-            code = action()
+            yield
     finally:
         if debugger is not None:
             debugger.close()
     if ctx.breakpoints and not get_debugger().has_stopped:
         names = tuple(ctx.options.breaks or ())
         ctx.console.print(Text("break.not-reached", {"names": names}))
-    return code

@@ -2,14 +2,13 @@
 
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, nullcontext, suppress
-from functools import partial
 from typing import TYPE_CHECKING
 
 from labctl.console.console import Console
 from labctl.console.theme import Mark
 from labctl.errors import CONFLICT, DONE, NO_SPACE_ERRNOS, USAGE, LabError, SourceFailed
 from labctl.execution.context import Caller, Context
-from labctl.execution.debugging import run_with_breakpoints
+from labctl.execution.debugging import stopping_at_breakpoints
 from labctl.execution.declaration import Access
 from labctl.execution.language import usable_language
 from labctl.i18n.text import Text
@@ -126,8 +125,8 @@ def run_in_virtual_time(ctx: Context, action: Action, new: Script | None = None)
     """Run a command on its simulated lab, or on a new one, and add it to the script."""
     console = Console(usable_language(ctx.options.lang))
     simulation = simulation_of(ctx)
-    if ctx.caller.may_debug and not ctx.wants_json:
-        action = partial(run_with_breakpoints, ctx, action)
+    may_debug = ctx.caller.may_debug and not ctx.wants_json
+    debugger = stopping_at_breakpoints(ctx) if may_debug else None
     with simulation.locked(ctx.command.name):
         args = ctx.invocation.args
         if ctx.command.removes_lab:
@@ -140,7 +139,7 @@ def run_in_virtual_time(ctx: Context, action: Action, new: Script | None = None)
         has_monitor = has_bug or script.code_references([REPLICATION])
         reports = has_monitor and not ctx.console.is_mute
         with _report_violations(ctx) if reports else nullcontext():
-            return simulation.perform(script, args, action, console)
+            return simulation.perform(script, args, action, console, debugger)
 
 
 @contextmanager

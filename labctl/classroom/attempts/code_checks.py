@@ -106,7 +106,7 @@ def record_and_show(
     if _has_regressed_stage(status, report):
         console.note(Text("ex.code.earlier"))
     show_total(status.marks, console)
-    if is_done:
+    if is_done and not report.failure:  # else the verdict follows, with its own steps
         suggest_onward(CHECK_COMMAND, "check", console)
 
 

@@ -38,11 +38,16 @@ def box(tmp_path, monkeypatch):
         yield box
 
 
-@pytest.mark.long(in_full=["rules", "election silent-after", "zab never-proposes"])
+@pytest.mark.long(
+    in_full=[
+        "rules",
+        "election silent-after",
+        "zab never-proposes",
+        "*heartbeats-keeps-votes",
+    ]
+)
 @pytest.mark.parametrize("name", FILES)
-def test_last_screen_has_the_verdict_the_line_and_a_way_to_stop_there(
-    box, name, request
-):
+def test_last_screen_has_the_verdict_the_line_and_a_way_to_stop_there(box, name):
     exercise, source = FILES[name]
     Path("mine.py").write_text(source, encoding="utf-8")
     box.run(f"ex start {exercise}")
@@ -56,9 +61,6 @@ def test_last_screen_has_the_verdict_the_line_and_a_way_to_stop_there(
         return
     back, again = debugging
     assert box.run(back).code == 0
-    if name == "election heartbeats-keeps-votes":
-        reason = "the debugger does not stop in the 250 ms that follow a command"
-        request.applymarker(pytest.mark.xfail(reason=reason, strict=True))
     assert stops(box.run(again, stdin="q\n").out)
 
 
