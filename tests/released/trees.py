@@ -30,8 +30,7 @@ RELEASED_COMMITS = (
     "b47ec624",
     "042d60e20",
 )
-# These do not run on typer 0.29, so `make` installs an older one for them.
-_NEED_OLD_TYPER = RELEASED_COMMITS[: RELEASED_COMMITS.index("2b6a516e")]
+# No release runs on the newest Typer, so `make` installs an older one for them.
 _LIBRARIES_DIR = Path(sys.prefix, "released")
 _IMAGE_TAG = b"quorumlab/node:{"
 
@@ -76,9 +75,7 @@ class OldCli:
     def __init__(self, commit: str, home: Path) -> None:
         self.tree = tree(commit)
         self.home = home
-        paths = (
-            [self.tree, _LIBRARIES_DIR] if commit in _NEED_OLD_TYPER else [self.tree]
-        )
+        paths = [self.tree, _LIBRARIES_DIR]
         self.environment: Mapping[str, str] = {
             **os.environ,
             "LABCTL_HOME": str(home),
