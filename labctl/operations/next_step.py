@@ -61,8 +61,9 @@ def _repair(
         return repair
     if paused := [view.node.sid for view in views if view.run.condition == PAUSED]:
         return _step_on_nodes("next.resume", paused)
+    removed = set(lab.topology.voters) - set(status.voters)  # by a client's reconfig
     reachable = [view for view in views if not view.run.is_host_silent]
-    down_sids = [view.node.sid for view in reachable if not view.up]
+    down_sids = [v.node.sid for v in reachable if not (v.up or v.node.sid in removed)]
     active = remaining_faults(Ledger(lab.folder), lab.admin)
     if full := [fault for sid in down_sids if (fault := full_disk(active, sid))]:
         return Text("next.heal", {"fault": full[0]})

@@ -258,9 +258,10 @@ def _remedies(cluster: ClusterState, only_sid: int | None) -> Iterator[Text]:
         yield Text("next.heal", full_disk.params)
     for sid, peer in sorted(cluster.peers.items()):
         params = {"ids": sid, "nodes": (sid,)}
+        can_start = not (peer.up or cluster.silent_host(sid))
         if peer.status == "PAUSED" and only_sid in (None, sid):
             yield Text("next.resume", params)
-        elif not peer.up and only_sid == sid and not cluster.silent_host(sid):
+        elif only_sid == sid and can_start and peer.voter:  # else it may be no member
             yield Text("next.start", params)
     verdict = cluster.verdict()
     separating = [fault for fault in verdict.faults if fault in verdict.obstacles]

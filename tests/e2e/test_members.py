@@ -14,6 +14,7 @@ from tests.e2e.client_reconfigs import (
 )
 from tests.e2e.reconfiguring import superuser_client
 from tests.support.messages import says
+from tests.support.next_lines import next_steps
 from tools.harness.labs import Cli
 from tools.harness.waiting import wait_for
 
@@ -78,6 +79,8 @@ def test_add_brings_back_a_server_that_a_client_removed(cli, tmp_path):
     cli.ok(*own_files(cli, tmp_path, skips_acls=True))
     reconfig(cli, leaving="3")
     assert says(cli.run("restart", "3").stderr, "files.removed", sid=3)
+    for args in (["status"], ["why", "3"]):
+        assert "labctl start 3" not in next_steps(cli.ok(*args))
     assert says(cli.ok("add", "3"), "verdict.yes", have=3, voters=3)
 
 
