@@ -75,8 +75,9 @@ class Chapter(Result):
                 _print_block(block, console, pager)
         if self.number in CHAPTER_OF.values() or pager.has_quit:
             console.offer(Text("next.exercises"))
-        if self.number + 1 in self.pages and not pager.has_quit:
-            console.offer(Text("next.chapter", {"number": self.number + 1}))
+        following = self.number if pager.has_quit else self.number + 1
+        if following in self.pages:
+            console.offer(Text("next.chapter", {"number": following}))
 
     def document(self, console: Console) -> Json:
         """Return the title, and the text as lines."""

@@ -80,7 +80,7 @@ def test_the_first_page_ends_with_the_question_and_q_quits(monkeypatch):
     question, end = pages_of(monkeypatch, "chapter", "3", last_entry="q")
     assert "who leads once n2 is back?" in " ".join(question.split())
     assert "n3" not in question + end
-    assert next_steps(end) == ["labctl ex"]
+    assert next_steps(end) == ["labctl ex", "labctl explain chapter 3"]
     last_page = pages_of(monkeypatch, "chapter", "3")[-1]
     assert next_steps(last_page) == ["labctl ex", "labctl explain chapter 4"]
 
