@@ -53,17 +53,21 @@ def test_class_page_fits_the_window_in_screenshots(
         browser.set_size(width, height, is_phone=name == "phone")
         browser.open(file.as_uri())
         assert browser.evaluate("document.documentElement.scrollWidth") <= width
+    browser.set_size(1920, 1080)
+    projected = browser.evaluate("document.body.innerText")
+    assert not [name for name in WRONG_ANSWER_BY_STUDENT if name in projected.split()]
+    size_js = "getComputedStyle(document.querySelector('section .f')).fontSize"
+    assert browser.evaluate(f"parseFloat({size_js})") >= 28
     browser.set_size(1024, 900)
     browser.open(file.as_uri())
-    browser.evaluate("document.querySelectorAll('details')[1].open = true")
-    browser.until("document.querySelector('details[open] img').naturalWidth > 300")
+    browser.evaluate("document.querySelector('summary').click()")
+    browser.evaluate("document.querySelectorAll('td details')[1].open = true")
+    browser.until("document.querySelector('td details[open] img').naturalWidth > 300")
+    assert "eve" in browser.evaluate("document.body.innerText").split()
     load_axe(browser)
     assert axe_violations(browser) == []
     end = "" if lang == "en" else ".zh"
     browser.picture(screenshot_path(tmp_path, f"class{end}.png"))
-    browser.evaluate("scrollTo(0, document.documentElement.scrollHeight)")
-    names = "document.querySelector('table').getBoundingClientRect().bottom"
-    assert browser.evaluate(names) <= 0, "the predictions are shown without any marks"
     assert browser.console_errors == []
     assert [r for r in browser.requests if not r.startswith(("file:", "data:"))] == []
 

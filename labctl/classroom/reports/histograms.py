@@ -14,6 +14,7 @@ from labctl.classroom.exercises.exercise import Exercise, Variables
 from labctl.classroom.grader.grading import Graded
 from labctl.classroom.scoring.mark import Mark
 from labctl.classroom.scoring.marking import ON_TIME
+from labctl.i18n.text import Text, text
 
 _TOKEN = re.compile(r"[\w/-]+|.", re.ASCII | re.DOTALL)  # a word, number or path
 
@@ -22,9 +23,9 @@ class Bar(NamedTuple):
     """The students whose answers to one question mean the same."""
 
     students: int
-    answers: tuple[str, ...]  # as given; none if right, and not so for everybody
+    answers: tuple[str, ...]  # as given; if right, those of all cases
     passed: bool | None  # None: the event has not happened
-    reply: str  # to a known misconception
+    reply: str  # to a known misconception, or a note on the right answers
 
 
 class Histogram(NamedTuple):
@@ -33,7 +34,6 @@ class Histogram(NamedTuple):
     exercise: str
     version: int
     question: str  # without what differs between students
-    cases: int
     bars: Sequence[Bar]  # the longest first
 
 
@@ -58,26 +58,23 @@ def histograms(graded: Sequence[Graded], lang: str) -> Iterator[Histogram]:
         question = _shared_wording(
             x.mark.title.render(lang, x.variables) for x in answers
         )
-        cases = len({answer.exercise.case for answer in answers})
-        yield Histogram(name, version, question, cases, _bars(answers, lang))
+        yield Histogram(name, version, question, _bars(answers, lang))
 
 
 def _bars(answers: Sequence[_Answer], lang: str) -> list[Bar]:
-    has_one_truth = len({x.mark.correct_answer for x in answers} - {""}) <= 1
+    """Return the bars. That of the right answers is there even if nobody gave one."""
+    shown = {x.mark.shown(x.mark.correct_answer, lang, x.variables) for x in answers}
+    truths = tuple(sorted(shown - {""}))
     groups: dict[Hashable, list[_Answer]] = defaultdict(list)
     for answer in answers:
-        groups[_meaning(answer, has_one_truth=has_one_truth)].append(answer)
+        groups[_meaning(answer, has_one_truth=len(truths) <= 1)].append(answer)
     bars = [_bar(group, lang) for group in groups.values()]
-    if _right_answers_differ(answers, lang):
-        bars = [bar._replace(answers=()) if bar.passed else bar for bar in bars]
+    if truths:
+        note = text(Text("grade.page.cases"), lang) if len(truths) > 1 else ""
+        students = sum(bar.students for bar in bars if bar.passed)
+        right = Bar(students, truths, passed=True, reply=note)
+        bars = [right, *(bar for bar in bars if not bar.passed)]
     return sorted(bars, key=lambda bar: (-bar.students, not bar.passed, bar.answers))
-
-
-def _right_answers_differ(answers: Sequence[_Answer], lang: str) -> bool:
-    truths = {x.mark.shown(x.mark.correct_answer, lang, x.variables) for x in answers}
-    if len({x.exercise.case for x in answers}) == 1:
-        truths.discard("")  # not known yet; in another case, it might differ
-    return len(truths) > 1
 
 
 def _meaning(answer: _Answer, *, has_one_truth: bool) -> Hashable:

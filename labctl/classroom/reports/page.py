@@ -14,26 +14,28 @@ from labctl.classroom.scoring.moments import Moment
 from labctl.i18n.text import Text, text
 
 _STYLE = """
-body{font:16px/1.5 system-ui,sans-serif;max-width:60rem;margin:2rem auto;padding:0 1rem;
-color:#1a1a1a;background:#fff}
+body{font:16px/1.5 system-ui,sans-serif;max-width:max(60rem,85vw);margin:2rem auto;
+padding:0 1rem;color:#1a1a1a;background:#fff}
 table{border-collapse:collapse;width:100%}
 th,td{text-align:left;padding:.3rem .6rem;border-bottom:1px solid #ccc;
 vertical-align:top}
 th[scope=row],tbody th~td{border-bottom:0} .more td{padding:0 .6rem .4rem 1.6rem}
 .n{text-align:right;white-space:nowrap;font-variant-numeric:tabular-nums}
 .f{font-size:.8em;font-weight:400;overflow-wrap:anywhere}
-.b{width:55%;white-space:nowrap}
-.bar{background:#0072b2;height:.9rem;display:inline-block;vertical-align:middle}
-.right .bar{background:#009e73}
-summary{cursor:pointer} img{display:block;max-width:calc(100% - 1.5rem);
+section{font-size:clamp(1rem,2.2vw,2.6rem)} section .f{font-size:.85em}
+h1{display:inline} h3{margin:1.2em 0 .2em;line-height:1.25}
+.bar{background:#888;height:.9em;display:inline-block;vertical-align:middle}
+.b{width:35%;white-space:nowrap} .right .bar{background:#009e73}
+.wrong .bar{background:#d55e00} summary{cursor:pointer} img{display:block;max-width:calc(100% - 1.5rem);
 margin:0 0 1rem 1.5rem}
 pre{white-space:pre-wrap;margin:.2rem 0 .8rem 1.5rem}
-@media screen{section{min-height:100vh}} /* projected, it hides all names */
+@media print{#names::details-content{content-visibility:visible}}
 @media (prefers-color-scheme:dark){body{background:#121212;color:#eee}
 th,td{border-color:#444}}
 """
 _VERDICT_TEXT_KEYS = {True: "true", False: "false", None: "none"}
-_BAR_PERCENT_MAX = 85  # of its cell, which leaves room for the number
+_BAR_KINDS = {True: "right", False: "wrong", None: "not-run"}
+_BAR_PERCENT_MAX = 75  # of its cell, which leaves room for the number
 
 
 def render(graded: Sequence[Graded], lang: str) -> str:
@@ -48,12 +50,13 @@ def render(graded: Sequence[Graded], lang: str) -> str:
         f"<th scope=col{' class=n' * (name == 'points')}>{heading(name)}</th>"
         for name in names
     )
+    predictions = _render_histograms(graded, lang)
     body = (
-        f"<h1>{heading('title')}</h1>"
-        f"<table><thead><tr>{header_cells}</tr></thead>"
-        f"<tbody>{rows}</tbody></table>"
-        f"<section><h2>{heading('predictions')}</h2>{_render_histograms(graded, lang)}"
-        "</section>"
+        # Closed, so that the predictions can be projected.
+        f"<details id=names{'' if predictions else ' open'}>"
+        f"<summary><h1>{heading('title')}</h1></summary>"
+        f"<table><thead><tr>{header_cells}</tr></thead><tbody>{rows}</tbody></table>"
+        f"</details><section><h2>{heading('predictions')}</h2>{predictions}</section>"
     )
     return html_document(text(Text("grade.page.title"), lang), _STYLE, body, lang)
 
@@ -124,29 +127,23 @@ def svg_url(svg_text: str) -> str:
 def _render_histograms(graded: Sequence[Graded], lang: str) -> str:
     found = list(histograms(graded, lang))
     parts = []
-    for name, version, question, cases, bars in found:
+    for name, version, question, bars in found:
         title = [public_name(name), question]
         if any(x.exercise == name and x.version != version for x in found):
             title.insert(1, f"v{version}")
         parts.append(f"<h3>{escape(' · '.join(title))}</h3>")
-        if cases > 1:
-            note = text(Text("grade.page.cases", {"count": cases}), lang)
-            parts.append(f"<p class=f>{escape(note)}</p>")
         rows = (_render_bar(bar, bars[0].students, lang) for bar in bars)
         parts.append(f"<table>{''.join(rows)}</table>")
     return "".join(parts)
 
 
 def _render_bar(bar: Bar, highest: int, lang: str) -> str:
-    label = " / ".join(bar.answers)
-    if bar.passed:
-        label += f" ✓ {text(Text('grade.page.right'), lang)}"
-    elif bar.passed is None:
-        label += f" · {text(Text('grade.page.not-run'), lang)}"
+    kind = _BAR_KINDS[bar.passed]
+    verdict = text(Text(f"grade.page.{kind}"), lang)
+    label = f"<b>{verdict}</b> {escape(' / '.join(bar.answers))}"
     reply = f"<div class=f>{escape(bar.reply)}</div>" if bar.reply else ""
-    kind = ' class="right"' if bar.passed else ""
     width = _BAR_PERCENT_MAX * bar.students / highest
     return (
-        f"<tr{kind}><td>{escape(label.strip())}{reply}</td><td class=b>"
+        f"<tr class={kind}><td>{label}{reply}</td><td class=b>"
         f'<span class=bar style="width:{width:.0f}%"></span> {bar.students}</td></tr>'
     )

@@ -31,30 +31,30 @@ def test_answers_of_all_cases_are_grouped_as_right_or_by_misconception():
     unlisted = [student(5, 2), student(6, 5)]
     graded = [*right, *highest_id, *unlisted, student(6, 1)]
     (histogram,) = histograms(graded, "en")
-    assert histogram.cases == 3
     bars = [(x.students, x.answers, x.passed, x.reply[:14]) for x in histogram.bars]
     assert bars == [
-        (3, (), True, ""),
+        (3, ("n2", "n3", "n4"), True, wording("grade.page.cases")[:14]),
         (2, ("n2", "n5"), False, ""),
         (2, ("n3", "n5"), False, "The highest id"),
         (1, ("n1",), False, "Starting first"),
     ]
     markup = page.render(graded, "en")
     assert markup.count("<h3>") == 1
-    assert f"<td>✓ {wording('grade.page.right')}</td>" in markup
+    assert markup.count(wording("grade.page.right")) == 1
+    assert markup.count(wording("grade.page.wrong")) == 3
 
 
 def test_wrong_answers_stay_apart_if_everybody_has_the_same_right_one():
     (histogram,) = histograms([student(6, 2), student(6, 3)], "en")
-    assert [bar.answers for bar in histogram.bars] == [("n2",), ("n3",)]
+    assert [bar.answers for bar in histogram.bars] == [("n2",), ("n3",), ("n4",)]
 
 
 @pytest.mark.system
-def test_right_answer_is_named_only_if_it_is_everybodys():
-    (histogram,) = histograms([student(6, 4), student(6, 2)], "en")
-    assert histogram.bars[0].answers == ("n4",)
-    (histogram,) = histograms([student(3, 2), student(6, 1), student(6, 1)], "en")
-    assert [bar.answers for bar in histogram.bars if bar.passed] == [()]
+def test_the_right_answers_have_a_bar_even_if_nobody_gave_one():
+    (histogram,) = histograms([student(6, 2)], "en")
+    assert histogram.bars[-1] == (0, ("n4",), True, "")
+    (histogram,) = histograms([student(3, 1), student(6, 1)], "en")
+    assert histogram.bars[-1] == (0, ("n2", "n4"), True, wording("grade.page.cases"))
 
 
 @pytest.mark.system(in_quick=["en"])
