@@ -96,8 +96,8 @@ steps:
         points: 2
         say: {en: "A majority chose a leader, and n{again} voted in time", zh: "多数派选出了一个 leader，n{again} 也及时投了票"}
         rule:
-          en: "Among those who vote in time, the highest id wins if their data is the same. If n{again} came too late on your machine, run this step's commands again."
-          zh: "数据相同时，赶上投票的服务器中编号最大的获胜。如果在你的机器上 n{again} 来晚了，请把这一步的命令再执行一遍。"
+          en: "Among those who vote in time, the highest id wins if their data is the same. A server that starts too slowly misses the vote; a new start gives it another chance."
+          zh: "数据相同时，赶上投票的服务器中编号最大的获胜。启动太慢的服务器会错过投票，从头再启动一次才有机会。"
         sequence:
           - {event: LabOpened}
           - {event: ElectionDecided, state: LEADING, votes: ["{again}"], voters: "{again}", peer_epoch: 0}

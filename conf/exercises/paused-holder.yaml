@@ -16,23 +16,13 @@ steps:
   - id: outside
     say:
       en: |
-        Clients A and B share a lock, the ephemeral /lock. It guards two things: the znode
-        {path}, and a file on a storage server outside ZooKeeper. The lab has no such
-        server, so the znode /file stands in for the file. You play the storage with plain
-        `labctl do`, whose sessions have nothing to do with A or B.
-
-        A takes the lock and stalls, as in a long garbage collection; you expire its
-        session. B takes the lock, and writes {fresh} to {path} and to the file. Then a write
-        of {late}, which A had sent to the storage while it held the lock, arrives. Read /file.
+        /lock guards the znode {path} and a file outside ZooKeeper, for which /file stands in.
+        A takes the lock and stalls until its session expires. B takes the lock, and writes {fresh}
+        to both. Then A's delayed write of {late} reaches the file's storage, played by plain `labctl do`.
       zh: |
-        客户端 A 和 B 共用一把锁，即临时 znode /lock。它保护两样东西：znode {path}，
-        以及 ZooKeeper 之外某台存储服务器上的一个文件。实验环境里没有这样的服务器，
-        所以用 znode /file 代替这个文件，由你用普通的 `labctl do` 扮演存储服务器；
-        这些命令的会话与 A、B 都无关。
-
-        A 拿到锁后卡住了，就像遇到一次很长的 GC，由你让它的会话过期。B 拿到锁，
-        向 {path} 和文件各写入 {fresh}。这时，A 持锁期间发给存储服务器的写请求才到达，要写入 {late}。
-        最后读取 /file。
+        锁 /lock 保护 znode {path} 和 ZooKeeper 之外的一个文件，这里用 /file 代替该文件。
+        A 拿到锁后卡住，直到会话过期。B 拿到锁，向两处各写入 {fresh}。
+        这时 A 先前发出的写请求才到达文件所在的存储，要写入 {late}。存储由普通的 `labctl do` 扮演。
     predict:
       - id: value
         type: number

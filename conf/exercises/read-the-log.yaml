@@ -16,10 +16,10 @@ steps:
       en: |
         Three servers were started one after another. These excerpts from their logs
         come from an article: Java's own output, without timestamps. `labctl ex look`
-        shows them with line numbers, and myid= tells you which server wrote each line.
+        shows them with line numbers, and with the id of the server that wrote each.
       zh: |
         三台服务器依次启动，下面的日志摘自一篇文章，是 Java 版的原始输出，不带时间戳。
-        `labctl ex look` 会带行号显示，myid= 表示该行来自哪台服务器。
+        `labctl ex look` 会显示行号，每行还带有写下它的服务器的编号。
     logs: [logs/article.log]
     predict:
       - id: majority

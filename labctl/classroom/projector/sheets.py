@@ -19,6 +19,7 @@ from node.events import Record
 SheetRow = tuple[str, str, Words]  # heading, marked or plain; its margin; its text
 Sheet = Sequence[SheetRow]
 _ROWS_MAX = 27  # that fit on a slide
+_VOTE_FIELD = re.compile(r"(?:\w+ \()?\bn\.(?:sid|state|leader|zxid)(?:\)|:\w+)")
 
 
 def sheets_of(talk: Talk, step: Step, evidence: Sequence[Record] = ()) -> list[Sheet]:
@@ -46,7 +47,10 @@ def _log_rows(talk: Talk, step: Step, evidence: Sequence[Record]) -> Iterator[Sh
             place = time.strftime("%H:%M:%S", time.gmtime(line.at_ms / 1000))
         margin = f"{place} n{entry.node}" if entry.node else place
         style = "marked" if (entry.node or 0, line.number) in marked else "plain"
-        yield style, margin, [" ".join((line.message, *line.more[:1]))]
+        message = " ".join((line.message, *line.more[:1]))
+        if vote := _VOTE_FIELD.findall(message):  # the whole of it is too wide
+            message = f"Notification: {', '.join(vote)}"
+        yield style, margin, [message]
 
 
 def _narrated_rows(cues: Sequence[Cue]) -> Iterator[SheetRow]:

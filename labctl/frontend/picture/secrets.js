@@ -1,7 +1,7 @@
 // Takes out of a scene what would answer a question about it.
 /** @import {Scene, Server} from "../core/types.js" */
 
-/** @typedef {"outcome" | "leader"} Secret Either hides which side is a majority, and what a frozen server believes. */
+/** @typedef {"frozen" | "outcome" | "leader"} Secret Each hides what a frozen server believes; the last two, also which side is a majority. */
 
 /**
  * @param {Server} server
@@ -23,6 +23,7 @@ export function conceal(scene, secrets) {
     const isSecret = secrets.includes("leader") || server.state === "PAUSED";
     return [sid, isSecret ? withoutRole(server) : server];
   });
+  if (secrets.every((secret) => secret === "frozen")) return { ...scene, servers: Object.fromEntries(servers) };
   return {
     ...scene,
     servers: Object.fromEntries(servers),

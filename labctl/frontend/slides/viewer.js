@@ -1,4 +1,5 @@
 // The large pane of a slide: a picture that stays from slide to slide, or sheets to read.
+/** @import {Client} from "../core/client-frame.js" */
 /** @import {Film, Shot, Slide} from "./types.js" */
 import { ClientPicture } from "../clients/picture.js";
 import { serverStrip } from "../clients/strip.js";
@@ -10,6 +11,13 @@ import { conceal } from "../picture/secrets.js";
 import { fitText, isLong, marked, sheetElement } from "./words.js";
 
 const UNHURRIED_STOPS_MAX = 8; // with more, playback is faster, and takes about as long
+
+/** @param {Client[]} clients If some have names, the story is theirs; whether they know of an expiry may be the next question. */
+function cast(clients) {
+  if (clients.every(({ name }) => Number(name))) return clients;
+  const shown = clients.filter(({ name, link }) => !Number(name) || link !== "closed");
+  return shown.map((client) => (client.lease?.state === "expired" ? { ...client, lease: null } : client));
+}
 
 export class Viewer {
   player = new Player();
@@ -60,14 +68,14 @@ export class Viewer {
     fill(this.#sheets, ...sheets.map(sheetElement));
     if (!shot) return;
     this.#drawFooter(shot, say);
-    picture.secrets = shot.hides.filter((part) => part !== "epochs");
+    picture.secrets = ["frozen", ...shot.hides.filter((part) => part !== "epochs")];
     picture.isSimple = shot.hides.includes("epochs");
     picture.majorities = player.playing ? null : shot.majorities;
     picture.pins = player.playing ? {} : shot.pins;
     picture.measure();
     if (!showsClients) return;
     const scene = conceal(player.scene, picture.secrets);
-    this.#clients.draw({ ...scene.clients, unrecorded: "" }, { strip: serverStrip(scene, player.timeline.sids, picture) });
+    this.#clients.draw({ ...scene.clients, clients: cast(scene.clients.clients), unrecorded: "" }, { strip: serverStrip(scene, player.timeline.sids, picture) });
     fitText(this.#clients.element);
   }
 

@@ -8,6 +8,7 @@ const OTHER = "?"; // the choice "something else"
 const SHORT_CHOICE_MAX = 3; // characters; such choices stand in a row
 const SHORT_TEXT_MAX = 110;
 const SIZES = [1, 0.9, 0.8, 0.7, 0.6, 0.5];
+const CHINESE = new Intl.Segmenter("zh", { granularity: "word" });
 
 /** @param {Translated | undefined} text A Chinese character counts twice. */
 export const isLong = (text) => local(text).replace(/[^ -~]/g, "..").length > SHORT_TEXT_MAX;
@@ -15,7 +16,15 @@ export const isLong = (text) => local(text).replace(/[^ -~]/g, "..").length > SH
 /** @param {Translated | undefined} text */
 export function marked(text) {
   const unbroken = local(text).replace(/(\d) of (\d)/g, "$1\u00a0of\u00a0$2");
-  return unbroken.split("`").map((piece, index) => (index % 2 ? el("code", {}, piece) : piece));
+  return unbroken.split("`").flatMap((piece, index) => (index % 2 ? el("code", {}, piece) : withBreaks(piece)));
+}
+
+/** @param {string} text Chinese may break before a word. A single character may be the end of one that the dictionary lacks. */
+function withBreaks(text) {
+  return [...CHINESE.segment(text)].flatMap(({ segment, index }) => {
+    const beginsWord = /^\p{sc=Han}{2}/u.test(segment) && !/[“（]/.test(text[index - 1]);
+    return beginsWord || /[，。：；、]/.test(text[index - 1]) ? [el("wbr"), segment] : [segment];
+  });
 }
 
 /** @param {Slide["choices"]} choices */
@@ -29,7 +38,7 @@ function choiceList(choices) {
 /** @param {Translated} point */
 function pointItem(point) {
   const [lead, rest = ""] = local(point).split(/(?:: |：)(.*)/, 2);
-  return el("li", {}, el("b", {}, lead), " ", ...marked([rest]));
+  return el("li", {}, el("b", {}, ...marked([lead])), " ", ...marked([rest]));
 }
 
 /**

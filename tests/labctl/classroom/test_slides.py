@@ -135,6 +135,31 @@ def test_a_log_is_shown_and_the_answer_marks_its_line():
     (sheet,) = answer.sheets
     assert len(sheet) == 27
     assert [row[1:] for row in sheet if row[0] == "marked"] == [("16 n2", ["LEADING"])]
+    vote = "Notification: 2 (n.leader), 0x0 (n.zxid), LOOKING (n.state), 2 (n.sid)"
+    assert sheet[16][2] == [vote]
+
+
+def test_an_unproven_answer_is_not_explained_by_the_other_answers():
+    exercise = library.find("read-the-log")
+
+    def first_step_s_rules(exercise):
+        slides = slides_of(prepare_talk(exercise, None))
+        return ["".join(x.rule[:1]) for x in slides if x.kind == "answer"][:3]
+
+    _, warning, way = first_step_s_rules(exercise)
+    assert "n3's port" in warning
+    assert "n3 was empty" in way
+    _, warning, way = first_step_s_rules(exercise._replace(misconceptions=()))
+    assert (warning, way) == ("", exercise.steps[0].explanation({}).render("en", {}))
+
+
+@pytest.mark.system
+def test_the_class_is_asked_before_it_does_the_exercise():
+    slides = lesson().slides
+    for number, slide in enumerate(slides):
+        for command in slide.commands:
+            name = command.removeprefix("labctl ex start ")
+            assert not [x for x in slides[number:] if x.poll.startswith(f"{name}/")]
 
 
 @pytest.mark.system
@@ -149,12 +174,13 @@ def test_the_lesson_s_pictures_show_what_its_words_say():
 
     ann, bo = ["seat=Ann"], ["seat=Bo"]
     assert disks(5) == [ann, bo, bo]
-    assert disks(7) == disks(8) == disks(9) == [[], ann, ann]
+    assert disks(7) == disks(8) == disks(9) == [ann, ann, []]
+    assert [x["status"] for x in scene_of(slides[7].shot)["receipts"]] == ["ok"]
     assert disks(39) == [ann, ann, ann]
-    assert [len(disk) for disk in disks(18)] == [2, 2, 1]
-    assert [len(disk) for disk in disks(21)] == [2, 2, 1]
+    assert [len(disk) for disk in disks(17)] == [2, 2, 1]
+    assert [len(disk) for disk in disks(19)] == [2, 2, 1]
     assert [len(disk) for disk in disks(33)] == [0, 1, 0, 1, 1]
-    crowns = {12: "2", 14: "3", 17: "3", 20: "1", 26: "", 28: "", 30: "2", 32: "35"}
+    crowns = {12: "2", 14: "3", 16: "3", 18: "1", 26: "", 28: "", 30: "2", 32: "35"}
     crowns |= {33: "5", 35: "5", 37: "4"}
     assert {x: "".join(leaders(slides[x].shot)) for x in crowns} == crowns
     for slide in slides.values():
