@@ -82,7 +82,7 @@ def test_slides_count_phone_votes_and_raised_hands_before_the_answer(
     for row, key in enumerate("4x"):
         browser.evaluate(f"document.querySelectorAll('input')[{row}].focus()")
         browser.press(key)
-    browser.until("Object.keys(history.state.hands).length === 2")
+    browser.until("history.state.isCounting")
     browser.reload()
     browser.until(f"{VOTE_COUNTS_JS} === '14,11,9'")
     assert says(browser.evaluate(TALLY_JS), "page.slides.no-count", typed="x")

@@ -158,7 +158,62 @@ def test_notes_follow_the_slides_in_their_own_window(browser, tmp_path):
     notes = browser.evaluate("open('', 'notes').document.body.innerText")
     assert slides[-1].notes[0][1] in notes
     assert slides[-1].notes[0][1] not in browser.evaluate("document.body.innerText")
+    browser.evaluate("open('', 'notes').document.body.id = 'old'")
+    open_slides(browser, tmp_path, "lesson")
+    assert browser.evaluate("open('', 'notes').document.body.id") == ""
+    browser.press("n")
+    notes = browser.evaluate("open('', 'notes').document.body.innerText")
+    assert notes.startswith("1 / 41")
     browser.evaluate("open('', 'notes').close()")
+
+
+def test_typed_hands_outlive_the_page_and_an_arrow_leaves_their_box(browser, tmp_path):
+    browser.open_fresh_tab()
+    open_slides(browser, tmp_path, "lesson")
+    browser.evaluate("quorumlab.go(5, {counts: true})")
+    browser.evaluate("document.querySelector('input').focus()")
+    browser.press("7")
+    browser.press("ArrowRight")
+    assert browser.evaluate("document.querySelector('#place').innerText") == "7 / 41"
+    open_slides(browser, tmp_path, "lesson")  # by its address, so without history
+    browser.evaluate("quorumlab.go(5, {counts: true})")
+    assert browser.evaluate("document.querySelector('.bars b').innerText") == "7"
+
+
+def test_chinese_lines_break_between_words(browser, tmp_path):
+    open_slides(browser, tmp_path, "lesson")
+    browser.press("l")
+    broken_js = """quorumlab.slides.flatMap((slide, index) => {
+      quorumlab.go(index);
+      const lines = [""];
+      const walker = document.createTreeWalker(document.querySelector("#words"), 4);
+      let bottom = 0;
+      for (let node; (node = walker.nextNode()); ) {
+        for (let at = 0; at < node.length; at++) {
+          const range = new Range();
+          range.setStart(node, at);
+          range.setEnd(node, at + 1);
+          const box = range.getBoundingClientRect();
+          if (box.top + box.height / 2 > bottom) lines.push("");
+          bottom = box.bottom;
+          lines[lines.length - 1] += node.data[at];
+        }
+      }
+      return lines.slice(1).map((line, at) => lines[at].slice(-1) + line[0]);
+    })"""
+    words = {"当选", "重叠", "成为", "编号", "一半", "投票", "排序", "写入", "宕机"}
+    assert words & set(browser.evaluate(broken_js)) == set()
+
+
+def test_an_answer_does_not_show_the_next_one(browser, tmp_path):
+    open_slides(browser, tmp_path, "zombie-leader")
+    assert verdicts(browser, "answer", "[data-state=PAUSED]") == [3, 4]
+    assert verdicts(browser, "answer", "[data-state=PAUSED][data-crown^=e]") == []
+    open_slides(browser, tmp_path, "paused-holder")
+    browser.evaluate("quorumlab.go(1)")
+    cards_js = "[...document.querySelectorAll('[data-card]')].map(x => x.dataset.card)"
+    assert browser.evaluate(cards_js) == ["A", "B"]
+    assert browser.evaluate("document.querySelector('[data-lease=expired]')") is None
 
 
 def test_printing_shows_every_slide_with_its_picture_and_notes(browser, tmp_path):

@@ -10,17 +10,21 @@ function handsIn(typed = "") {
   return /^\d{0,4}$/.test(digits) ? Number(digits) : null;
 }
 
+/** @type {(poll: string, answer: string) => string} Each run of `ex present` has its own path. */
+const keyOf = (poll, answer) => `${location.pathname} ${poll} ${answer}`;
+
 export class Votes {
   /** @type {Record<string, Record<string, number>>} By poll and answer. */
   #phones = {};
   #isOffline = false;
+  /** @type {Record<string, string>} As typed, by poll and answer. */
+  hands = {};
 
-  /**
-   * @param {Record<string, string>} hands As typed, by poll and answer.
-   * @param {() => void} onChange
-   */
-  constructor(hands, onChange) {
-    this.hands = hands;
+  /** @param {() => void} onChange */
+  constructor(onChange) {
+    try {
+      this.hands = sessionStorage; // outlives a reload, but not the tab
+    } catch { /* the browser keeps nothing */ }
     this.onChange = onChange;
   }
 
@@ -42,13 +46,13 @@ export class Votes {
 
   /** @param {Slide} slide */
   #countsOf({ poll, choices }) {
-    return choices.map(([answer]) => (handsIn(this.hands[`${poll} ${answer}`]) ?? 0) + (this.#phones[poll]?.[answer] ?? 0));
+    return choices.map(([answer]) => (handsIn(this.hands[keyOf(poll, answer)]) ?? 0) + (this.#phones[poll]?.[answer] ?? 0));
   }
 
   /** @param {Slide} slide */
   histogram({ poll, choices }) {
     const rows = choices.map(([answer, label]) => {
-      const key = `${poll} ${answer}`;
+      const key = keyOf(poll, answer);
       /** @param {{target: HTMLInputElement}} event */
       const oninput = ({ target }) => {
         this.hands[key] = target.value;
@@ -86,7 +90,7 @@ export class Votes {
       const right = counts.reduce((sum, count, index) => sum + (slide.right.includes(slide.choices[index][0]) ? count : 0), 0);
       return total && slide.right.length ? t("slides.right", { right, total }) : "";
     }
-    const typed = slide.choices.map(([answer]) => this.hands[`${slide.poll} ${answer}`]).find((hands) => handsIn(hands) === null);
+    const typed = slide.choices.map(([answer]) => this.hands[keyOf(slide.poll, answer)]).find((hands) => handsIn(hands) === null);
     if (isCounting) return typed ? t("slides.no-count", { typed }) : t("slides.hands");
     return this.#isOffline ? t("slides.offline") : t("slides.answers", { total });
   }
