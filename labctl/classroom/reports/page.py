@@ -26,7 +26,8 @@ section{font-size:clamp(1rem,2.2vw,2.6rem)} section .f{font-size:.85em}
 h1{display:inline} h3{margin:1.2em 0 .2em;line-height:1.25}
 .bar{background:#888;height:.9em;display:inline-block;vertical-align:middle}
 .b{width:35%;white-space:nowrap} .right .bar{background:#009e73}
-.wrong .bar{background:#d55e00} summary{cursor:pointer} img{display:block;max-width:calc(100% - 1.5rem);
+.wrong .bar{background:#d55e00}
+summary{cursor:pointer} img{display:block;max-width:calc(100% - 1.5rem);
 margin:0 0 1rem 1.5rem}
 pre{white-space:pre-wrap;margin:.2rem 0 .8rem 1.5rem}
 @media print{#names::details-content{content-visibility:visible}}
