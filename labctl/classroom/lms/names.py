@@ -1,7 +1,8 @@
-"""Compares names that differ only in accents or middle names."""
+"""Finds and compares names, whatever their accents and middle names."""
 
 import re
 import unicodedata
+from collections.abc import Container, Iterator
 
 from labctl.classroom.lms.roster import plain
 
@@ -10,14 +11,33 @@ _ACCENT = re.compile("[\u0300-\u036f]")  # in other scripts, a mark changes the 
 _BASE_LETTERS = str.maketrans(
     {"ø": "o", "ł": "l", "đ": "d", "ð": "d", "\u0131": "i", "æ": "ae", "œ": "oe"}
 )
+# Chinese has no spaces. Only common words end a name, since 张伟明 is not 张伟.
+_WORD_BREAK = re.compile(r"[\W_]+|(\d+|[a-z]+|作业|实验|[第的和与])")
+_NAME_WORDS_MAX = 8
 
 
 def words_of(name: str) -> list[str]:
     """Return a name's words without accents; "Costa, Inês" is ines, costa."""
     family, _, given = name.partition(",")
-    decomposed = unicodedata.normalize("NFKD", f"{given} {family}".casefold())
-    bare = _ACCENT.sub("", decomposed).translate(_BASE_LETTERS)
-    return [word for word in map(plain, bare.split()) if word]
+    return [word for word in map(plain, bare(f"{given} {family}").split()) if word]
+
+
+def bare(text: str) -> str:
+    """Return a text in lower case and without accents."""
+    decomposed = unicodedata.normalize("NFKD", text.casefold())
+    unaccented = _ACCENT.sub("", decomposed).translate(_BASE_LETTERS)
+    return unicodedata.normalize("NFC", unaccented)
+
+
+def names_in(text: str, known: Container[str]) -> Iterator[str]:
+    """Yield the known names that consecutive words spell, the longest at each place."""
+    words = [word for word in _WORD_BREAK.split(bare(text)) if word]
+    while words:
+        lengths = range(1, _NAME_WORDS_MAX + 1)
+        length = max((n for n in lengths if "".join(words[:n]) in known), default=0)
+        if length:
+            yield "".join(words[:length])
+        del words[: length or 1]
 
 
 def are_near(written: list[str], listed: list[str]) -> bool:

@@ -14,6 +14,7 @@ from node.usercode.runner import printable
 
 _SUFFIX = re.compile(r"(\.zip|( ?\(\d+\))?\.py(\.txt)?)$", re.IGNORECASE)  # "a (1).py"
 _NOBODY = r"solution|submission|homework|final|src|code|^main$|hw ?\d?|v\d|作业\d?"
+_ORDINAL = re.compile(r"(?<!\d)\d{1,4}(?!\d)")  # a class's "week 2" is nobody's id
 
 
 class Name(NamedTuple):
@@ -49,22 +50,22 @@ class PathNames:
         names = list(_names_in(file.name, track))
         own = [name for name in names if len(name.parent) >= self._shared_depth]
         folder = Name(Path(file.path).parent.name, PurePosixPath(file.name).parts[:-1])
-        if listed := self._on_roster(own):
-            return listed
-        if self._file_counts[track] > 1:
-            return self._most_varied(own) or [folder]
-        # The download may be one student's, who has named a folder around all files.
         shared = [name for name in names if name not in own]
-        listed = self._on_roster([*shared, folder])
+        unnumbered = [name for name in shared if not _ORDINAL.search(name.text)]
+        listed = self._on_roster(own + unnumbered)
+        if not listed and (not own or self._file_counts[track] == 1):
+            # The download may be one student's, with a named folder around all files.
+            listed = self._on_roster([*shared, folder])
         return listed or self._most_varied(own) or shared[-1:] or [folder]
 
     def _on_roster(self, names: list[Name]) -> list[Name]:
         """Return the most precise name of a listed student, or those that disagree."""
-        if self._index is None:
+        if (index := self._index) is None:
             return []
-        found = {x: {y.line for y in self._index.signers(x.text)} for x in names}
+        found = {name: index.signers(name.text) for name in names}
         listed = sorted(filter(found.get, names), key=lambda name: len(found[name]))
-        do_agree = all(found[listed[0]] <= found[name] for name in listed)
+        mentions = (x for name in listed for x in index.mentions(name.text))
+        do_agree = all(x in mention for mention in mentions for x in found[listed[0]])
         return listed[:1] if do_agree else listed
 
     def _most_varied(self, names: list[Name]) -> list[Name]:
