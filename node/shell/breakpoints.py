@@ -22,7 +22,7 @@ def _exit_with_reason(*_args: object, **_kwargs: object) -> NoReturn:
         path = frame.f_globals["__file__"]
     sys.stderr.write(
         f"{path}:{frame.f_lineno}: breakpoint() in a server without a terminal;"
-        " remove it, or use a simulated lab: labctl up --runtime sim --lab sim\n"
+        " remove it, or repeat your `labctl up` with --runtime sim --lab sim\n"
     )
     sys.stderr.flush()
     os._exit(1)
