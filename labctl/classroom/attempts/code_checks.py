@@ -98,8 +98,9 @@ def record_and_show(
     if track != status.step.track:
         console.warning(_other_step_notice(status, track))
         return
-    show_title(status.exercise, console, status.step)
-    show_marks(status.step_marks, status.marks, {}, console)
+    if not report.stage_names:  # else the check has listed the stages
+        show_title(status.exercise, console, status.step)
+        show_marks(status.step_marks, status.marks, {}, console)
     is_done = all(mark.passed for mark in status.step_marks)
     if report.failure and track == RULES_TRACK.name and not is_done:
         console.note(Text("ex.code.whole-file"))

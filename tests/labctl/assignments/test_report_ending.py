@@ -64,6 +64,14 @@ def test_last_screen_has_the_verdict_the_line_and_a_way_to_stop_there(box, name)
     assert stops(box.run(again, stdin="q\n").out)
 
 
+def test_exercise_lists_the_stages_once(box):
+    box.run("ex start write-election")
+    box.run("code new server-election")
+    output = box.run("code check server_election.py").out
+    assert output.count(wording("election.stage.agree")) == 1
+    assert "0 of 20 points" in output
+
+
 def test_story_comes_before_the_verdict_and_the_hint_after_it(box):
     box.run("code new server-election")
     output = box.run("code check server_election.py").out
