@@ -130,7 +130,7 @@ class Adopted(Capability):
 
     @abstractmethod
     def duplicate_notes(self) -> list[Text]:
-        """Name the servers that have failed because they have another one's id."""
+        """Name the servers that have failed and stand for no node."""
 
     @abstractmethod
     def created_ms(self, sid: int) -> float:

@@ -157,6 +157,8 @@ def _short_reason(line: Line, cluster: ClusterState) -> Text | None:
         is_own = own_vote.leader == peer.sid
         if is_own and ballots.vote and ballots.vote.advantage_over(own_vote):
             return shorten(comparison(ballots.vote, own_vote))
+        if peer.voter and event.old_leader != peer.sid:
+            return Text("why.against", {"loser": event.old_leader, "reason": line.why})
         return line.why
     return _reworded(line.why, event)
 

@@ -14,6 +14,7 @@ from labctl.lab.spent_faults import full_disk, remaining_faults
 from labctl.lab.status import NodeView, verdict
 from labctl.runtimes import servers
 from labctl.runtimes.base import PAUSED
+from labctl.runtimes.exits import EXIT_REFUSED
 
 
 def steps_on_lab(
@@ -57,7 +58,9 @@ def _repair(
 ) -> Text | None:
     """Return what restores the quorum; with one, what brings back the rest."""
     is_only_stopped = not (any(view.up for view in views) or status.repair.heal)
-    if not is_only_stopped and (repair := quorum_repair(lab, status)):
+    refused = [v.node.sid for v in views if v.run.exit_code == EXIT_REFUSED]
+    is_in_vain = any(sid in refused for sid in status.repair.start)
+    if not (is_only_stopped or is_in_vain) and (repair := quorum_repair(lab, status)):
         return repair
     if paused := [view.node.sid for view in views if view.run.condition == PAUSED]:
         return _step_on_nodes("next.resume", paused)
@@ -69,10 +72,13 @@ def _repair(
         return Text("next.heal", {"fault": full[0]})
     if refusal := servers.refusal(lab.runtime, "start", down_sids):
         return refusal.hint
-    if len(down_sids) == len(views):
+    startable = [sid for sid in down_sids if sid not in refused]
+    if len(startable) == len(views):
         return Text("next.start-all")
+    if startable:
+        return _step_on_nodes("next.start", startable)
     if down_sids:
-        return _step_on_nodes("next.start", down_sids)
+        return Text("next.refused", {"sid": down_sids[0]})
     for view in views:
         if view.run.is_host_silent:
             return Text("next.host", {"host": view.run.host})

@@ -265,10 +265,10 @@ def _row(lab: OpenLab, view: NodeView, active: Sequence[Fault]) -> dict[str, Con
         condition += [" · ", Text("host.silent.state")]
     cells: dict[str, Content] = {"node": f"n{node.sid}", "state": condition}
     cells |= dict.fromkeys(("phase", "epoch", "zxid"), "-")
-    if answer:
+    if answer and view.has_zxid:
         cells |= {"epoch": str(answer.epoch), "zxid": f"0x{answer.zxid:x}"}
-        if answer.phase:
-            cells["phase"] = Text(f"PhaseChanged.{answer.phase}")
+    if answer and answer.phase:
+        cells["phase"] = Text(f"PhaseChanged.{answer.phase}")
     if sys.platform != "emscripten":  # a browser has no ports
         cells["client"] = f":{node.client}" if node.client else "-"
         cells["admin"] = f":{node.admin}" if node.admin else "-"

@@ -110,6 +110,7 @@ def test_container_with_an_empty_myid_is_a_row_with_its_refusal(ensemble, cli):
     ensemble.wait_serving((1, 2))
     assert [node["id"] for node in cli.status()["nodes"]] == list(SIDS)
     assert says(cli.ok("status"), "status.refused", sid=3)
+    assert says(cli.ok("status"), "next.refused", sid=3)
     cli.ok("why")
 
 

@@ -67,8 +67,8 @@ def narrate(cluster: ClusterState, record: events.Record) -> Line | None:
     is_lab_event = type(record.event) in lab.NARRATORS
     if narrator is None or not (is_lab_event or record.node in cluster.peers):
         return None
-    record = with_voter_count(cluster, record)
-    event = with_epoch(cluster, with_nodes(cluster, record)).event
+    record = with_voter_count(cluster, with_nodes(cluster, record))
+    event = with_epoch(cluster, record).event
     if not is_lab_event and cluster.peers[record.node].is_standalone:
         if type(event) in _ENSEMBLE_EVENTS:
             return None

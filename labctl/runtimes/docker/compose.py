@@ -191,13 +191,13 @@ class ComposeRuntime(RemoteRuntime, ComposeCapabilities):
         )
 
     def _failed_duplicates(self) -> list[Description]:
-        """Return the containers that have failed with the id of another one."""
+        """Return the containers that have failed and stand for no node."""
         members = self._containers(self.topology.sids)
         others = [Description(c) for c in self._all_containers() if c not in members]
         return [container for container in others if container.has_failed]
 
     def duplicate_notes(self) -> list[Text]:
-        """Name the containers that have another one's id, with their last errors."""
+        """Name the failed containers that stand for no node, with their last errors."""
         return [
             Text("compose.duplicate", {"name": c.name, "why": c.last_error()})
             for c in self._failed_duplicates()

@@ -194,3 +194,14 @@ def test_why_does_not_blame_a_repaired_outage_for_a_pause():
     chain = why.partition("How it came to this")[2]
     assert "paused" in chain
     assert "killed" not in chain
+
+
+def test_vote_that_replaces_another_servers_names_that_server():
+    *_, killed, healed = outputs(
+        "up --nodes 5 --observers 1", "partition 3,6 / rest", "kill 1,2", "heal f1"
+    )
+    assert says(killed, "outcome.none-agreed", have=3, voters=5, need=3)
+    assert [row for row in rows(healed) if row.startswith("n3 votes")] == [
+        "n3 votes for n5 over n4: n5's vote is better: same epoch 2, same zxid 0x0,"
+        " higher id"
+    ]

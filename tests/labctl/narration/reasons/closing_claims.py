@@ -115,7 +115,7 @@ def voters_up(c, count, voters, need=None):
     return (count, voters, need or facts.need) == expected
 
 
-@claim(", but no majority of them has settled on one")
+@claim("; they must also reach each other and agree")
 def enough_are_up(c):
     return len(c.facts.running() & c.facts.voters) >= c.facts.majority
 
