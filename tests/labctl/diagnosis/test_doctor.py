@@ -319,3 +319,28 @@ def test_a_hash_inside_a_value_is_no_comment(tmp_path: Path) -> None:
         tmp_path, add("ssl.keyStore.password=a#b", "oraclePath=//host/a#1")
     )
     assert "comment" not in {finding.key for finding in findings_for(paths)}
+
+
+@pytest.mark.parametrize(
+    ("lists", "reconfig", "is_safe"),
+    [
+        (["123", "123", "123", "1234"], "true", True),
+        (["1234", "234", "234", "234"], "true", True),
+        (["123", "123", "123", "1234", "1235"], "true", True),
+        (["123", "123", "123", "1234"], "false", False),
+        (["123", "123", "123", "12345", "12345"], "true", False),
+        (["1", "2"], "true", False),
+    ],
+)
+def test_joiner_may_list_the_members_and_itself(tmp_path, lists, reconfig, is_safe):
+    paths = []
+    for sid, members in enumerate(lists, 1):
+        data = tmp_path / f"d{sid}"
+        data.mkdir()
+        (data / "myid").write_text(str(sid))
+        lines = [f"dataDir={data}", f"reconfigEnabled={reconfig}"]
+        lines += [f"server.{n}=127.0.0.1:288{n}:388{n};218{n}" for n in members]
+        paths.append(tmp_path / f"zoo{sid}.cfg")
+        paths[-1].write_text("\n".join(lines))
+    keys = {finding.key for finding in findings_for(paths)}
+    assert ("list-lacks" not in keys) == is_safe

@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
 from itertools import combinations
 from pathlib import PurePosixPath, PureWindowsPath
 
@@ -66,8 +67,10 @@ def check_ensemble(
         collect(server, _check_server(server))
         collect(server, _check_hosts(server, ensemble))
     peers = [peer for peer in ensemble if peer.config.members or _standalone(peer)]
-    for server in peers[1:]:  # against the first alone: each difference once
-        collect_pair(server, compare_configs(peers[0].config, server.config))
+    configs = [_without_joining_line(peer, peers) for peer in peers]
+    # Against the first alone: each difference once.
+    for server, config in zip(peers[1:], configs[1:], strict=True):
+        collect_pair(server, compare_configs(configs[0], config))
     for first, other in combinations(ensemble, 2):
         # A shared dataDir comes first: it is the cause of a shared myid.
         collect_pair(other, _check_same_machine(first, other))
@@ -76,6 +79,19 @@ def check_ensemble(
     for check in (_check_absent_members, _check_unconnected, _check_shared_volumes):
         collect(ensemble[0], check(ensemble))
     return [*findings.values()]
+
+
+def _without_joining_line(server: Server, peers: Sequence[Server]) -> Config:
+    """Leave out a server's own line if only it has that: it waits for a reconfig."""
+    config = server.config
+    is_dynamic = all(peer.config.value("reconfigEnabled") == "true" for peer in peers)
+    if not is_dynamic or len(server.ids) != 1 or len(config.voters) < 2:
+        return config
+    sid = server.ids[0]
+    if any(sid in peer.config.members for peer in peers if peer is not server):
+        return config
+    rest = [item for item in config.settings if item.key != f"server.{sid}"]
+    return replace(config, settings=rest)
 
 
 def _check_server(server: Server) -> list[Finding]:
