@@ -4,9 +4,7 @@ import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
-
-from markdown_it import MarkdownIt
-from markdown_it.tree import SyntaxTreeNode
+from typing import TYPE_CHECKING
 
 from labctl.classroom.exercises import reading
 from labctl.classroom.exercises.course import CHAPTER_OF
@@ -19,6 +17,9 @@ from labctl.console.theme import NOTE
 from labctl.errors import NO_MATCH, LabError
 from labctl.i18n.markup import COMMAND, STRONG
 from labctl.i18n.text import Text
+
+if TYPE_CHECKING:  # the browser imports this module, and has no markdown_it
+    from markdown_it.tree import SyntaxTreeNode
 
 _NAVIGATION = re.compile(r"^\*\[(简体中文|English)\].*", re.MULTILINE)
 _COMMENT = re.compile(r"<!--.*?-->", re.DOTALL)
@@ -64,6 +65,9 @@ class Chapter(Result):
 
     def show(self, console: Console) -> None:
         """Page the text, and offer its exercise and the next chapter."""
+        from markdown_it import MarkdownIt
+        from markdown_it.tree import SyntaxTreeNode
+
         source = self.pages[self.number].read_text(encoding="utf-8")
         source = _COMMENT.sub("", _NAVIGATION.sub("", source))
         tree = SyntaxTreeNode(MarkdownIt().enable("table").parse(source))
@@ -91,7 +95,7 @@ def _title(page: Path) -> str:
     return page.read_text(encoding="utf-8").partition("\n")[0].removeprefix("# ")
 
 
-def _print_block(block: SyntaxTreeNode, console: Console, pager: Pager) -> None:
+def _print_block(block: "SyntaxTreeNode", console: Console, pager: Pager) -> None:
     match block.type:
         case "heading":
             console.heading(_inline(block))
@@ -119,7 +123,7 @@ def _print_block(block: SyntaxTreeNode, console: Console, pager: Pager) -> None:
                 pager.wait(Text("chapter.predict"))
 
 
-def _print_table(rows: Sequence[SyntaxTreeNode], console: Console) -> None:
+def _print_table(rows: Sequence["SyntaxTreeNode"], console: Console) -> None:
     """Print each row as an item: cells of prose do not fit side by side."""
     headings, *body = ([*map(_inline, row.children)] for row in rows)
     for first, *others in body:
@@ -130,14 +134,14 @@ def _print_table(rows: Sequence[SyntaxTreeNode], console: Console) -> None:
                 console.print([label, cell])
 
 
-def _asks_question(paragraph: SyntaxTreeNode) -> bool:
+def _asks_question(paragraph: "SyntaxTreeNode") -> bool:
     """Return whether a paragraph asks for a prediction, which is set in bold."""
     bold_parts = (node for node in paragraph.walk() if node.type == "strong")
     texts = (node.content for part in bold_parts for node in part.walk() if node.token)
     return any(text.endswith(("?", "？")) for text in texts)
 
 
-def _inline(node: SyntaxTreeNode) -> Content:
+def _inline(node: "SyntaxTreeNode") -> Content:
     """Return a node's text; a link is its words, and a figure its description."""
     if node.type == "image":
         return Styled(Text("chapter.figure", {"text": node.content}), NOTE)

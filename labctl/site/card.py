@@ -27,8 +27,6 @@ from labctl.i18n.quoting import join_command
 from labctl.i18n.text import Text, text
 from node.events import Record
 
-# An exercise about one of these opens on the picture of clients.
-
 Json = dict[str, Any]
 
 

@@ -2,6 +2,8 @@
 
 import base64
 import json
+import subprocess
+import sys
 from contextlib import closing
 from pathlib import Path
 from unittest.mock import patch
@@ -396,3 +398,15 @@ def test_lab_of_a_retried_step_has_a_link(tab):
         run_command(tab, line)
     ask(tab, "events")
     assert "do=up" in ask(tab, "link")["link"]
+
+
+def test_warming_up_needs_no_library_that_the_browser_lacks():
+    code = (
+        "import sys\n"
+        "sys.modules |= dict.fromkeys(['docker', 'kazoo', 'markdown_it', 'pydantic'])\n"
+        "from labctl import commands; commands.load()\n"
+        "from labctl.site.tab import _warm_up_steps\n"
+        "for name in _warm_up_steps():\n"
+        "    if not name.startswith('labctl.'): break\n"
+    )
+    subprocess.run([sys.executable, "-c", code], check=True)
