@@ -9,7 +9,7 @@ from labctl.errors import USAGE, LabError, NoLab
 from labctl.execution.context import Context, Outcome
 from labctl.execution.declaration import Access, names_of
 from labctl.i18n.text import Text
-from labctl.system.home import has_started_exercise
+from labctl.system.home import may_be_in_exercise
 
 if TYPE_CHECKING:
     from labctl.classroom.attempts.attempt import Attempt
@@ -63,7 +63,7 @@ def _has_next_step(ctx: Context, error: LabError | None) -> bool:
 
 
 def _exercise_on_lab(ctx: Context) -> "Attempt | None":
-    if not has_started_exercise():
+    if not may_be_in_exercise(ctx.lab):
         return None
     from labctl.classroom.attempts.ownership import owner_of
 

@@ -12,6 +12,7 @@ from labctl.lab.conclusion import quorum_repair
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.spent_faults import full_disk, remaining_faults
 from labctl.lab.status import NodeView, verdict
+from labctl.operations.tour import Tour
 from labctl.runtimes import servers
 from labctl.runtimes.base import PAUSED
 from labctl.runtimes.exits import EXIT_REFUSED
@@ -36,8 +37,6 @@ def steps_on_lab(
     repair = repair or _repair(lab, views, status, is_puzzling=is_puzzling)
     if is_puzzling or not (status.quorum and status.can_commit):
         return [repair, *why] if repair else why
-    from labctl.operations.tour import Tour  # it loads all events
-
     tour = Tour(lab, views, status)
     if repair is None:
         return [step] if (step := tour.next_experiment()) else []

@@ -4,6 +4,7 @@ What has been shown follows from the lab's own events, so `undo` takes it back t
 experiment counts once it has been tried, whatever came of it: the tour always ends.
 """
 
+import json
 import shlex
 from collections.abc import Sequence
 from contextlib import suppress
@@ -12,6 +13,7 @@ from typing import TypeVar
 
 from labctl.clients.background import running
 from labctl.events.lab_events import (
+    LAB_EVENTS,
     ClientDid,
     NodeEnded,
     NodeStartedOutside,
@@ -19,7 +21,6 @@ from labctl.events.lab_events import (
     RecipeDone,
     VerbGiven,
 )
-from labctl.events.recorder import FILE, read_events
 from labctl.events.verdict import Verdict
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
@@ -145,11 +146,21 @@ class Tour:
 
     @cached_property
     def _events(self) -> list[object]:
-        """The lab's own events; none if there are more than any newcomer makes."""
-        with suppress(OSError):
-            if (self.lab.folder / FILE).stat().st_size <= _NEWCOMER_BYTES_MAX:
-                return [record.event for record in read_events(self.lab.folder, "{")]
-        return []
+        """The lab's own events; none if there are more than any newcomer makes.
+
+        `read_events` would load the servers' events too, and slow `status` down.
+        """
+        path = self.lab.folder / "lab.jsonl"
+        if not path.exists() or path.stat().st_size > _NEWCOMER_BYTES_MAX:
+            return []
+        events = []
+        for line in path.read_bytes().splitlines():
+            with suppress(ValueError, LookupError, TypeError):  # torn, or unknown
+                fields = json.loads(line)
+                kind = LAB_EVENTS[fields["event"]]
+                given = fields.keys() & kind._fields
+                events.append(kind(**{name: fields[name] for name in given}))
+        return events
 
     def _of(self, kind: type[_Event]) -> list[_Event]:
         return [event for event in self._events if isinstance(event, kind)]

@@ -20,6 +20,7 @@ classroom/ID/               exercises that were begun, see `labctl.classroom`
 The user's own files may be anywhere among these; `ownership.py` tells them apart.
 """
 
+import json
 import os
 import re
 import sys
@@ -60,6 +61,17 @@ def default_runtime() -> str:
 def has_started_exercise() -> bool:
     """Return whether an exercise has been started."""
     return (_configured_home() / "classroom/current").is_file()
+
+
+def may_be_in_exercise(lab: str) -> bool:
+    """Return False if no exercise is under way on a lab; this loads no classroom."""
+    classroom = _configured_home() / "classroom"
+    try:
+        name = (classroom / "current").read_text(encoding="utf-8").strip()
+        header = json.loads((classroom / name / "attempt.json").read_bytes())
+        return header["lab"] == lab and not header.get("final_points")
+    except (OSError, ValueError, LookupError, TypeError):
+        return False
 
 
 def lab_folder(name: str) -> Path:
