@@ -7,7 +7,6 @@ from labctl.config.starts import may_reconfigure
 from labctl.errors import LabError
 from labctl.events.lab_events import MembersFound
 from labctl.events.quorum import Proposal
-from labctl.events.recorder import Recorder, read_events
 from labctl.runtimes.base import Runtime
 from node.dynamic_files import DYNAMIC_FILE_KEY, version_of
 from node.zxid import counter_of
@@ -28,6 +27,8 @@ def record_java_members(runtime: Runtime) -> None:
     topology, folder = runtime.topology, runtime.folder
     if not (topology.java and may_reconfigure(topology, folder)):
         return
+    from labctl.events.recorder import Recorder, read_events  # it loads all events
+
     found = MembersFound(*max(saved_members(runtime, sid) for sid in topology.java))
     known = [record.event for record in read_events(folder, MembersFound.__name__)]
     if counter_of(found.version) and found not in known:
