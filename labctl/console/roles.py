@@ -8,4 +8,5 @@ class Role(Enum):
 
     NEXT_STEP = auto()  # what to type next
     CONNECTION = auto()  # where a lab runs, and how a client connects to it
+    LEGEND = auto()  # what the words of a table mean
     BACKGROUND = auto()  # what a command sets up or keeps, and other ways to use it

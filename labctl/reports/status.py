@@ -97,7 +97,8 @@ class StatusReport(Result):
         active = [fault for fault in self.active if fault.id not in told]
         rows = [_row(lab, view, active) for view in shown_views]
         console.table(rows, optional=("admin", "client", "phase"))
-        if console.summarizes and any(view.serving for view in shown_views):
+        has_legend = console.summarizes and console.shows(Role.LEGEND)
+        if has_legend and any(view.serving for view in shown_views):
             console.note(Text("status.legend"))
         console.gap()
         others = mixed_code_text(lab.topology, self.views), lab.full_disk(self.views)

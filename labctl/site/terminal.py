@@ -18,7 +18,7 @@ from labctl.i18n.markup import COMMAND
 from labctl.i18n.text import Text
 
 OUTPUT_CHARS_MAX = 200_000  # characters of one command's output
-TAB_MUTED_ROLES = frozenset({Role.CONNECTION})
+TAB_MUTED_ROLES = frozenset({Role.CONNECTION, Role.LEGEND})  # its screen is small
 CARD_MUTED_ROLES = frozenset(Role)  # a card has buttons, and stands beside the picture
 _QUOTED = re.compile(r""""(?:\\.|[^"\\])*"|'[^']*'|\\.""")
 _HELP = {

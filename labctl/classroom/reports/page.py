@@ -141,7 +141,7 @@ def _render_histograms(graded: Sequence[Graded], lang: str) -> str:
 def _render_bar(bar: Bar, highest: int, lang: str) -> str:
     kind = _BAR_KINDS[bar.passed]
     verdict = text(Text(f"grade.page.{kind}"), lang)
-    label = f"<b>{verdict}</b> {escape(' / '.join(bar.answers))}"
+    label = f"<strong>{verdict}</strong> {escape(' / '.join(bar.answers))}"
     reply = f"<div class=f>{escape(bar.reply)}</div>" if bar.reply else ""
     width = _BAR_PERCENT_MAX * bar.students / highest
     return (
