@@ -110,8 +110,10 @@ class Tour:
         most, command = 0, ""
         for event in self._events:
             match event:
-                case VerbGiven(verb=command) if command in ("up", "start"):
-                    down -= set(event.nodes)
+                case VerbGiven():
+                    command = event.verb
+                    if command in ("up", "start"):
+                        down -= set(event.nodes)
                 case NodeStartedOutside():
                     down.discard(event.sid)
                 case NodeEnded() if command not in ("restart", "swap"):
