@@ -4,6 +4,7 @@ import gc
 import gzip
 import json
 import os
+import time
 from collections.abc import Callable
 from pathlib import Path
 
@@ -192,7 +193,15 @@ def test_changed_prediction_is_detected_even_with_a_recomputed_digest(
 def test_grading_stops_at_the_cpu_time_limit(
     tmp_path: Path, lines: list[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(grading, "CPU_LIMIT_S", 1e-6)
+    def endless_marking(*_):
+        # The alarm has the kernel's resolution, and real marking can end before a tick.
+        deadline = time.process_time() + 30
+        while time.process_time() < deadline:
+            sum(range(10_000))
+        pytest.fail("marking was not interrupted")
+
+    monkeypatch.setattr(grading, "mark", endless_marking)
+    monkeypatch.setattr(grading, "CPU_LIMIT_S", 0.05)
     path = tmp_path / "ada.sub.gz"
     write_gzipped(path, lines)
     gc.disable()  # or the signal may strike in a finalizer of another test's garbage
