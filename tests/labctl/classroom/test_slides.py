@@ -205,3 +205,10 @@ def test_votes_that_a_release_stored_are_counted(tmp_path):
         request = HttpRequest("POST", f"/{polls.secret}", {}, f"poll={poll}".encode())
         counts = json.loads(asyncio.run(polls.respond(request)).body)
         assert counts == Counter(votes.values())
+
+
+def test_a_rule_that_two_answers_share_explains_neither():
+    slides = slides_of(prepare_talk(library.find("rolling-restart"), None))
+    changes, leader, _ = (x.rule[0] for x in slides if x.kind == "answer")
+    assert "causes no election" in changes
+    assert "the highest id won: n3" in leader
