@@ -19,7 +19,7 @@ class _TolerantAuthConfig(AuthConfig):
     def get_all_credentials(self) -> dict[str, Any]:
         try:
             with warnings.catch_warnings(action="ignore"):  # "… is not installed"
-                return dict(super().get_all_credentials())  # type: ignore[no-untyped-call]  # in types-docker
+                return dict(super().get_all_credentials())
         except (StoreError, DockerException):
             return dict(self.auths)
 
