@@ -118,7 +118,7 @@ def _show_table(
     for exercise in exercises:
         chapter = CHAPTER_OF.get(exercise.id)
         heading = Text("ex.ls.chapter" if chapter else "ex.ls.own", {"number": chapter})
-        mark, standing = _standing(exercise, progress, console)
+        mark, standing = standing_of(exercise, progress, console)
         if exercise == following:
             mark = Mark.CURRENT
         name = Styled(exercise.public_name, mark.text_role)
@@ -135,7 +135,7 @@ def _show_table(
     console.table(rows, shortened="title", headings=False)
 
 
-def _standing(
+def standing_of(
     exercise: Exercise, progress: Progress, console: Console
 ) -> tuple[Mark, Content]:
     """Return an exercise's mark with its points, or else with its duration."""

@@ -1,40 +1,34 @@
-"""The current step of an exercise, with the command behind each of its buttons."""
+"""The current step of an exercise, and the one thing that the student does next."""
 
-from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
 from labctl.classroom.attempts import attempt
 from labctl.classroom.attempts.checklist import outcome
-from labctl.classroom.attempts.feedback import (
-    goal_of,
-    mismatch_params,
-)
-from labctl.classroom.attempts.obstacles import GOAL_NOT_REACHED
-from labctl.classroom.attempts.step_status import StepStatus, without_early_verdicts
+from labctl.classroom.attempts.exhibit import print_exhibit
+from labctl.classroom.attempts.feedback import goal_of, mismatch_params
+from labctl.classroom.attempts.step_status import Action, StepStatus
 from labctl.classroom.attempts.submission import file_name
-from labctl.classroom.exercises.exercise import (
-    DEFAULT_STUDENT,
-    Question,
-    Variables,
-)
+from labctl.classroom.exercises.exercise import Question, Variables
+from labctl.classroom.journal import CommandGiven, events_of
 from labctl.classroom.scoring.mark import Mark
-from labctl.classroom.scoring.moments import numbers
 from labctl.console.console import Console
 from labctl.console.content import plain, resolve
+from labctl.console.spans import SpanStream
 from labctl.errors import LabError
+from labctl.i18n.decoding import decode_text
 from labctl.i18n.quoting import join_command
 from labctl.i18n.text import Text, text
-from node.events import Record
+from labctl.site import terminal
 
 Json = dict[str, Any]
+_UNTRACED = ("labctl wait", "labctl doctor")  # they remain until a later one has run
 
 
-def card(lang: str, sids: tuple[int, ...], shown: Sequence[Record]) -> Json | None:
+def card(lang: str, last_line: str = "") -> Json | None:
     """Return the card of the current step; None without an exercise.
 
-    `shown` is the recording on the stage. `frontend/site/exercise-step.js` describes
-    the fields.
+    `last_line` was run last. `frontend/site/exercise-step.js` describes the fields.
     """
     try:
         active = attempt.current()
@@ -42,59 +36,93 @@ def card(lang: str, sids: tuple[int, ...], shown: Sequence[Record]) -> Json | No
         return None
     status = StepStatus(active, Console(lang))
     exercise, step = status.exercise, status.step
-    is_solved = status.is_finished or status.is_solved
     marks = status.shown_marks
     params = marks.variables
     hint = status.next_hint
-    positions = numbers(shown)
-    explanation = step.explanation(params).render(lang, params)
+    questions = [] if status.is_finished else status.questions_to_ask
+    command = "" if questions else _next_command(status, last_line)
+    is_solved = (status.is_finished or status.is_done) and not (questions or command)
+    planned = () if active.lab_is_up or is_solved else step.started_sids
+    is_new = status.is_untouched and (step.starts_lab or status.number == 1)
+    is_unexplained = status.obstacle and status.obstacle.cause.key == "blocked.outcome"
+    files = _files_of(status)
     return {
         "id": exercise.id,
         "attempt": active.began_ms,
-        "student": "" if active.student == DEFAULT_STUDENT else active.student,
-        "untouched": len(active.journal) == 1,
         "title": exercise.title.render(lang, {}),
-        "subject": "clients" if exercise.is_about_clients else "servers",
+        "subject": "clients"
+        if exercise.is_about_clients and not planned
+        else "servers",
+        "planned": planned,
+        "needsClearing": active.lab_is_up and is_new and not step.puzzle,
+        "exhibit": _exhibit(status, files, lang),
         "step": status.number,
         "steps": len(exercise.steps),
         "text": step.say.render(lang, params),
-        "first": ["labctl ex look"] if step.is_exhibit else [],
-        "questions": _questions(status, sids, lang),
+        "predictions": [
+            (
+                x.ask.render(lang, params),
+                x.shown(status.predictions[x.id], lang, params),
+            )
+            for x in step.questions
+            if x.id in status.predictions
+        ],
+        "question": _question(questions[0], status, lang) if questions else None,
+        "command": command,
         "commands": status.listed_commands,
         "goal": _goal(status, lang),
-        "files": _editable_files(active.files),
+        "files": [(name, join_command(("edit", str(files[name])))) for name in files],
         "hints": [x.text.render(lang, params) for x in status.hints_taken],
-        "cost": hint and (0 if is_solved else hint.cost),
+        "cost": hint.cost if hint and not is_solved else None,
         "marks": [
-            _mark_to_json(mark, params, lang, positions)
+            _mark_to_json(mark, params, lang)
             for mark in marks.of(step.id)
-            if mark.passed is not None and not status.unanswered
-        ],
-        "previous": [
-            _mark_to_json(mark, params, lang, {}) for mark in _previous_verdicts(status)
+            if mark.passed is not None and (is_solved or is_unexplained)
         ],
         "score": marks.score,
         "most": marks.max_score,
         "isSolved": is_solved,
         "isChecked": status.is_finished,
-        "explanation": explanation if is_solved else "",
+        "explanation": step.explanation(params).render(lang, params)
+        if is_solved
+        else "",
         "obstacle": _obstacle(status, lang),
         "submission": file_name(exercise.public_name, active.student),
+        "wasSubmitted": active.was_submitted,
     }
 
 
-def _questions(status: StepStatus, sids: tuple[int, ...], lang: str) -> list[Json]:
-    step, params, predictions = status.step, status.marks.variables, status.predictions
-    return [
-        {
-            "ask": question.ask.render(lang, params),
-            "words": ["ex", "predict", "--question", question.id],
-            "options": [name.render(lang, params) for name in question.names],
-            "choices": _answer_choices(question, step.started_sids or sids),
-            "answer": question.shown(predictions.get(question.id, ""), lang, params),
-        }
-        for question in step.questions
-    ]
+def _next_command(status: StepStatus, last_line: str) -> str:
+    """Return the command to run now; "" if there is none, as on the way to a goal."""
+    lines = []
+    if status.next_action is Action.CHECK:
+        # The checks may pass before the last command, which has more to show.
+        given = events_of(CommandGiven, status.window.records)
+        done = [join_command(("labctl", *event.words)) for event in given]
+        if done and done == status.listed_commands[: len(done)]:
+            lines = status.listed_commands[len(done) :]
+    elif status.next_action is Action.RUN:
+        lines = status.remaining_commands
+    elif status.next_action is Action.REPAIR:
+        lines = status.repair_commands
+    if len(lines) > 1 and lines[0] == last_line and last_line.startswith(_UNTRACED):
+        return lines[1]
+    return lines[0] if lines else ""
+
+
+def _question(question: Question, status: StepStatus, lang: str) -> Json:
+    """Return a question; without choices, its answer is typed."""
+    params = status.marks.variables
+    count = len(question.options) if question.kind == "choice" else 0
+    choices = [str(number + 1) for number in range(count)]
+    if question.kind == "node":
+        choices = [f"n{sid}" for sid in status.server_ids]
+    return {
+        "id": question.id,
+        "ask": question.ask.render(lang, params),
+        "options": [name.render(lang, params) for name in question.names],
+        "choices": choices,
+    }
 
 
 def _goal(status: StepStatus, lang: str) -> list[str]:
@@ -107,44 +135,45 @@ def _goal(status: StepStatus, lang: str) -> list[str]:
     ]
 
 
-def _editable_files(folder: Path) -> list[tuple[str, str]]:
-    """Return each file's name, and the command that edits it."""
-    return [
-        (path.relative_to(folder).as_posix(), join_command(("edit", str(path))))
-        for path in sorted(filter(Path.is_file, folder.rglob("*")))
-    ]
+def _files_of(status: StepStatus) -> dict[str, Path]:
+    """Return the files in the folders that the step's commands name, or else all."""
+    root = status.attempt.files
+    paths = sorted(filter(Path.is_file, root.rglob("*")))
+    files = {path.relative_to(root).as_posix(): path for path in paths}
+    commands = " ".join(status.step.do)
+    named = [name for name in files if f"{{files}}/{name.split('/')[0]}/" in commands]
+    return {name: files[name] for name in named or files}
 
 
-def _obstacle(status: StepStatus, lang: str) -> Json | None:
-    """Return why the step is not done, and the commands that would finish it."""
-    if status.is_done:
+def _exhibit(status: StepStatus, files: dict[str, Path], lang: str) -> object:
+    """Return what is shown in place of the picture: a log, a narrated run, or files."""
+    display = SpanStream()
+    console = Console(lang, out=display)
+    if status.step.is_exhibit:
+        print_exhibit(status, console)
+    elif files and not status.attempt.lab_is_up:
+        for name, path in files.items():
+            console.heading(name)
+            console.file(decode_text(path.read_bytes()))
+    else:
         return None
-    obstacle = status.obstacle or GOAL_NOT_REACHED  # a level has no other
-    cause = obstacle.cause
+    return terminal.visible_spans(display, None)
+
+
+def _obstacle(status: StepStatus, lang: str) -> str:
+    """Return what has gone wrong in the step, if anything."""
+    obstacle, action = status.obstacle, status.next_action
+    needs_repair = action is Action.REPAIR and status.is_try_begun
+    if not obstacle or not (needs_repair or action is Action.RETRY):
+        return ""
     if obstacle.left_with:
-        cause = Text("ex.left-scenario", mismatch_params(obstacle))
-    has_changed = status.is_try_begun or status.window.was_upgraded(status.step)
-    return {
-        "why": text(cause, lang),
-        "repair": status.repair_commands,
-        "isOffTrack": has_changed and not obstacle.is_on_track,
-    }
+        return text(Text("ex.left-scenario", mismatch_params(obstacle)), lang)
+    return text(obstacle.cause, lang)
 
 
-def _previous_verdicts(status: StepStatus) -> list[Mark]:
-    """Return the verdicts of the step before, until work on this one begins."""
-    if status.number == 1 or len(status.journal) > 1:
-        return []
-    previous = status.exercise.steps[status.number - 2]
-    return without_early_verdicts(status.marks, previous).verdicts(previous.id)
-
-
-def _mark_to_json(
-    mark: Mark, params: Variables, lang: str, positions: Mapping[str, int]
-) -> Json:
+def _mark_to_json(mark: Mark, params: Variables, lang: str) -> Json:
     """Return a scored item; a prediction's also says what happened, and why."""
     details = (text(part, lang) for part in outcome(mark, lang, params))
-    evidence = [positions[name] for name in mark.evidence if name in positions]
     return {
         "passed": mark.passed,
         "title": mark.title.render(lang, params),
@@ -152,14 +181,4 @@ def _mark_to_json(
         "most": mark.max_score,
         "details": " ".join(details),
         "reply": mark.reply.render(lang, params) if mark.reply else "",
-        "isWrong": mark.passed is False and bool(mark.predicted),
-        "position": max(evidence, default=None),
     }
-
-
-def _answer_choices(question: Question, sids: tuple[int, ...]) -> list[str]:
-    """Return the answers to offer as buttons; none if the answer must be typed."""
-    if question.kind == "node":
-        return [f"n{sid}" for sid in sids]
-    count = len(question.options) if question.kind == "choice" else 0
-    return [str(number + 1) for number in range(count)]

@@ -120,5 +120,5 @@ def _name_to_link(code: re.Match[str]) -> str:
 
 
 def _inline_button(kind: str, value: str) -> str:
-    attributes = f'type="button" class="run inline" name="{kind}" value="{value}"'
+    attributes = f'type="button" class="run" name="{kind}" value="{value}"'
     return f"<button {attributes}>{value}</button>"

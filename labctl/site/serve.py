@@ -12,6 +12,7 @@ from labctl.i18n.text import Text
 from labctl.live.guard import split_target
 from labctl.live.http import HttpRequest, HttpServer, Response, text_response
 from labctl.live.serve import Address, listen
+from labctl.live.served_site import announcing
 
 _CONTENT_TYPES = {
     "html": "text/html; charset=utf-8",
@@ -34,8 +35,10 @@ async def serve(files: Mapping[str, bytes], address: Address, console: Console) 
 
     server = HttpServer(respond)
     try:
-        print_url(address._replace(port=await listen(server, address)), console)
-        await asyncio.Event().wait()
+        address = address._replace(port=await listen(server, address))
+        with announcing(address.link(address.port) if address.exposed else ""):
+            print_url(address, console)
+            await asyncio.Event().wait()
     finally:
         await server.close()
 

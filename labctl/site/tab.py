@@ -14,6 +14,7 @@ from contextlib import chdir, redirect_stderr
 from importlib import import_module
 from pathlib import Path
 from pkgutil import iter_modules
+from tempfile import TemporaryDirectory
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from labctl.console.console import Console
@@ -110,6 +111,7 @@ class Tab:
             "write": self._write,
             "prepare": lambda _: next(self.warm_up_steps, None),
             "exercise": self._exercise_card,
+            "exercises": self._exercise_progress,
             "level": self._play_level,
             "code": self._code,
             "submit-level": self._submit_level,
@@ -138,6 +140,8 @@ class Tab:
             return self._run_builtin(*args)
         if args[:1] == ["labctl"]:
             del args[0]
+        if args == ["ex"]:  # the card is the guide here
+            args = ["ex", "show" if self._exercise_card({}) else "ls"]
         invocation = _parse_or_none(args)
         if invocation and invocation.name == "play":  # the first story is that game
             return _text_response("") | {"tour": True}
@@ -327,9 +331,7 @@ class Tab:
         return {"seed": str(self.seed), "files": encoded_files}
 
     def _restore(self, request: Json) -> Json:
-        stored = request["files"].items()
-        files = {name: zlib.decompress(base64.b64decode(data)) for name, data in stored}
-        self._reset(int(request["seed"]), files)
+        self._reset(int(request["seed"]), _unpacked(request["files"]))
         # Now, so that the picture shows the lab on which the next command will act.
         notice = self.box.run("status").err if needs_upgrade(self.box.folder) else ""
         return _text_response("") | {"notice": notice.strip()}
@@ -343,9 +345,7 @@ class Tab:
                 shutil.rmtree(path)
             else:
                 path.unlink()
-        for name, content in files.items():
-            (self.root / name).parent.mkdir(parents=True, exist_ok=True)
-            (self.root / name).write_bytes(content)
+        _write_files(self.root, files)
         self.seed = seed
         self.box.script = Script(seed)
 
@@ -397,9 +397,18 @@ class Tab:
         if request.get("check"):
             self.saved = {}
             self.box.run("ex check", mute=True)
-        self._feed_new_events()  # a lab that was just restored has no feed yet
         with self.box.entered():
-            return card(self.lang, self.feed.sids, self.box.records())
+            return card(self.lang, request.get("last", ""))
+
+    def _exercise_progress(self, request: Json) -> Json:
+        """Return the standing of the lab's attempts, and of the Code screen's."""
+        from labctl.site.exercise_list import progress  # not needed to start
+
+        self.saved = {}
+        with TemporaryDirectory() as root, self.box.entered():
+            _write_files(Path(root), _unpacked(request["code"]))
+            homes = (Path(root, self.box.home.name), self.box.home)
+            return progress(homes, self.lang, request["after"])
 
 
 def _warm_up_steps() -> Iterator[str]:
@@ -416,6 +425,16 @@ def _warm_up_steps() -> Iterator[str]:
 def _read_files(root: Path) -> Files:
     paths = filter(Path.is_file, root.rglob("*"))
     return {path.relative_to(root).as_posix(): path.read_bytes() for path in paths}
+
+
+def _write_files(root: Path, files: Files) -> None:
+    for name, content in files.items():
+        (root / name).parent.mkdir(parents=True, exist_ok=True)
+        (root / name).write_bytes(content)
+
+
+def _unpacked(stored: dict[str, str]) -> Files:
+    return {name: zlib.decompress(base64.b64decode(stored[name])) for name in stored}
 
 
 def _parse_or_none(args: list[str]) -> parser.Invocation | None:

@@ -13,6 +13,7 @@ from labctl.execution.sandbox import Sandbox
 from labctl.site import build
 from tests.browser.axe import axe_violations, load_axe
 from tests.browser.course import STEP_BUTTON, choose_view, open_chapter
+from tests.browser.exercises import begin, follow, hand_in, run_commands
 from tests.browser.storage import saved_files
 from tests.browser.test_exported_page import VIEWPORT_SIZES, screenshot_path
 from tests.released.test_browser import STORAGE, STORED_RECORD_JSON
@@ -183,25 +184,21 @@ def test_explain_finds_the_courses_answers(reader):
 def test_browser_submissions_get_the_same_grade_from_the_cli(reader):
     reader.click("#to-exercises")
     assert reader.texts(".exercise[data-id=ours]"), "the teacher's own"
-    reader.page.evaluate("document.querySelector('#student').value = 'Ada 李'")
     for name in ("first-quorum", "no-majority"):  # test_exercises.py has kill-leader
-        reader.click(f".exercise[data-id={name}]")
+        follow(reader, f".exercise[data-id={name}]", "#student")
+        reader.page.evaluate("document.querySelector('#student').value = 'Ada 李'")
+        reader.click("#ex-begin")
         reader.click("#ex-hint")
         assert reader.texts("#card blockquote")
         while True:
-            for _ in reader.texts(".question"):
-                field = "document.querySelector('.question input')"
-                reader.page.evaluate(f"{field}?.setAttribute('value', '2')")
+            while reader.texts(".question"):
                 reader.click(".question button:last-child")
                 assert reader.code == 0, reader.output
-            for index, _ in enumerate(reader.texts("#card .run")):
-                reader.run("#card .run", index)
-            assert reader.texts("#card .primary"), "the step is solved"
-            if not reader.texts("#ex-next"):
+            run_commands(reader)
+            if reader.texts("#ex-result"):
                 break
             reader.click("#ex-next")
-        reader.click("#ex-submit")
-        file = reader.downloads / reader.texts(".file")[-1].removeprefix("↓ ")
+        file = reader.downloads / hand_in(reader)
         wait_for(lambda f=file: f.exists() and f.stat().st_size, "the download")
         with Sandbox() as box:
             result = box.run(["grade", str(file), "--format", "json", "--rerun"])
@@ -211,7 +208,7 @@ def test_browser_submissions_get_the_same_grade_from_the_cli(reader):
         assert graded_submission["score"] > 0
         score = f"{graded_submission['score']:g}"
         assert says(reader.texts("#card h2")[0], "tab.ex.step", score=score)
-        reader.click("#ex-all")
+        follow(reader, "#ex-all", "#ex-list")
 
 
 @pytest.mark.full
@@ -297,7 +294,7 @@ def test_browser_storage_from_an_earlier_release_is_restored(still_reader, url):
     assert says(reader.texts("#card h2")[0], "tab.ex.step", score=6, most=12)
     reader.click("#ex-next")
     reader.click("#card form button[value=n1]")
-    reader.run("#card .run")
+    reader.run("#ex-run")
     assert reader.code == 0, reader.output
     assert says(reader.texts("#card h2")[0], "tab.ex.step", score=6, most=12)
 
@@ -416,9 +413,10 @@ def test_page_prompts_for_a_name_and_confirms_before_forfeiting_points(
     reader = still_reader
     reader.visit(f"{url}#do=up")
     reader.click("#to-exercises")
-    reader.click(".exercise[data-id=kill-leader]")
+    follow(reader, ".exercise[data-id=kill-leader]", "#student")
+    reader.click("#ex-begin")
     assert reader.page.evaluate("document.activeElement.id") == "student"
-    assert not reader.texts("#card .run")
+    assert not reader.texts(".question")
     assert not reader.texts(".exercise"), "only the chosen one is offered"
     reader.fill("#student", "Ada")
     reader.click("#ex-begin")
@@ -429,24 +427,20 @@ def test_page_prompts_for_a_name_and_confirms_before_forfeiting_points(
         reader.code,
         reader.page.evaluate("quorumlab.player.timeline.sids.length"),
     ) == (5, 0)
-    reader.click("#card form button")
+    reader.click(".question button")
     assert says(reader.output, "ex.locked")
 
 
-def test_failed_command_is_not_marked_as_done(still_reader, url):
+def test_failed_command_is_offered_again_with_its_error(still_reader, url):
     reader = still_reader
-    reader.visit(f"{url}#do=up&do=down+--yes")
-    reader.click("#to-exercises")
-    reader.fill("#student", "Ada")
-    reader.click(".exercise[data-id=kill-leader]")
-    reader.click("#card form button")
-    for index in (2, 0, 1):  # there is no leader to kill before `up`
-        reader.click("#card .run", index)
-    outcome_marks = reader.page.evaluate(
-        """[...document.querySelectorAll("#card > .run")].map(
-          (one) => getComputedStyle(one, "::before").content)"""
-    )
-    assert outcome_marks == ['"✓"', '"✓"', '"✕"']
+    reader.visit(url)
+    begin(reader, "broken-ensemble")
+    while reader.texts(".question"):
+        reader.click(".question button")
+    offered = reader.texts("#ex-run code")
+    reader.run("#ex-run")
+    assert "myid" in reader.texts("#card .printout")[0]
+    assert reader.texts("#ex-run code") == offered
 
 
 def test_page_warns_of_data_loss_unless_browser_storage_is_persistent(url, tmp_path):
@@ -460,10 +454,9 @@ def test_page_warns_of_data_loss_unless_browser_storage_is_persistent(url, tmp_p
     with open_reader("chromium", tmp_path) as reader:
         page = reader.page
         reader.visit(f"{url}#do=up")
-        reader.click("#to-exercises")
-        reader.fill("#student", "Ada")
-        reader.click(".exercise[data-id=kill-leader]")
+        begin(reader, "kill-leader")
         page.until("'persistent' in document.body.dataset")
+        reader.click("#ex-menu summary")
         assert len(notices()) == 1
         reader.click("#labs")
         page.until("document.querySelector('dialog').open")
@@ -471,7 +464,7 @@ def test_page_warns_of_data_loss_unless_browser_storage_is_persistent(url, tmp_p
         page.ask("Browser.grantPermissions", permissions=["durableStorage"])
         reader.reload()
         page.until("'persistent' in document.body.dataset")
-        assert reader.texts("#ex-submit")
+        reader.click("#ex-menu summary")
         assert notices() == []
 
 
@@ -546,14 +539,20 @@ def test_site_is_accessible_and_fits_every_window_size_in_screenshots(
         reader.click("[data-move=write]")
         reader.click("[data-move=kill-leader]")
         check_layout("lab", "labctl do 'set /x 2'")
-        reader.click("#to-exercises")
-        reader.fill("#student", "Ada")
-        reader.click(".exercise[data-id=kill-leader]")
-        reader.click("#card form button")
-        reader.click("#card .run")
-        reader.click("#last")
-        choose_view(reader, "servers-1")
-        check_layout("exercise")
+        check_exercise(reader, check_layout)
+
+
+def check_exercise(reader, check_layout):
+    reader.click("#to-exercises")
+    check_layout("exercises")
+    follow(reader, ".exercise[data-id=kill-leader]", "#student")
+    check_layout("introduction")
+    begin(reader, "kill-leader")
+    check_layout("prediction")
+    reader.click(".question button")
+    reader.run("#ex-run")
+    choose_view(reader, "servers-1")
+    check_layout("exercise")
 
 
 @pytest.mark.full
@@ -561,20 +560,16 @@ def test_page_reload_during_a_command_restores_the_last_saved_exercise(url, tmp_
     with open_reader("chromium", tmp_path) as reader:
         reader.visit(f"{url}#do=up")
         reader.type("kill 1")
-        reader.click("#to-exercises")
-        reader.fill("#student", "Ada")
-        reader.click(".exercise[data-id=kill-leader]")
-        reader.click("#card form button")
-        reader.run("#card .run")
+        begin(reader, "kill-leader")
+        reader.click(".question button")
+        reader.run("#ex-run")
         card_texts = reader.texts("#card > *")
-        saved_address = reader.page.evaluate("location.hash")
         reader.page.evaluate("void (quorumlab.lab.save = () => {})")
-        reader.click("#card .run", 1)
-        assert reader.page.evaluate("location.hash") != saved_address
+        reader.run("#ex-run")
+        assert reader.texts("#card > *") != card_texts
         reader.reload()
         assert reader.texts("#card > *") == card_texts
-        assert reader.page.evaluate("location.hash") == saved_address
-        interrupted_command = reader.texts("#card .run")[1]
+        (interrupted_command,) = reader.texts("#ex-run code")
         assert reader.texts("#notice") == [
             wording("tab.interrupted", line=interrupted_command)
         ]

@@ -9,9 +9,9 @@ import pytest
 from labctl.classroom.exercises import folders, library
 from labctl.classroom.grader.grading import grade
 from labctl.console.console import Console
-from labctl.errors import DONE, PARTLY
 from labctl.execution.sandbox import Sandbox
 from tests.browser.course import choose, settle
+from tests.browser.exercises import answer, begin, follow, hand_in, run_commands
 from tests.browser.solver import Edit, solve
 from tests.browser.storage import saved_files
 from tests.labctl.assignments.solutions import CORRECT_RULES
@@ -32,9 +32,6 @@ CASES = [
     ),
 ]
 RECIPES_DIR = Path(__file__).parents[1] / "data" / "recipes" / "right"
-OUTCOMES_JS = (
-    "[...document.querySelectorAll('#card .run')].map((one) => one.dataset.outcome)"
-)
 
 
 @pytest.mark.full(in_system=["chromium-kill-leader"])
@@ -47,24 +44,22 @@ def test_browser_solution_of_each_exercise_earns_full_marks(
         reader.visit(url)
         run_unrelated_lab(reader)
         reader.click("#to-exercises")
+        follow(reader, f".exercise[data-id={name}]", "#student")
         reader.fill("#student", "Ada")
-        click(reader, f".exercise[data-id={name}]")
+        click(reader, "#ex-begin")
         steps = solve(saved_state(reader), tmp_path / "solver")
-        commands_before_reload = (sum(step.commands for step in steps) + 1) // 2
+        reloaded_step = steps[len(steps) // 2]
         for step in steps:
-            for index, prediction in enumerate(step.predictions):
-                predict(reader, index, prediction)
+            for prediction in step.predictions:
+                predict(reader, prediction)
             for edit in step.edits:
                 repair(reader, edit)
-            for index in range(len(reader.texts("#card .run"))):
-                run_command(reader, index)
-                commands_before_reload -= 1
-                if commands_before_reload == 0:
-                    reload(reader)
-            assert reader.texts("#card .primary"), "the step is solved"
+            reader.run("#ex-run")
+            if step is reloaded_step:
+                reload(reader)
+            run_commands(reader)
             if step is not steps[-1]:
                 click(reader, "#ex-next")
-        assert commands_before_reload <= 0
         (heading,) = reader.texts("#card h2")
         submission = submit(reader, browser, tmp_path)
     with Sandbox() as box:
@@ -112,11 +107,8 @@ def test_browser_solution_of_a_code_exercise_earns_full_marks(name, url, tmp_pat
 def test_goal_and_level_are_shown_after_their_predictions(still_reader, url):
     reader = still_reader
     reader.visit(f"{url}#lab")
-    reader.click("#to-exercises")
-    reader.fill("#student", "Ada")
-    click(reader, ".exercise[data-id=keep-writing]")
-    for index in range(len(reader.texts("#card .run"))):
-        run_command(reader, index)
+    begin(reader, "keep-writing")
+    run_commands(reader)
     click(reader, "#ex-next")
     assert "/back" not in reader.texts("#card")[0]
     reader.type("ex predict 1")
@@ -127,8 +119,7 @@ def test_goal_and_level_are_shown_after_their_predictions(still_reader, url):
     reader.skip_playback()
     assert says(reader.texts("#card h2")[0], "tab.ex.step", score=6, most=6)
 
-    click(reader, "#ex-all")
-    click(reader, ".exercise[data-id=asking]")
+    begin(reader, "asking")
     click(reader, "#card .question button", 0)
     assert f"{wording('label.move')} labctl kill N" in reader.texts("#card .goal")[1]
 
@@ -169,20 +160,16 @@ def saved_state(reader: Reader) -> dict:
     return json.loads(reader.page.evaluate("JSON.stringify(quorumlab.lab.saved.state)"))
 
 
-def predict(reader: Reader, index: int, prediction: str) -> None:
-    form_selector = f"#card form:nth-of-type({index + 1})"
-    if reader.texts(f"{form_selector} input"):
-        reader.fill(f"{form_selector} input", prediction)
-        click(reader, f"{form_selector} button")
+def predict(reader: Reader, prediction: str) -> None:
+    if reader.texts(".question input"):
+        answer(reader, prediction)
     else:
-        click(reader, f"{form_selector} button[value='{prediction}']")
+        click(reader, f".question button[value='{prediction}']")
     assert reader.code == 0, reader.output
 
 
 def repair(reader: Reader, edit: Edit) -> None:
-    if not reader.texts("#card details[open]"):
-        click(reader, "#card summary")
-    files = "#card details button"
+    files = "#ex-files button"
     click(reader, files, reader.texts(files).index(edit.file))
     (before,) = reader.texts("#dialog textarea")
     edited_text = subprocess.check_output(["sed", edit.script], input=before, text=True)
@@ -191,27 +178,15 @@ def repair(reader: Reader, edit: Edit) -> None:
     click(reader, "#dialog .primary")
 
 
-def run_command(reader: Reader, index: int) -> None:
-    """Run an exercise command, and check its success or failure mark."""
-    line = reader.texts("#card .run")[index]
-    assert reader.page.evaluate(OUTCOMES_JS)[index] == ""
-    click(reader, "#card .run", index)
-    reader.skip_playback()
-    assert reader.output.startswith(f"$ {line}\n")
-    good_codes = (DONE, PARTLY) if line.startswith("labctl call ") else (DONE,)
-    expected = "done" if reader.code in good_codes else "failed"
-    assert reader.page.evaluate(OUTCOMES_JS)[index] == expected, reader.output
-
-
 def reload(reader: Reader) -> None:
-    before = reader.texts("#card > *"), reader.page.evaluate(OUTCOMES_JS)
+    parts = "#card > :not(.printout)"  # the terminal keeps that
+    before = reader.texts(parts)
     reader.reload()
-    assert (reader.texts("#card > *"), reader.page.evaluate(OUTCOMES_JS)) == before
+    assert reader.texts(parts) == before
 
 
 def submit(reader: Reader, browser: str, folder: Path) -> Path:
-    click(reader, "#ex-submit")
-    name = reader.texts(".file")[-1].removeprefix("↓ ")
+    name = hand_in(reader)
     content = saved_files(saved_state(reader))[f"files/{name}"]
     if browser != "webkit":  # its test browser cannot download without a file dialog
         file = reader.downloads / name
@@ -223,15 +198,13 @@ def submit(reader: Reader, browser: str, folder: Path) -> Path:
 def test_card_marks_a_prediction_after_its_event(still_reader, url):
     reader = still_reader
     reader.visit(url)
-    reader.click("#to-exercises")
-    reader.fill("#student", "Ada")
-    click(reader, ".exercise[data-id=no-majority]")
-    for _ in reader.texts(".question"):
-        click(reader, ".question button")  # "nothing" is right, "yes" is wrong
+    begin(reader, "no-majority")
+    for _ in range(2):
+        assert len(reader.texts(".question")) == 1
+        answer(reader)  # "nothing" is right, "yes" is wrong
     assert reader.texts("#card .score") == []
     assert says(reader.texts("#card h2")[0], "tab.ex.step", score=0)
-    for index in range(len(reader.texts("#card .run"))):
-        run_command(reader, index)
+    run_commands(reader)
     assert reader.texts("#card .score b")[:2] == ["✓ 1/1", "✕ 0/2"]
     remark = wording("ex.said.and-was", said='"yes"', true='"no"')
     assert remark in reader.texts("#card .score small")

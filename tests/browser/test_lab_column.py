@@ -3,6 +3,7 @@
 import pytest
 
 from tests.browser.course import address, open_chapter, shown_text
+from tests.browser.exercises import answer, begin, follow, hand_in, run_commands
 from tests.browser.test_exported_page import VIEWPORT_SIZES
 from tests.browser.test_small_screens import LAPTOP_SIZES, box_of
 from tests.support.messages import says, wording
@@ -34,35 +35,29 @@ def test_server_with_few_links_left_shows_them(reader):
 
 
 def test_saving_an_unfinished_exercise_says_so_on_its_card(reader):
-    reader.click("#to-exercises")
-    reader.fill("#student", "Ada")
-    reader.click(".exercise[data-id=kill-leader]")
+    begin(reader, "kill-leader")
     reader.click(".question button")
-    reader.click("#ex-submit")
+    hand_in(reader)
     notice = wording("tab.ex.saved.unfinished", file="kill-leader-Ada.sub.gz")
     assert notice in shown_text(reader, "#card")
-    assert is_inside(reader, "#ex-result", "#exercises")
+    assert is_inside(reader, "#ex-saved", "#exercises")
 
 
 def test_step_that_went_wrong_can_be_started_again_with_a_button(reader):
-    reader.click("#to-exercises")
-    reader.fill("#student", "Ada")
-    reader.click(".exercise[data-id=kill-leader]")
+    begin(reader, "kill-leader")
     reader.click(".question button")
-    for index in (0, 2, 1):
-        reader.run("#card .run", index)
+    reader.run("#ex-run")
+    reader.type("kill leader")  # before the write
+    reader.skip_playback()
     assert says(shown_text(reader, "#card"), "tab.ex.obstacle")
     assert "labctl ex" not in shown_text(reader, "#card")
     reader.reload()
     assert is_inside(reader, "#ex-obstacle", "#exercises")
     reader.click("#ex-retry")
-    assert reader.texts("#card .printout, #card .run[data-outcome=done]") == []
-    for index in range(3):
-        reader.run("#card .run", index)
+    assert reader.texts("#card .printout, #ex-obstacle") == []
+    assert len(run_commands(reader)) == 3
     reader.click("#ex-next")
     assert says(reader.texts("#card h2")[0], "tab.ex.step", step=2)
-    reader.click("#ex-all")
-    assert reader.page.evaluate("document.querySelector('#student').value") == "Ada"
 
 
 def test_verdicts_wait_for_the_picture_and_the_reader_may_skip_ahead(reader):
@@ -70,18 +65,14 @@ def test_verdicts_wait_for_the_picture_and_the_reader_may_skip_ahead(reader):
     pause_js = (
         "quorumlab.lab.addEventListener('change', () => quorumlab.player.pause())"
     )
-    reader.click("#to-exercises")
+    begin(reader, "first-quorum")
     reader.page.evaluate(pause_js)
-    reader.fill("#student", "Ada")
-    reader.click(".exercise[data-id=first-quorum]")
     reader.click(".question button")
-    reader.click("#card .run")
-    assert says(reader.texts("#card h2")[0], "tab.ex.step", score=0)
-    while not reader.texts(".score[data-wrong]"):
-        assert not reader.page.evaluate("quorumlab.player.atEnd")
+    reader.click("#ex-run")
+    while not reader.texts(".server[data-state=LEADING]"):
         reader.click("#forward")
-    assert reader.texts(".server[data-state=LEADING] .heading b") == ["n3"]
-    assert reader.texts("#ex-explanation") == [], "n4 has yet to start"
+    assert says(reader.texts("#card h2")[0], "tab.ex.step", score=0)
+    assert reader.texts(".score, #ex-explanation") == [], "n4 has yet to start"
     reader.click("#ex-skip")
     assert reader.texts("#ex-explanation")
 
@@ -93,9 +84,8 @@ def test_finished_exercise_leads_on_and_the_name_is_asked_once(reader):
     reader.fill("#student", "Ada")
     reader.click("#ex-begin")
     reader.click(".question button")
-    reader.fill(".question input", "0")
-    reader.click(".question button")
-    reader.run("#card .run")
+    answer(reader, "0")
+    reader.run("#ex-run")
     result = wording("tab.ex.finished", score=1, most=7)
     assert reader.texts("#ex-result") == [result]
     assert reader.texts("#card .primary") == [wording("tab.do.ex.submit")]
@@ -111,11 +101,12 @@ def test_finished_exercise_leads_on_and_the_name_is_asked_once(reader):
     reader.skip_playback()
     assert reader.texts("#ex-result") == [result]
     reader.click("#terminal summary")
-    reader.click("#ex-all")
-    assert reader.texts(".exercise[data-finished] small") == ["✓ 1/7"]
-    reader.click(".exercise[data-id=stale-read]")
-    reader.click("#ex-submit")
-    assert reader.texts(".file")[-1] == "↓ held-commit-Ada.sub.gz"
+    follow(reader, "#ex-all", ".exercise[data-finished]")
+    points = wording("ex.points", score=1, most=7)
+    assert reader.texts(".exercise[data-finished] small") == [f"✓ {points}"]
+    follow(reader, ".exercise[data-id=stale-read]", "#student")
+    reader.click("#ex-begin")
+    assert hand_in(reader) == "held-commit-Ada.sub.gz"
     reader.click("#to-code")
     assert (
         reader.page.evaluate("document.querySelector('#code-student').value") == "Ada"
@@ -130,13 +121,13 @@ def test_no_server_stays_selected_when_the_lab_is_gone(reader):
 
 
 def test_wrong_prediction_and_the_buttons_of_an_exercise_stay_in_view(reader):
-    reader.click("#to-exercises")
-    reader.fill("#student", "Ada")
-    reader.click(".exercise[data-id=first-quorum]")
+    begin(reader, "first-quorum")
     assert wording("tab.empty.up") not in shown_text(reader, "#stage")
-    assert reader.texts("#card .run:disabled") == ["labctl up --nodes 4"]
+    assert len(reader.texts(".server[data-state=UNSTARTED]")) == 4
+    assert reader.texts("#card .primary, .move") == []
     reader.click(".question button")
-    reader.run("#card .run")
+    assert reader.texts("#card .primary code") == ["labctl up --nodes 4"]
+    reader.run("#ex-run")
     assert "✕" in shown_text(reader, ".score[data-wrong]")
     assert "Starting first is no advantage" in shown_text(reader, ".score[data-wrong]")
     assert is_inside(reader, ".score[data-wrong]", "#exercises")
@@ -207,7 +198,8 @@ def test_lab_opens_on_its_picture_and_shows_a_refused_undo_on_a_phone(reader):
     reader.page.set_size(390, 560)
     assert box_of(reader.page, "#picture")["top"] < 200
     assert box_of(reader.page, "#exercises")["height"] == 0
-    reader.click("#to-exercises")
+    reader.type("ex start kill-leader")
+    reader.page.until("Boolean(document.querySelector('.question'))")
     reader.click("#undo")
     assert says(shown_text(reader, "#notice"), "undo.too-far")
     notice = box_of(reader.page, "#notice")

@@ -9,12 +9,14 @@ from labctl.classroom.attempts import submission
 from labctl.classroom.journal import CommandGiven, events_of, is_journal_record
 from labctl.execution.sandbox import Sandbox
 from tests.browser.course import experiment, open_chapter
+from tests.browser.exercises import begin
 from tests.browser.levels import wait_until_settled
 from tests.browser.test_exercises import submit
 from tools.harness.browser.site import IS_IDLE_JS
 
 pytestmark = [pytest.mark.browser, pytest.mark.site, pytest.mark.slow]
 
+CARD = "#card > :not(.printout)"
 ON_LAB_JS = "document.body.dataset.screen === 'lab'"
 
 
@@ -70,13 +72,12 @@ DETOURS = (
 
 def do_exercise(reader, name, after_each_action):
     """Give the first answer to every question, and run every command."""
-    reader.fill("#student", "Ada")
-    reader.click(f".exercise[data-id={name}]")
+    begin(reader, name)
     while not reader.texts("#ex-result"):
         after_each_action()
         if reader.texts(".question input"):
             reader.fill(".question input", "1")
-        reader.run(".question button, #card > .run[data-outcome=''], #ex-next")
+        reader.run(".question button, #ex-run, #ex-next")
         assert reader.texts("#ex-obstacle") == []
 
 
@@ -106,9 +107,9 @@ def test_wandering_changes_no_mark_and_records_no_retry(
     def wander():
         detours[:] = detours or rng.sample(DETOURS, len(DETOURS))
         detour = detours.pop()
-        before = reader.texts("#card > *"), reader.leader
+        before = reader.texts(CARD), reader.leader
         detour(reader, rng)
-        assert (reader.texts("#card > *"), reader.leader) == before, detour.__name__
+        assert (reader.texts(CARD), reader.leader) == before, detour.__name__
 
     reader = still_reader
     results = []

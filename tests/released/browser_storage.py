@@ -36,11 +36,8 @@ def _use_site(reader: Reader, url: str) -> None:
     reader.paste("#source", recipe.read_text(encoding="utf-8"))
     reader.click("#code-check")
 
-    reader.visit(f"{url}#lab")
-    reader.click("#tab-exercises, #to-exercises")
-    if not reader.page.evaluate("document.querySelector('#student').value"):
-        reader.fill("#student", "Ann")  # later releases remember the name
-    reader.click(".exercise[data-id=kill-leader]")
+    reader.visit(f"{url}#exercise=kill-leader")
+    reader.click("#ex-begin")  # with the name from the Code screen
     for line in ("ex predict 5", "down --yes", "up --nodes 5", 'do "create /fig 1"'):
         reader.type(line)
     reader.type("kill leader")

@@ -16,6 +16,7 @@ from labctl.site.tab import Tab
 from node.events import LeaderEstablished
 from tests.browser.storage import restore
 from tests.released.entries import HERE, entries_with
+from tests.support.messages import says
 from tests.support.next_release import NOTICE, next_release
 
 STORED_RECORD_JSON = gzip.decompress(
@@ -101,7 +102,8 @@ def test_saved_lab_that_runs_differently_is_restarted_and_gives_no_link(tab, ent
         assert ask(tab, "restore", **ask(tab, "save"))["notice"] == ""
         assert "fig = 1" in tab.box.run("tree").out
         ask(tab, "do", line="ex next")
-        assert ask(tab, "exercise")["obstacle"]["isOffTrack"]
+        ask(tab, "do", line="ex predict 1")
+        assert says(ask(tab, "exercise")["obstacle"], "blocked.upgraded")
         assert "Export" in ask(tab, "link")["error"]
         address = ask(tab, "events")["link"]
         assert address.startswith(lab["link"])

@@ -1,9 +1,8 @@
-// The exercise that scores a track: its start, and its current step. Every button runs a command.
+// The exercise that scores a track: its current step. Every button runs a command.
 /** @import {Translated} from "../core/types.js" */
 import { button, el, singleClick } from "../core/dom.js";
 import { local, t } from "../core/i18n.js";
 import { partnerOptions, partnersField } from "./partners.js";
-import { rememberStudent, studentName } from "./student.js";
 
 /**
  * As labctl/site/code.py describes it.
@@ -19,22 +18,6 @@ import { rememberStudent, studentName } from "./student.js";
  * @property {number | null} cost Of the next hint.
  * @property {Translated} explanation
  */
-
-/** @param {(student: string) => void} start */
-export function startForm(start) {
-  const field = el("input", { id: "code-student", type: "text", autocomplete: "name", required: true, pattern: ".*\\S.*" });
-  field.value = studentName();
-  /** @param {Event} event */
-  const onsubmit = (event) => {
-    event.preventDefault();
-    rememberStudent(field.value.trim());
-    start(field.value.trim());
-  };
-  return el("form", { onsubmit },
-    el("p", {}, t("code.exercise.why")),
-    el("label", {}, t("code.student"), field),
-    el("button", { id: "code-start" }, t("code.start")));
-}
 
 /**
  * @param {Step} step

@@ -12,11 +12,12 @@ import { language, local, onLanguageChange, t, translate } from "../core/i18n.js
 import { standardMoves } from "../stage/moves.js";
 import { textOf } from "./chapter-views.js";
 import { CodeEditor } from "./code-editor.js";
-import { fileOf, startForm, stepView } from "./code-exercise.js";
+import { fileOf, stepView } from "./code-exercise.js";
 import { lessonView, markStep } from "./code-lesson.js";
 import { RecipeReplay, RulesReplay } from "./code-replay.js";
 import { base64Of, download } from "./files.js";
 import { readSetting, requestPersistence, writeSetting } from "./storage.js";
+import { nameForm } from "./student.js";
 
 /** @param {Span[]} spans */
 const plainText = (spans) => spans.map(([text]) => text).join("").trimEnd();
@@ -368,7 +369,7 @@ export class CodeScreen {
         run: (...args) => this.#runExercise(args),
         showReference: () => this.#showReference(),
       })
-      : [startForm((student) => this.#runExercise(["start", this.exercise, `--student=${student}`]))]));
+      : [nameForm({ field: "code-student", button: "code-start", exercise: this.exercise, why: t("code.exercise.why") }, (student) => this.#runExercise(["start", this.exercise, `--student=${student}`]))]));
   }
 
   #introduction() {

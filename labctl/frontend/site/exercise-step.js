@@ -1,4 +1,4 @@
-// The card of an exercise's current step. Every button runs a command.
+// The card of an exercise's current step. It offers one thing to do, and every button runs a command.
 /** @import {ExercisesPane} from "./exercises.js" */
 /** @import {Span} from "./session.js" */
 import { commandLine } from "../core/commands.js";
@@ -8,63 +8,52 @@ import { partnerOptions, partnersField } from "./partners.js";
 import { storageNotice } from "./storage.js";
 import { printout } from "./terminal.js";
 
-/** @typedef {{ask: string, words: string[], options: string[], choices: string[], answer: string}} Question */
-/**
- * @typedef {object} Mark
- * @property {boolean} passed
- * @property {string} title
- * @property {number} score
- * @property {number} most
- * @property {string} details
- * @property {string} reply
- * @property {boolean} isWrong A wrong prediction; a check that has not passed can still be met.
- * @property {number | null} position Of the event that decides it.
- */
+/** @typedef {{id: string, ask: string, options: string[], choices: string[]}} Question */
+/** @typedef {{passed: boolean, title: string, score: number, most: number, details: string, reply: string}} Mark */
 /**
  * As labctl/site/card.py describes a step.
  * @typedef {object} Card
  * @property {string} id
  * @property {number} attempt
- * @property {string} student
- * @property {boolean} untouched
  * @property {string} title
+ * @property {import("../core/types.js").Subject} subject
+ * @property {number[]} planned The servers that the step has yet to start.
+ * @property {boolean} needsClearing Servers of earlier work are still running.
+ * @property {Span[] | null} exhibit Shown in place of the picture.
  * @property {number} step
  * @property {number} steps
  * @property {string} text
- * @property {string[]} first Commands to run before the questions.
- * @property {Question[]} questions
+ * @property {[string, string][]} predictions The questions so far, with their answers.
+ * @property {Question | null} question The one to answer now.
+ * @property {string} command The one to run now.
  * @property {string[]} commands
  * @property {string[]} goal In place of commands: lines that begin with a label, such as "goal" or "move".
  * @property {[string, string][]} files Their names, and the commands that edit them.
  * @property {string[]} hints
  * @property {number | null} cost Of the next hint.
  * @property {Mark[]} marks
- * @property {Mark[]} previous The verdicts of the step before, while this one is untouched.
  * @property {number} score
  * @property {number} most
- * @property {import("../core/types.js").Subject} subject
  * @property {boolean} isSolved
  * @property {boolean} isChecked `ex check` has found it solved.
  * @property {string} explanation
- * @property {{why: string, repair: string[], isOffTrack: boolean} | null} obstacle
+ * @property {string} obstacle What has gone wrong; `command` repairs it, if anything can.
  * @property {string} submission The name of its file.
+ * @property {boolean} wasSubmitted
  */
 
-const EXIT_PARTLY = 7; // from `call`: some servers did not reply, as a step with a fault intends
-
 /** @param {string} text Its `backticks` mark code. */
-const prose = (text) => text.split(/`([^`]+)`/).map((part, index) => (index % 2 ? el("code", {}, part) : part));
+export const prose = (text) => text.split(/`([^`]+)`/).map((part, index) => (index % 2 ? el("code", {}, part) : part));
+
+/** @param {Card | null} card */
+export const isFinished = (card) => Boolean(card?.isSolved && card.step === card.steps);
 
 /** @param {Mark} mark */
-function markView({ passed, title, score, most, details, reply, isWrong }) {
-  const unpassed = isWrong ? "✕" : "○";
-  return el("p", { class: "score", "data-right": String(passed), "data-wrong": isWrong },
-    el("b", {}, passed ? "✓" : unpassed, most > 0 && ` ${score}/${most}`),
+function markView({ passed, title, score, most, details, reply }) {
+  return el("p", { class: "score", "data-right": String(passed), "data-wrong": !passed },
+    el("b", {}, passed ? "✓" : "✕", most > 0 && ` ${score}/${most}`),
     el("span", {}, ...prose(title), details && el("small", {}, details), reply && el("small", {}, ...prose(reply))));
 }
-
-/** @param {string} line It can be read while the student predicts, and run afterwards. */
-const lockedCommand = (line) => el("button", { type: "button", class: "run", disabled: true }, line);
 
 /** @param {string} line */
 function goalView(line) {
@@ -79,206 +68,106 @@ export class ExerciseStep {
    */
   constructor(pane, card) {
     this.pane = pane;
-    this.lab = pane.lab;
     this.card = card;
   }
 
-  /** A step's checks may pass before its last command, whose outcome the explanation would give away. */
-  get isSolved() {
-    const { isSolved, isChecked, commands } = this.card;
-    const clicked = commands.filter((line, index) => this.#outcomeOf(`${index} ${line}`));
-    const isHalfway = clicked.length > 0 && clicked.length < commands.length;
-    return isSolved && (isChecked || !isHalfway);
-  }
-
-  /** Whether the whole exercise is done. */
-  get isFinished() {
-    return this.isSolved && this.card.step === this.card.steps;
-  }
-
-  /** Note that the student has seen this step's verdicts, so that the next step does not repeat them. */
-  noteSeen() {
-    this.lab.notes.outcomes[this.#key("check")] = "done";
-  }
-
   view() {
-    const { card, lab, pane } = this;
-    const hasUnseenVerdicts = card.previous.length > 0 && lab.notes.outcomes[this.#key("check", card.step - 1)] !== "done";
-    const hasPredicted = card.questions.every(({ answer }) => answer);
-    const files = card.files.map(([name, line]) => button({}, () => lab.run(line), name));
-    /** @param {string[]} lines */
-    const commands = (lines) => lines.flatMap((line, index) => this.#command(line, `${index} ${line}`));
+    const { card, pane } = this;
+    const { isOver } = pane.lab.playback;
+    const hint = button({ id: "ex-hint", class: "plain" }, this.#runs(["hint"]), t(card.cost ? "ex.hint" : "ex.hint.free", card));
     return [
-      el("div", { class: "title-row" },
-        el("h2", {}, card.title, el("small", {}, t("ex.step", card))),
-        button({ id: "ex-all" }, () => pane.showList(), t("ex.all"))),
-      hasUnseenVerdicts && el("section", { class: "previous" }, el("h3", {}, t("ex.previous")), ...card.previous.map(markView)),
-      el("p", {}, ...prose(card.text)),
-      ...commands(card.first),
-      ...card.questions.map((question) => this.#questionForm(question)),
-      ...(hasPredicted ? commands(card.commands) : card.commands.map(lockedCommand)),
-      !hasPredicted && card.commands.length > 0 && el("p", { class: "note" }, t("ex.predict-first")),
-      ...card.goal.map(goalView),
-      files.length > 0 && el("details", {}, el("summary", {}, t("ex.files")), el("div", { class: "buttons" }, ...files)),
-      ...card.hints.map((hint) => el("blockquote", {}, ...prose(hint))),
+      pane.heading(card.title, t("ex.step", card)),
+      ...(card.isSolved ? [] : this.#task()),
       ...card.marks.map(markView),
-      this.isSolved && card.explanation && el("p", { id: "ex-explanation" }, ...prose(card.explanation)),
-      el("div", { class: "buttons pinned-actions" }, this.#obstacle(), this.#result(), ...this.#actions()),
-      partnersField("ex-partners", card.id),
-      storageNotice(),
+      card.explanation && el("p", { id: "ex-explanation" }, ...prose(card.explanation)),
+      isOver && pane.output && printout(pane.output),
+      el("div", { id: "ex-action" }, ...(isOver ? this.#action() : [this.#primary("skip", () => pane.lab.playback.skip(), t("skip-playback"))])),
+      pane.savedFile && el("blockquote", { id: "ex-saved", role: "status" }, t(isFinished(card) ? "ex.saved" : "ex.saved.unfinished", { file: pane.savedFile })),
+      isFinished(card) ? storageNotice() : el("div", { id: "ex-more" }, card.cost !== null && hint, this.#menu()),
     ];
   }
 
-  /** @param {string} name Of a button, whose outcome and text are saved with the lab. */
-  #key(name, step = this.card.step) {
-    return `${this.card.attempt} ${step} ${name}`;
+  #task() {
+    const { text, predictions, question, goal, files, hints } = this.card;
+    return [
+      el("p", {}, ...prose(text)),
+      ...predictions.map(([ask, answer]) => el("p", { class: "predicted" }, ...prose(ask), " ", el("b", {}, t("predicted", { answer })))),
+      question && this.#questionForm(question),
+      ...goal.map(goalView),
+      !question && files.length > 0 && el("div", { id: "ex-files", class: "buttons" }, el("b", {}, t("ex.files")),
+        ...files.map(([name, line]) => button({}, () => this.pane.run(line), name))),
+      ...hints.map((hint) => el("blockquote", { class: "hint" }, ...prose(hint))),
+    ];
   }
 
-  /** @param {string} name */
-  #outcomeOf(name) {
-    return this.lab.notes.outcomes[this.#key(name)];
+  /** The thing to do next, unless that is a question or a goal. */
+  #action() {
+    const { card, pane } = this;
+    if (isFinished(card)) return this.#ending();
+    if (card.isSolved) return [this.#primary("next", () => pane.enterStep(["next"]), t("do.ex.next"))];
+    return [
+      card.obstacle && el("blockquote", { id: "ex-obstacle", role: "status" }, ...prose(t("ex.obstacle", { why: card.obstacle }))),
+      card.command && this.#primary("run", () => pane.runOnCard(card.command), t("ex.run"), el("code", {}, card.command)),
+      card.obstacle && !card.command && this.#primary("retry", () => pane.enterStep(["retry", "--yes"]), t("ex.retry")),
+    ];
   }
 
-  /** @param {string[]} starts Any later command outdates what one of these has found. */
-  #lastCommandIs(...starts) {
-    return starts.some((start) => this.lab.terminal.history.at(-1)?.startsWith(`labctl ex ${start}`));
+  #ending() {
+    const { card } = this;
+    const { label, address } = this.pane.onward;
+    return [
+      el("p", { id: "ex-result", class: "finished", role: "status" }, t("ex.finished", card)),
+      ...this.#handIn(!card.wasSubmitted),
+      button({ id: "ex-onward", class: card.wasSubmitted ? "primary" : "plain" }, singleClick(() => this.pane.lab.app.navigate(address)), label),
+    ];
   }
 
-  /**
-   * A command's button, and its text.
-   * @param {string} line
-   * @param {string} name
-   */
-  #command(line, name) {
-    const { lab, pane } = this;
-    const { outcomes, printouts } = lab.notes;
-    const key = this.#key(name);
-    /** @param {number} code */
-    const onExit = (code) => {
-      const isDone = code === 0 || (code === EXIT_PARTLY && line.startsWith("labctl call "));
-      outcomes[key] = isDone ? "done" : "failed";
-      delete printouts[key];
-      if (!lab.playback.isOver) lab.app.stage.reveal();
-    };
-    /** @param {Span[]} spans Earlier steps' texts are dropped. */
-    const onText = (spans) => {
-      if (line.startsWith("labctl down") && outcomes[key] === "done") return; // it only lists files
-      for (const other of Object.keys(printouts)) {
-        if (!other.startsWith(this.#key(""))) delete printouts[other];
-      }
-      printouts[key] = spans;
-      pane.newPrintout = key;
-    };
-    const run = () => lab.run(line, { onExit, onText, beside: pane.card });
-    const isHeld = key === pane.newPrintout && !lab.playback.isOver;
-    const text = printouts[key] && !isHeld && printout(printouts[key]);
-    if (text) text.dataset.key = key;
-    return [button({ class: "run", "data-outcome": outcomes[key] ?? "" }, run, line), text];
-  }
-
-  /** Why the step is not solved: at once if something went wrong, and otherwise when the student asks. */
-  #obstacle() {
-    const { obstacle } = this.card;
-    const hasAsked = this.#outcomeOf("check") === "failed" && this.#lastCommandIs("check", "next");
-    if (!obstacle || !(obstacle.isOffTrack || hasAsked)) return null;
-    const isGoal = this.card.goal.length > 0;
-    const unfinished = isGoal ? obstacle.why : t("ex.unfinished");
-    const hasRunCommand = isGoal || this.#usedKeys().some((key) => key !== this.#key("check"));
-    const repair = obstacle.isOffTrack ? obstacle.repair : [];
-    return el("div", { id: "ex-obstacle" },
-      el("blockquote", { role: "status" }, obstacle.isOffTrack ? t("ex.obstacle", obstacle) : unfinished),
-      ...repair.map((line) => button({ class: "run" }, singleClick(() => this.lab.run(line, { quiet: true })), line)),
-      (obstacle.isOffTrack || hasRunCommand) && button({ id: "ex-retry" }, singleClick(() => this.#retry()), t("ex.retry")));
-  }
-
-  #usedKeys() {
-    return Object.keys(this.lab.notes.outcomes).filter((key) => key.startsWith(this.#key("")));
-  }
-
-  #retry() {
-    const { outcomes, printouts } = this.lab.notes;
-    /** @param {number} code */
-    const onExit = (code) => {
-      for (const key of code === 0 ? this.#usedKeys() : []) {
-        delete outcomes[key];
-        delete printouts[key];
-      }
-    };
-    this.lab.run("labctl ex retry --yes", { quiet: true, onExit });
-  }
-
-  get #isSubmitted() {
-    return this.#outcomeOf("submit") === "done" && this.#lastCommandIs("submit");
-  }
-
-  #result() {
-    const { card, isFinished } = this;
-    const saved = this.#isSubmitted && t(isFinished ? "ex.saved" : "ex.saved.unfinished", { file: card.submission });
-    if (!isFinished) return saved && el("blockquote", { id: "ex-result", role: "status" }, saved);
-    return el("p", { id: "ex-result", class: "finished", role: "status" }, t("ex.finished", card), saved && el("small", {}, saved));
-  }
-
-  /** At most one of them is the primary button: the thing to do next. */
-  #actions() {
-    const { card, lab, isSolved, isFinished } = this;
-    if (!lab.playback.isOver && !isSolved) {
-      return [button({ id: "ex-skip" }, singleClick(() => lab.playback.skip()), t("skip-playback")), this.#submitButton(false)];
-    }
-    const hint = card.cost !== null && this.#action("hint", t(card.cost ? "ex.hint" : "ex.hint.free", card));
-    if (!isSolved) return [this.#action("check"), hint, this.#submitButton(false)];
-    if (!isFinished) return [this.#action("next", t("do.ex.next"), "primary"), hint, this.#submitButton(false)];
-    const isSaved = this.#outcomeOf("submit") === "done";
-    const { label, go } = this.pane.onwardFrom(card.id);
-    const onward = button({ id: "ex-onward", class: isSaved && "primary" }, singleClick(go), label);
-    return isSaved ? [onward, this.#submitButton(false)] : [this.#submitButton(true), onward];
-  }
-
-  /**
-   * @param {"check" | "hint" | "next"} name
-   * @param {string} [style]
-   */
-  #action(name, label = t(`do.ex.${name}`), style) {
-    /** @param {number} code */
-    const onExit = (code) => {
-      if (name !== "hint" && code !== 0) this.lab.notes.outcomes[this.#key("check")] = "failed";
-    };
-    const run = () => this.lab.run(`labctl ex ${name}`, { onExit, onText: () => {} }); // the card shows the result
-    return button({ id: `ex-${name}`, class: style }, singleClick(run), label);
+  #menu() {
+    const { commands } = this.card;
+    return el("details", { id: "ex-menu" }, el("summary", {}, t("ex.more")),
+      commands.length > 0 && el("pre", {}, commands.join("\n")),
+      button({ id: "ex-again" }, singleClick(() => this.pane.enterStep(["retry", "--yes"])), t("ex.retry")),
+      ...this.#handIn(false),
+      storageNotice());
   }
 
   /** @param {boolean} isPrimary */
-  #submitButton(isPrimary) {
-    const { card, lab } = this;
+  #handIn(isPrimary) {
+    const { card: { id, submission }, pane } = this;
     /** @param {number} code */
     const onExit = (code) => {
-      lab.notes.outcomes[this.#key("submit")] = code === 0 ? "done" : "failed";
+      pane.savedFile = code ? "" : submission;
     };
-    const line = () => commandLine(["ex", "submit", "-o", card.submission, ...partnerOptions(card.id)]);
-    const submit = () => lab.run(line(), { quiet: true, download: true, onExit });
-    return button({ id: "ex-submit", class: isPrimary && "primary" }, singleClick(submit), t("do.ex.submit"));
+    const submit = () => pane.run(commandLine(["ex", "submit", "-o", submission, ...partnerOptions(id)]), { download: true, onExit });
+    return [partnersField("ex-partners", id), button({ id: "ex-submit", class: isPrimary && "primary" }, singleClick(submit), t("do.ex.submit"))];
+  }
+
+  /**
+   * @param {string} name
+   * @param {() => unknown} action
+   * @param {(Node | string)[]} label
+   */
+  #primary(name, action, ...label) {
+    return button({ id: `ex-${name}`, class: "primary" }, singleClick(action), ...label);
+  }
+
+  /** @param {string[]} words Of `labctl ex`. */
+  #runs(words) {
+    return singleClick(() => this.pane.run(commandLine(["ex", ...words])));
   }
 
   /** @param {Question} question */
-  #questionForm({ ask, words, options, choices, answer }) {
-    /** @param {string} value */
-    const predict = (value) => this.lab.run(commandLine([...words, value]), { quiet: true });
-    const { drafts } = this.pane;
-    const key = this.#key(words.join(" "));
-    const field = el("input", { type: "text", "aria-label": t("hands.answer"), autocomplete: "off", required: true, value: drafts.get(key) });
-    field.addEventListener("input", () => drafts.set(key, field.value));
+  #questionForm({ id, ask, options, choices }) {
+    const words = ["predict", "--question", id];
+    const field = el("input", { type: "text", "aria-label": t("hands.answer"), autocomplete: "off", required: true });
     /** @param {Event} event */
     const onsubmit = (event) => {
       event.preventDefault();
-      predict(field.value);
+      this.pane.run(commandLine(["ex", ...words, field.value]));
     };
-    const form = el("form", { class: "question", "aria-label": ask, onsubmit }, el("b", {}, ...prose(ask)));
-    if (answer) {
-      form.append(t("predicted", { answer }));
-    } else if (choices.length) {
-      form.append(...choices.map((value, index) => button({ value }, singleClick(() => predict(value)), options[index] ?? value)));
-    } else {
-      form.append(el("ol", {}, ...options.map((option) => el("li", {}, option))), field, el("button", {}, t("do.ex.predict")));
-    }
-    return form;
+    const buttons = choices.map((value, index) => button({ value }, this.#runs([...words, value]), options[index] ?? value));
+    const typed = [el("ol", {}, ...options.map((option) => el("li", {}, option))), field, el("button", {}, t("do.ex.predict"))];
+    return el("form", { class: "question prediction", "data-id": id, "aria-label": ask, onsubmit },
+      el("b", {}, ...prose(ask)), ...(buttons.length ? buttons : typed));
   }
 }

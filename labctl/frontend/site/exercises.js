@@ -1,220 +1,257 @@
-// The exercises: their list, or the current step of one.
+// The exercises: their list, the introduction of one, or its current step.
+/** @import {Chapter} from "./chapter-types.js" */
+/** @import {Listed, Progress} from "./exercise-list.js" */
 /** @import {Card} from "./exercise-step.js" */
-/** @import {Lab} from "./lab.js" */
+/** @import {RunOptions} from "./lab.js" */
+/** @import {Job, Span} from "./session.js" */
+/** @import {SavedLab} from "./storage.js" */
+/** @import {Workbench} from "./workbench.js" */
 import { commandLine } from "../core/commands.js";
-import { button, el, singleClick } from "../core/dom.js";
+import { el, fill } from "../core/dom.js";
 import { language, t } from "../core/i18n.js";
-import { ExerciseStep } from "./exercise-step.js";
-import { rememberStudent, studentName } from "./student.js";
+import { addressOf, chapterTitle, listView } from "./exercise-list.js";
+import { ExerciseStep, isFinished, prose } from "./exercise-step.js";
+import { readSetting } from "./storage.js";
+import { nameForm, studentName } from "./student.js";
+import { printout } from "./terminal.js";
 
-/** @param {Card | null} card */
-const stepOf = (card) => `${card?.attempt} ${card?.step}`;
+const LIST = "exercises=all";
+
+/**
+ * How far an attempt has come in a lab, by the size of its journal; 0 if it has none.
+ * @param {SavedLab | null} saved
+ * @param {Listed | null} exercise
+ */
+export const workIn = (saved, exercise) => saved?.state.files[`home/classroom/${exercise?.id}/lab.jsonl`]?.length ?? 0;
 
 export class ExercisesPane {
-  #student = el("input", { id: "student", type: "text", autocomplete: "name", required: true });
-  #studentText = el("span");
-  #studentLabel = el("label", {}, this.#studentText, this.#student);
-  card = el("div", { id: "card", class: "prose" });
-  element = el("div", { id: "exercises", class: "reading", tabindex: 0 }, this.#studentLabel, this.card);
-  /** The key of a button whose text has not been shown yet. */
-  newPrintout = "";
-  /** @type {Map<string, string>} Answers that were typed, but not given yet. */
-  drafts = new Map();
+  #box = el("div", { id: "card", class: "prose" });
+  element = el("div", { id: "exercises", class: "reading", tabindex: 0 }, this.#box);
+  /** @type {Listed | null} The exercise in the address, until it is the current one. */
+  chosen = null;
+  /** The exercise that a chapter has sent the student to. */
+  fromCourse = "";
+  /** @type {Span[] | null} What the last button has printed, if the picture does not say it all. */
+  output = null;
+  /** The submission that the last button has saved. */
+  savedFile = "";
   /** @type {Card | null} The step as it is now. */
   #latest = null;
   /** @type {Card | null} The step as it was when the picture had last played to its end. */
   #settled = null;
+  /** @type {Progress | null} */
+  #progress = null;
   #isListing = false;
-  /** The exercise that waits for the student's name. */
-  #chosen = "";
-  /** The exercise that a chapter has sent the student to. */
-  #fromCourse = "";
-  #drawn = { step: "", marks: 0, verdicts: 0, hints: 0 };
+  /** A name in the address that no exercise has. */
+  #unknown = "";
+  #drawnPlace = "";
 
-  /** @param {Lab} lab */
-  constructor(lab) {
-    this.lab = lab;
-    this.#student.addEventListener("keydown", (event) => {
-      if (event.key === "Enter" && !event.isComposing && this.#chosen) this.start(this.#chosen);
+  /** @param {Workbench} bench */
+  constructor(bench) {
+    this.bench = bench;
+    this.lab = bench.lab;
+    this.lab.addEventListener("select", () => (this.#latest = this.#settled = null));
+    this.lab.addEventListener("change", () => {
+      if (!this.#box.ariaBusy) this.#forgetOutput(); // the command was typed
+      if (this.#isShown) this.lab.queue((job) => this.#update(job, true));
     });
-    lab.addEventListener("select", () => {
-      this.#latest = this.#settled = null;
-      this.#isListing = false;
-      this.card.replaceChildren();
-    });
-    lab.addEventListener("change", () => this.element.offsetParent && this.refresh());
-    lab.playback.addEventListener("progress", () => {
-      const hasNews = lab.playback.isOver || this.#cardSoFar()?.marks.length !== this.#drawn.marks;
-      if (hasNews && this.#latest && lab.isOnStage) this.#draw();
-    });
+    this.lab.playback.addEventListener("end", () => this.#isShown && this.draw());
   }
 
-  /** Ask Python for the current step, and draw it. */
+  get #isShown() {
+    return this.lab.isOnStage && !this.element.hidden;
+  }
+
+  /** @returns {{exercises: Listed[], chapters: Chapter[]}} */
+  get #contents() {
+    return this.lab.app.data.contents[language()];
+  }
+
+  /** @param {unknown} wanted An id or a name. */
+  #find(wanted) {
+    return this.#contents.exercises.find(({ id, name }) => wanted === id || wanted === name) ?? null;
+  }
+
+  /** @param {URLSearchParams} route */
+  open(route) {
+    const name = route.get("exercise") ?? "";
+    this.chosen = this.#find(name);
+    this.#unknown = this.chosen ? "" : name;
+    this.#forgetOutput();
+    this.#isListing = Boolean(this.#unknown || route.get("exercises"));
+  }
+
+  /** Show what the address asks for. An attempt is resumed; only the student's click begins one. */
   refresh() {
-    const { lab } = this;
-    const isBlank = !this.card.children.length;
-    if (isBlank && lab.notes.exercise && !this.#isListing) {
-      this.#studentLabel.hidden = true;
-      this.card.append(el("h2", {}, lab.notes.exercise, el("small", {}, t("loading.saved"))));
-    } else if (isBlank || this.#isListing) {
-      this.#draw();
-    }
+    const { lab, chosen } = this;
+    this.draw();
     lab.queue(async (job) => {
-      this.#latest = await job.request("exercise");
-      if (this.#latest && !this.#latest.isChecked && new ExerciseStep(this, this.#latest).isSolved) {
-        this.#latest = await job.request("exercise", { check: true }); // from now on, playing on costs no points
-        await lab.save(job);
-      }
-      if (this.#latest && lab.notes.exercise !== this.#latest.title) {
-        lab.notes.exercise = this.#latest.title;
-        lab.saveNotes();
-      }
-      this.#draw();
+      const isPaused = chosen && workIn(lab.saved, chosen) && (await job.request("exercise"))?.id !== chosen.id;
+      if (isPaused && job.isCurrent()) await this.#enterStep(job, ["start", chosen.name, "--yes"]);
+      await this.#update(job, false);
     });
   }
 
   /**
-   * The name decides the student's own variant, so an exercise does not start without one.
-   * @param {string} idOrName
+   * Ask Python for the current step, and draw it.
+   * @param {Job} job
+   * @param {boolean} followsCommand It may have begun another exercise.
    */
-  start(idOrName, { isFromCourse = false } = {}) {
+  async #update(job, followsCommand) {
     const { lab } = this;
-    const listed = this.#exercises.find(({ id, name }) => id === idOrName || name === idOrName);
-    const { id, name, title } = listed ?? { id: idOrName, name: idOrName, title: idOrName };
-    const field = this.#student;
-    if (isFromCourse) this.#fromCourse = id;
-    lab.queue(async (job) => {
-      const current = await job.request("exercise");
-      const student = field.value.trim() || current?.student || studentName();
-      this.#isListing = !student;
-      this.#chosen = student ? "" : id;
-      if (!student) {
-        this.#draw();
-        field.reportValidity();
-        return;
-      }
-      rememberStudent(student);
-      if (!current) await lab.keepCopy(); // the exercise replaces the reader's own servers
-      lab.notes.exercise = title;
-      const options = listed?.isLevel ? ["--yes"] : []; // a level would ask before it replaces them
-      await lab.execute(job, commandLine(["ex", "start", name, "--student", student, ...options]), { quiet: true });
-      const card = await job.request("exercise");
-      if (card?.id === id && card.untouched && lab.commands.length) await lab.execute(job, "labctl down --yes", { quiet: true });
-    });
-  }
-
-  showList() {
-    this.#isListing = true;
-    this.#chosen = "";
-    this.#draw();
-  }
-
-  /**
-   * What a student does after an exercise: read on, or take the next one that is not finished.
-   * @param {string} finishedId
-   * @returns {{label: string, go: () => void}}
-   */
-  onwardFrom(finishedId) {
-    if (finishedId === this.#fromCourse) return { label: t("ex.to-course"), go: () => this.lab.app.navigate("course") };
-    const later = this.#exercises.slice(this.#exercises.findIndex(({ id }) => id === finishedId) + 1);
-    const next = later.find(({ id }) => !this.lab.notes.results[id]);
-    if (!next) return { label: t("ex.all"), go: () => this.showList() };
-    return { label: t("ex.onward", next), go: () => this.start(next.id) };
-  }
-
-  /** @returns {{id: string, name: string, title: string, minutes: number, isLevel: boolean}[]} */
-  get #exercises() {
-    return this.lab.app.data.contents[language()].exercises;
-  }
-
-  /**
-   * The step as far as the picture has come: a mark whose event has not played is as it was before.
-   * @returns {Card | null}
-   */
-  #cardSoFar() {
-    const { playback } = this.lab;
-    const card = this.#latest;
-    if (!card || playback.isOver) return card;
-    const before = stepOf(this.#settled) === stepOf(card) ? this.#settled : null;
-    const marks = card.marks.flatMap((mark) => {
-      if (playback.hasReached(mark.position)) return [mark];
-      return before?.marks.filter(({ title }) => title === mark.title) ?? [];
-    });
-    /** @param {Card["marks"]} some */
-    const sum = (some) => some.reduce((total, { score }) => total + score, 0);
-    const score = Math.max(0, card.score - sum(card.marks) + sum(marks));
-    return { ...card, marks, score, isSolved: card.isSolved && Boolean(before?.isChecked), obstacle: null };
-  }
-
-  #draw() {
-    const { lab, card: box } = this;
-    const card = this.#isListing ? null : this.#cardSoFar();
-    const step = card && new ExerciseStep(this, card);
-    if (lab.playback.isOver) this.#settled = this.#latest;
-    if (card && lab.isOnStage) lab.app.stage.suggestSubject(card.subject, card.id);
-    if (step?.isSolved) this.#noteSolved(step);
-    this.#studentLabel.hidden = Boolean(card);
-    this.#student.value ||= this.#latest?.student || studentName();
-    this.#studentText.textContent = t(this.#student.value ? "code.student" : "ex.student");
-
-    const focused = box.contains(document.activeElement) ? document.activeElement : null;
-    const parts = step?.view() ?? this.#list();
-    box.replaceChildren(...parts.filter((part) => part instanceof Node));
-    this.#scrollToNews(card);
-    if (!focused) return;
-    const same = focused.id
-      ? document.getElementById(focused.id)
-      : [...box.querySelectorAll("button")].find(({ textContent }) => textContent === focused.textContent);
-    (same ?? this.element).focus({ preventScroll: true });
-  }
-
-  /** @param {ExerciseStep} step */
-  #noteSolved(step) {
-    const { id, score, most } = step.card;
-    step.noteSeen();
-    if (!step.isFinished || this.lab.notes.results[id] === `${score}/${most}`) return;
-    this.lab.notes.results[id] = `${score}/${most}`;
-    this.lab.saveNotes();
-  }
-
-  /**
-   * Show a new step from its start, and otherwise bring what is new into view.
-   * @param {Card | null} card
-   */
-  #scrollToNews(card) {
-    const { element, card: box } = this;
-    const before = this.#drawn;
-    const verdicts = box.querySelectorAll(":scope > .score:is([data-right=true], [data-wrong])");
-    const hints = box.querySelectorAll(":scope > blockquote");
-    this.#drawn = { step: stepOf(card), marks: card?.marks.length ?? 0, verdicts: verdicts.length, hints: hints.length };
-    if (before.step !== this.#drawn.step) {
-      element.scrollTop = 0;
-      if (before.step) box.querySelector("h2")?.scrollIntoView({ block: "nearest" }); // on a phone, the page scrolls
-      return;
+    const request = { last: lab.terminal.history.at(-1), columns: lab.terminal.columnsIn(this.#settled ? this.bench.stage.overlay : undefined) };
+    /** @type {Card | null} */
+    let card = await job.request("exercise", request);
+    if (card?.isSolved && !card.isChecked) {
+      card = await job.request("exercise", { ...request, check: true }); // from now on, playing on costs no points
+      await lab.save(job);
     }
-    const text = [...box.querySelectorAll(".printout")].find((one) => one.getAttribute("data-key") === this.newPrintout);
-    if (text) this.newPrintout = "";
-    const hasOwnScrollBar = element.scrollHeight > element.clientHeight; // a phone would lose sight of the picture
-    if (hasOwnScrollBar && verdicts.length > before.verdicts) verdicts[0].scrollIntoView({ block: "start" });
-    else if (hints.length > before.hints) hints[hints.length - 1].scrollIntoView({ block: "nearest" });
-    else (box.querySelector("#ex-obstacle") ?? text)?.scrollIntoView({ block: "nearest" });
+    if (card) lab.setExercise(card.title);
+    if (!job.isCurrent()) return;
+    const hasSwitched = followsCommand && card?.attempt !== this.#latest?.attempt;
+    if (hasSwitched || card?.id === this.chosen?.id) this.chosen = null;
+    if (hasSwitched) this.#isListing = false;
+    this.#latest = card;
+    const isListing = !this.chosen && (this.#isListing || !card);
+    if (isListing || isFinished(card)) {
+      this.#progress = await job.request("exercises", { after: isListing ? "" : card?.id, code: readSetting("code attempts") ?? {} });
+    }
+    if (!job.isCurrent()) return;
+    const shown = this.chosen ?? this.#find(card?.id);
+    const address = shown && !shown.track ? addressOf(shown) : "exercises";
+    lab.app.setAddress(isListing ? LIST : address);
+    this.draw();
   }
 
-  #list() {
-    const chosen = this.#exercises.find(({ id }) => id === this.#chosen);
-    if (chosen) {
-      return [
-        el("h2", {}, chosen.title, el("small", {}, t("ex.minutes", chosen))),
-        el("div", { class: "buttons" },
-          button({ id: "ex-begin", class: "primary" }, singleClick(() => this.start(chosen.id)), t("ex.begin")),
-          button({ id: "ex-all" }, () => this.showList(), t("ex.all"))),
-      ];
+  /**
+   * Run a button's command. Until the card has changed, a second click would run it again, and so does nothing.
+   * @param {(job: Job) => unknown} work
+   */
+  async #act(work) {
+    if (this.#box.ariaBusy) return;
+    this.#box.ariaBusy = "true";
+    this.#forgetOutput();
+    await this.lab.queue(work);
+    await this.lab.idle;
+    this.#box.ariaBusy = null;
+  }
+
+  #forgetOutput() {
+    this.output = null;
+    this.savedFile = "";
+  }
+
+  /**
+   * @param {string} line
+   * @param {RunOptions} options
+   */
+  run(line, options = {}) {
+    this.#act((job) => this.lab.execute(job, line, { quiet: true, ...options }));
+  }
+
+  /** @param {string} line */
+  runOnCard(line) {
+    const onExit = () => this.lab.playback.isOver || this.bench.stage.reveal();
+    this.run(line, { beside: this.#box, onExit, onText: (spans) => (this.output = spans) });
+  }
+
+  /** @param {string[]} words Of a `labctl ex` command that leads to a step. */
+  enterStep(words) {
+    this.#act((job) => this.#enterStep(job, words));
+  }
+
+  /**
+   * @param {Job} job
+   * @param {string[]} words
+   */
+  async #enterStep(job, words) {
+    await this.lab.execute(job, commandLine(["ex", ...words]), { quiet: true });
+    if ((await job.request("exercise"))?.needsClearing) await this.lab.execute(job, "labctl down --yes", { quiet: true });
+    if (job.isCurrent()) this.lab.playback.skip(); // a lab that was rebuilt has been seen before
+  }
+
+  /** What a student does after an exercise: read on, or take the next one. */
+  get onward() {
+    if (this.#latest?.id === this.fromCourse) return { label: t("ex.to-course"), address: "course" };
+    const next = this.#find(this.#progress?.next);
+    return next ? { label: t("ex.onward", next), address: addressOf(next) } : { label: t("ex.all"), address: LIST };
+  }
+
+  /**
+   * @param {string} title
+   * @param {string} details
+   */
+  heading(title, details) {
+    return el("div", { class: "title-row" }, el("h2", {}, title, el("small", {}, details)), el("a", { id: "ex-all", href: `#${LIST}` }, t("ex.all")));
+  }
+
+  draw() {
+    const { lab } = this;
+    const chosen = this.#find(this.chosen?.id);
+    if (lab.playback.isOver || this.#settled?.attempt !== this.#latest?.attempt) this.#settled = this.#latest;
+    const card = this.#settled;
+    const loading = el("p", { id: "ex-loading", role: "status" }, t("ex.loading"), lab.app.session.python.download);
+    if (chosen && !workIn(lab.saved, chosen) && (lab.isSelected || !studentName())) {
+      this.#show(`about ${chosen.id}`, "panel", [...this.#introduction(chosen), loading]);
+    } else if (!chosen && (this.#isListing || !(card || lab.exercise))) {
+      const progress = this.#progress ?? { standings: {}, next: studentName() ? null : this.#contents.exercises[0].id };
+      const notice = this.#unknown && el("blockquote", { role: "alert" }, t("ex.unknown", { name: this.#unknown }));
+      this.#show("list", "panel", [el("h2", {}, t("screen.exercises")), notice, listView(this.#contents, progress), loading]);
+    } else if (!card || (chosen && chosen.id !== card.id)) {
+      this.#show("waiting", "split", [this.heading(chosen?.title ?? lab.exercise, t("loading.saved")), loading]);
+    } else {
+      this.#show(`${card.attempt} ${card.step} ${card.isSolved}`, "split", new ExerciseStep(this, card).view());
+      if (lab.playback.isOver) this.#setStage(card);
     }
-    return this.#exercises.map(({ id, name, title, minutes }) => {
-      const result = this.lab.notes.results[id];
-      const status = id === this.#latest?.id ? t("ex.under-way") : t("ex.minutes", { minutes });
-      return button({ class: "exercise", "data-id": id, "data-finished": Boolean(result) }, () => this.start(id),
-        el("span", {}, el("b", {}, title), el("code", {}, name)), el("small", {}, result ? `✓ ${result}` : status));
-    });
+  }
+
+  /**
+   * The name decides the student's own case, so an exercise does not start without one.
+   * @param {Listed} exercise
+   */
+  #introduction({ id, name, title, chapter, duration, introduction }) {
+    /** @param {string} student */
+    const start = (student) => this.enterStep(["start", name, "--student", student, "--yes"]);
+    return [
+      this.heading(title, `${chapterTitle(this.#contents.chapters, chapter)} · ${duration}`),
+      el("p", {}, ...prose(introduction)),
+      nameForm({ field: "student", button: "ex-begin", exercise: id, why: t("ex.student") }, start),
+    ];
+  }
+
+  /**
+   * Only a goal calls for moves of one's own, and the picture must not answer a question.
+   * @param {Card} card
+   */
+  #setStage(card) {
+    const { bench } = this;
+    bench.stage.picture.secrets = card.question ? ["frozen", "outcome"] : [];
+    bench.offerMoves(isFinished(card) || card.goal.length > 0);
+    bench.cover = card.exhibit && printout(card.exhibit);
+    this.lab.plan(card.planned);
+    bench.stage.suggestSubject(card.subject, card.id);
+    bench.drawEmpty();
+  }
+
+  /**
+   * Show a new place from its start, and otherwise bring what is new into view.
+   * @param {string} place
+   * @param {"split" | "panel"} layout
+   * @param {import("../core/dom.js").Child[]} parts
+   */
+  #show(place, layout, parts) {
+    const box = this.#box;
+    const hadFocus = this.element.contains(document.activeElement);
+    const isNew = place !== this.#drawnPlace;
+    this.#drawnPlace = place;
+    this.lab.app.setLayout(layout);
+    if (isNew) box.replaceChildren();
+    const before = new Set(box.children);
+    fill(box, ...parts);
+    const news = [...box.querySelectorAll(":scope > :is(.question, .printout, .hint, #ex-saved)")].findLast((part) => !before.has(part));
+    (isNew ? box.firstElementChild : news)?.scrollIntoView({ block: isNew ? "end" : "nearest" });
+    if (hadFocus && !box.contains(document.activeElement)) {
+      /** @type {HTMLElement} */ (box.querySelector(".primary") ?? this.element).focus({ preventScroll: true });
+    }
   }
 }

@@ -3,7 +3,8 @@
 /** @import {App} from "./app.js" */
 /** @import {SavedLab} from "./storage.js" */
 import { onLanguageChange, t } from "../core/i18n.js";
-import { ExercisesPane } from "./exercises.js";
+import { addressOf } from "./exercise-list.js";
+import { ExercisesPane, workIn } from "./exercises.js";
 import { Lab } from "./lab.js";
 import { listLabs } from "./lab-list.js";
 import { keyOf, savedLabs } from "./storage.js";
@@ -23,10 +24,10 @@ export class LabScreen {
   constructor(app) {
     this.app = app;
     this.lab = new Lab(app, this.name);
-    this.exercises = new ExercisesPane(this.lab);
-    this.bench = new Workbench(this.lab, this.exercises.element);
+    this.bench = new Workbench(this.lab);
+    this.exercises = new ExercisesPane(this.bench);
+    this.bench.panel.prepend(this.exercises.element);
     this.lab.divert = (line) => !this.#showsExercises && this.takeIfExercise(line);
-    this.bench.offersStart = () => !this.lab.notes.exercise; // an exercise says how many to start
     this.panel = this.bench.panel;
     this.drawer = this.lab.terminal.element;
     this.tools = this.bench.tools;
@@ -45,20 +46,26 @@ export class LabScreen {
    * @param {string} address
    */
   open(route, address) {
-    const isLink = !route.has("lab") && !route.has("exercises");
-    this.#arrange(route.has("exercises"));
-    this.#opening = isLink ? this.#openLink(address) : this.#openOwn();
+    const { exercises } = this;
+    exercises.open(route);
+    if (exercises.chosen?.track) {
+      location.replace(`#${addressOf(exercises.chosen)}`);
+      return;
+    }
+    this.#arrange(route.has("exercises") || route.has("exercise"));
+    this.#opening = this.#showsExercises || route.has("lab") ? this.#openOwn() : this.#openLink(address);
+    if (this.#showsExercises) exercises.draw();
   }
 
   close() {
     this.#visit++;
+    Object.assign(this.app.stage.picture, { marksUnstarted: false, secrets: [] });
   }
 
-  /** @param {string} id */
-  async startFromCourse(id) {
-    this.app.navigate("exercises");
-    await this.#opening;
-    this.exercises.start(id, { isFromCourse: true });
+  /** @param {string} name */
+  startFromCourse(name) {
+    this.app.navigate(`exercise=${name}`);
+    this.exercises.fromCourse = this.exercises.chosen?.id ?? "";
   }
 
   /**
@@ -82,7 +89,12 @@ export class LabScreen {
     let saved = current;
     if (this.#showsExercises && !current?.exercise) saved = labs.find(({ exercise }) => exercise) ?? current;
     if (!this.#showsExercises && current?.exercise && hasStarted) saved = labs.find(({ exercise }) => !exercise) ?? null;
-    if (saved !== current || !lab.isSelected) lab.select(saved ?? null, saved?.link ?? bench.openings[0].link);
+    const { chosen } = this.exercises;
+    if (chosen && !saved?.exercise) saved = null; // it must not replace the reader's own servers
+    for (const other of labs) { // two tabs may have gone on from one lab
+      if (workIn(other, chosen) > workIn(saved, chosen)) saved = other;
+    }
+    if (saved !== current || !lab.isSelected || chosen) lab.select(saved ?? null, saved?.link ?? (chosen ? "" : bench.openings[0].link));
     this.#show();
   }
 
@@ -125,7 +137,7 @@ export class LabScreen {
 
   /** @param {number} [from] As for `Workbench.show`. */
   #show(from) {
-    if (this.lab.notes.exercise) this.#arrange(true);
+    if (this.lab.exercise) this.#arrange(true);
     this.bench.show(() => this.#showAddress(), from);
     this.#draw();
   }
@@ -133,7 +145,7 @@ export class LabScreen {
   /** The link may be ahead of the last save, so a reload goes by the key. */
   #showAddress() {
     const { lab } = this;
-    this.app.setAddress(this.#showsExercises && !lab.notes.exercise ? "exercises" : lab.link, { lab: lab.key });
+    if (!this.#showsExercises) this.app.setAddress(lab.link, { lab: lab.key });
   }
 
   /** @param {SavedLab | null} saved Null for a new lab. */
@@ -146,6 +158,7 @@ export class LabScreen {
   /** @param {boolean} showsExercises On a phone they come first; a lab opens on its picture. */
   #arrange(showsExercises) {
     this.#showsExercises = showsExercises;
+    this.app.stage.picture.marksUnstarted = showsExercises;
     this.app.markEntry(showsExercises ? "exercises" : "lab");
     this.panel.toggleAttribute("data-first", showsExercises);
     this.exercises.element.hidden = this.bench.events.open = !showsExercises;

@@ -28,17 +28,6 @@ const HISTORY_MAX = 200;
 /** @param {Span[]} spans */
 const plainText = (spans) => spans.map(([text]) => text).join("");
 
-/**
- * What a screen notes about its lab, and what is saved with it.
- * @param {SavedLab | null} saved
- */
-const notesOf = (saved) => ({
-  exercise: saved?.exercise ?? "",
-  results: saved?.results ?? {},
-  outcomes: saved?.outcomes ?? {},
-  printouts: saved?.printouts ?? {},
-});
-
 export class Lab extends EventTarget {
   /** @type {SavedLab | null} */
   saved = null;
@@ -47,7 +36,10 @@ export class Lab extends EventTarget {
   /** The link that makes the lab as it is now. */
   link = "";
   linkLimitMs = 60_000;
-  notes = notesOf(null);
+  /** The title of the exercise that is under way. */
+  exercise = "";
+  /** @type {number[]} Servers to draw as not started while the lab has none. */
+  planned = [];
   /** @type {{line: string, options: RunOptions} | null} The command that waits for input. */
   waiting = null;
   /** Settles when this lab's jobs have ended. */
@@ -114,7 +106,7 @@ export class Lab extends EventTarget {
     this.saved = saved;
     this.link = link;
     this.key = saved ? keyOf(saved) : Date.now();
-    this.notes = notesOf(saved);
+    this.exercise = saved?.exercise ?? "";
     this.#isLoaded = false;
     this.terminal.clear();
     this.dispatchEvent(new Event("select"));
@@ -143,13 +135,13 @@ export class Lab extends EventTarget {
    */
   async show(job, from) {
     this.link = await job.show({ from });
+    if (job.isCurrent()) this.plan(this.planned);
   }
 
-  /** Leave the last save in "My labs", as a lab of its own. */
-  async keepCopy() {
-    if (!this.saved) return;
-    this.saved = { ...this.saved, key: Date.now() };
-    await saveLab(this.saved, null).catch(console.info);
+  /** @param {number[]} voters */
+  plan(voters) {
+    this.planned = voters;
+    if (!this.app.stage.player.timeline.last) this.app.stage.load({ voters, observers: [] });
   }
 
   /**
@@ -209,6 +201,7 @@ export class Lab extends EventTarget {
       const { spans } = await job.request("write", { name, content: await base64Of(file) });
       this.terminal.print(spans);
       await this.save(job);
+      this.dispatchEvent(new Event("change"));
     });
   }
 
@@ -227,7 +220,7 @@ export class Lab extends EventTarget {
       history: this.terminal.history.slice(-HISTORY_MAX),
       lang: LANGUAGES.indexOf(language()),
       preview,
-      ...this.notes,
+      exercise: this.exercise,
     };
     if (job.isCurrent()) this.app.remember(this.owner);
     if (!this.isExperiment) {
@@ -237,11 +230,11 @@ export class Lab extends EventTarget {
     takeUnsavedCommand();
   }
 
-  /** Save a change of `notes`; Python's files are as they were. */
-  saveNotes() {
-    if (!this.saved || keyOf(this.saved) !== this.key) return;
-    Object.assign(this.saved, this.notes);
-    saveLab(this.saved, null).catch(console.info);
+  /** @param {string} title */
+  setExercise(title) {
+    if (title === this.exercise) return;
+    this.exercise = title;
+    if (this.saved) saveLab(Object.assign(this.saved, { exercise: title }), null).catch(console.info);
   }
 
   /**

@@ -15,6 +15,15 @@ export function partnersOf(exercise) {
 }
 
 /**
+ * @param {string} exercise
+ * @param {string} names
+ */
+export function setPartners(exercise, names) {
+  typed.set(exercise, names);
+  writeSetting(`partners ${exercise}`, names);
+}
+
+/**
  * The options of `labctl ex submit`. An untouched field keeps the partners named in the terminal.
  * @param {string} exercise
  */
@@ -30,9 +39,6 @@ export function partnerOptions(exercise) {
 export function partnersField(id, exercise) {
   const field = el("input", { id, type: "text", autocomplete: "off" });
   field.value = partnersOf(exercise) ?? "";
-  field.addEventListener("input", () => {
-    typed.set(exercise, field.value);
-    writeSetting(`partners ${exercise}`, field.value);
-  });
+  field.addEventListener("input", () => setPartners(exercise, field.value));
   return el("label", { class: "partners" }, t("ex.partners"), field);
 }

@@ -1,6 +1,6 @@
 // Python in a worker. labctl/site/tab.py answers the requests, in order.
 import { blobOf } from "../core/bytes.js";
-import { byId, painted } from "../core/dom.js";
+import { byId, el, painted } from "../core/dom.js";
 import { language } from "../core/i18n.js";
 
 const SNAPSHOT = "memory"; // its name in the cache
@@ -22,6 +22,8 @@ export class Python {
   #pending = [];
   /** @type {(share: number) => unknown} Called during a long request, with a number from 0 to 1. */
   onProgress = () => {};
+  /** It has a value only during the download. */
+  download = el("progress", { "data-label": "ex.loading" });
 
   /**
    * @param {string} bundleName Empty if the bundle is at the end of the page.
@@ -137,7 +139,15 @@ export class Python {
       if (cached) return cached;
       const response = await fetch(this.bundleName);
       if (!response.ok) throw new Error(`${this.bundleName}: ${response.status}`);
-      return response.blob();
+      this.download.max = Number(response.headers.get("Content-Length"));
+      const counter = new TransformStream({
+        transform: (chunk, output) => {
+          this.download.value += chunk.length;
+          output.enqueue(chunk);
+        },
+        flush: () => this.download.removeAttribute("value"),
+      });
+      return new Response(response.body?.pipeThrough(counter)).blob();
     }
     if (document.readyState === "loading") {
       await new Promise((resolve) => document.addEventListener("DOMContentLoaded", resolve));

@@ -5,23 +5,20 @@ import { el } from "../core/dom.js";
 import { t } from "../core/i18n.js";
 
 /**
- * A stored format. The first released site wrote the fields up to `outcomes`.
+ * A stored format. The first released site wrote the fields up to `lang`; releases also wrote some that are not read.
  * @typedef {object} SavedLab
  * @property {number} id When it was saved.
  * @property {string} link
- * @property {object} state Python's files.
+ * @property {{files: Record<string, string>}} state Python's files.
  * @property {Span[][]} screen The terminal's last outputs.
  * @property {string[]} history
  * @property {string | number} [chapter] The reader's place in the course, with `card`; only releases wrote these.
  * @property {number} lang
- * @property {Record<string, string>} [outcomes]
  * @property {number} [card]
  * @property {number} [key] The same in every save of one lab.
  * @property {string} [exercise] The title of the exercise that is under way.
- * @property {Record<string, string>} [results] The points of each finished exercise, such as "5/6".
  * @property {string} [owner] The screen that it belongs to; by default the Lab.
  * @property {Recording} [preview] Shown until Python has started.
- * @property {Record<string, Span[]>} [printouts] The text below the buttons of an exercise's step.
  */
 
 const siteName = () => `quorumlab ${location.pathname.replace(/index\.html$/, "")}`;

@@ -1,4 +1,7 @@
-// The student's name. Exercises, levels and code share it, so it is asked only once.
+// The student's name. Exercises, levels and code share it, so it is typed only once.
+import { el } from "../core/dom.js";
+import { t } from "../core/i18n.js";
+import { setPartners } from "./partners.js";
 import { readSetting, writeSetting } from "./storage.js";
 
 /** @returns {string} Releases kept the name on the Code screen separately. */
@@ -6,3 +9,22 @@ export const studentName = () => readSetting("student") ?? readSetting("code stu
 
 /** @param {string} name */
 export const rememberStudent = (name) => writeSetting("student", name);
+
+/**
+ * The form that starts an exercise. As in a terminal, a pair can give both names.
+ * @param {{field: string, button: string, exercise: string, why: string}} form The first two are ids.
+ * @param {(student: string) => void} start
+ */
+export function nameForm({ field, button, exercise, why }, start) {
+  const input = el("input", { id: field, type: "text", autocomplete: "name", required: true, pattern: "\\s*[^\\s;；、].*" });
+  input.value = studentName();
+  /** @param {Event} event */
+  const onsubmit = (event) => {
+    event.preventDefault();
+    const [student, ...partners] = input.value.split(/[;；、]/).map((name) => name.trim());
+    rememberStudent(student);
+    if (partners.length) setPartners(exercise, partners.join("; "));
+    start(student);
+  };
+  return el("form", { onsubmit }, el("p", {}, why), el("label", {}, t("code.student"), input), el("button", { id: button, class: "primary" }, t("ex.begin")));
+}

@@ -2,7 +2,7 @@
 /** @import {Recording} from "../core/types.js" */
 /** @import {Lab} from "./lab.js" */
 import { commandLine } from "../core/commands.js";
-import { button, el } from "../core/dom.js";
+import { button, el, fill } from "../core/dom.js";
 import { t } from "../core/i18n.js";
 import { EventList } from "../stage/event-list.js";
 import { standardMoves } from "../stage/moves.js";
@@ -21,12 +21,12 @@ export const commandsOf = (link) => new URLSearchParams(link).getAll("do");
 export const tool = (id, action) => button({ id, class: "plain", "data-text": id }, action);
 
 export class Workbench {
-  /** Whether the stage offers to start servers when there are none. */
-  offersStart = () => true;
+  /** @type {HTMLElement | null} Shown in place of the picture. */
+  cover = null;
 
   /**
    * @param {Lab} lab
-   * @param {HTMLElement} pane The screen's own; the events are folded below it.
+   * @param {HTMLElement} [pane] The screen's own; the events are folded below it.
    */
   constructor(lab, pane) {
     this.lab = lab;
@@ -37,7 +37,7 @@ export class Workbench {
       tool("undo", () => lab.run("labctl undo", { quiet: true })),
       tool("copy", () => this.#copyLink()),
       tool("export", () => lab.run("labctl export --format html -o story.html", { download: true, quiet: true })));
-    lab.addEventListener("change", () => lab.isOnStage && this.#drawEmpty());
+    lab.addEventListener("change", () => lab.isOnStage && this.drawEmpty());
   }
 
   /** @returns {Opening[]} The first is a new lab. */
@@ -61,6 +61,8 @@ export class Workbench {
       onMove: (move) => lab.run(commandLine(move.args), { quiet: true }),
       fetchView: (view) => lab.app.session.fetchView(view),
     });
+    this.cover = null;
+    lab.planned = [];
     const commands = commandsOf(link);
     const prefixes = this.openings.filter((opening) => commandsOf(opening.link).every((command, index) => command === commands[index]));
     const closest = prefixes.sort((a, b) => b.link.length - a.link.length)[0] ?? this.openings[0];
@@ -83,7 +85,7 @@ export class Workbench {
     await lab.queue(async (job) => {
       await lab.show(job, from);
       if (!job.isCurrent()) return;
-      this.#drawEmpty();
+      this.drawEmpty();
       onShown();
     });
     loading?.remove();
@@ -98,10 +100,16 @@ export class Workbench {
       el("b", {}, title), el("code", {}, commands.join(" · ")), el("progress", { "aria-label": t("link.loading") })));
   }
 
-  #drawEmpty() {
+  drawEmpty() {
     const start = button({ id: "up", class: "primary", "data-text": "empty.up" }, () => this.lab.run("labctl up"), t("empty.up"));
-    const cover = el("div", { class: "cover" }, el("p", { "data-text": "empty" }, t("empty")), this.offersStart() && start);
-    this.stage.overlay.replaceChildren(this.stage.player.timeline.sids.length ? "" : cover);
+    const empty = el("div", { class: "cover" }, el("p", { "data-text": "empty" }, t("empty")), !this.lab.exercise && start); // an exercise says how many to start
+    fill(this.stage.overlay, this.cover ?? (!this.stage.player.timeline.sids.length && empty));
+  }
+
+  /** @param {boolean} isOffered */
+  offerMoves(isOffered) {
+    this.stage.options.moves = isOffered ? standardMoves : undefined;
+    this.stage.draw();
   }
 
   #copyLink() {

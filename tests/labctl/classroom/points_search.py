@@ -112,7 +112,7 @@ class Student:
 
     def _read_card(self):
         with environment(LABCTL_HOME=str(self.desk.home), LABCTL_RUNTIME="sim"):
-            if shown := card("en", (), ()):
+            if shown := card("en"):
                 self._see(self.name, shown["score"])
 
     def _read(self, output):

@@ -38,7 +38,7 @@ def test_labels_have_their_values_wherever_an_answer_is_shown(tmp_path, monkeypa
         outputs = [box.run(f"ex predict {x}").out for x in ("'only /far-a'", "2")]
         box.run("up --nodes 3")
         with box.entered():
-            outputs.append(str(card("en", (1, 2, 3), ())))
+            outputs.append(str(card("en")))
         outputs.append(box.run("ex check").out)
         box.run("ex submit -o work.sub.gz")
         formats = ("text", "json", "html")

@@ -14,6 +14,7 @@ from labctl.classroom.projector.slides import OTHER, slides_of
 from labctl.classroom.projector.talk import prepare_talk
 from labctl.i18n.text import Text, translations
 from labctl.live.http import HttpRequest
+from labctl.live.served_site import announcing
 from labctl.pictures.frames import apply_changes
 from tests.labctl.classroom.test_present import all_variants
 
@@ -212,3 +213,16 @@ def test_a_rule_that_two_answers_share_explains_neither():
     changes, leader, _ = (x.rule[0] for x in slides if x.kind == "answer")
     assert "causes no election" in changes
     assert "the highest id won: n3" in leader
+
+
+def test_the_lesson_links_to_its_exercise_while_the_site_is_served(tmp_path):
+    polls = Polls(lesson().slides, "en", tmp_path / "votes", lesson().count_predictions)
+
+    def page():
+        request = HttpRequest("GET", f"/{polls.secret}", {}, b"")
+        return asyncio.run(polls.respond(request)).body.decode()
+
+    address = "192.0.2.7:8180/#exercise=kill-leader"
+    with announcing("http://192.0.2.7:8180"):
+        assert page().count(address) == 2  # in each language
+    assert address not in page()

@@ -35,7 +35,7 @@ def run(sandbox, *lines):
 
 def card_of(sandbox):
     with sandbox.entered():
-        return card("en", (), ())
+        return card("en")
 
 
 def reply(lang="en"):
@@ -60,10 +60,10 @@ def test_no_verdict_is_shown_before_its_event(sandbox, listed):
     assert mark_of(output, "What does the first crash cause?") == "✓ 1/1"
     assert reply() in output
     mark = card_of(sandbox)["marks"][1]
-    assert (mark["details"], mark["reply"], mark["isWrong"]) == (
+    assert (mark["details"], mark["reply"], mark["passed"]) == (
         'You said "yes", and it was "no".',
         reply(),
-        True,  # it is shown as wrong
+        False,
     )
 
 
@@ -78,9 +78,6 @@ def test_answers_alone_earn_nothing_in_a_bundled_exercise(sandbox):
 def test_next_shows_the_verdicts_that_check_has_not(sandbox, listed):
     output = run(sandbox, *listed, "ex next")
     assert output.index('it was "no"') < output.index(reply()) < output.index("step 2")
-    assert [mark["passed"] for mark in card_of(sandbox)["previous"]] == [True, False]
-    run(sandbox, "ex predict 1")
-    assert card_of(sandbox)["previous"] == []
 
 
 @pytest.mark.system(in_quick=["bundled"])
@@ -91,4 +88,4 @@ def test_next_does_not_repeat_what_check_has_shown(sandbox, listed):
 @pytest.mark.usefixtures("listed")
 def test_skipping_a_step_gives_no_answer_away(sandbox):
     assert "You said" not in run(sandbox, "ex next --skip")
-    assert card_of(sandbox)["previous"] == []
+    assert card_of(sandbox)["marks"] == []

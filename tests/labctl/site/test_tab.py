@@ -245,7 +245,7 @@ def test_restored_exercise_offers_its_servers_as_answers(tab, other):
     for line in (*ask(tab, "exercise")["commands"], "ex check", "ex next"):
         ask(tab, "do", line=line)
     other.ask("restore", tab.ask("save"))
-    (question,) = json.loads(other.ask("exercise"))["questions"]
+    question = json.loads(other.ask("exercise"))["question"]
     assert question["choices"] == ["n1", "n2", "n3"]
 
 

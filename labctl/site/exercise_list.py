@@ -1,0 +1,57 @@
+"""The browser's list of exercises, which is that of `labctl ex ls`."""
+
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Any
+
+from labctl.classroom import listing
+from labctl.classroom.attempts.feedback import duration_of
+from labctl.classroom.exercises import library
+from labctl.classroom.exercises.course import CHAPTER_OF, OPTIONAL, next_exercise
+from labctl.classroom.exercises.exercise import DEFAULT_STUDENT, seed_of
+from labctl.console.console import Console
+from labctl.console.content import plain, resolve
+from labctl.console.theme import Mark
+from labctl.i18n.text import text
+from labctl.system.home import environment
+
+Json = dict[str, Any]
+
+
+def rows(lang: str) -> list[Json]:
+    """Return what the page shows of each exercise before Python runs."""
+    return [_row(summary.id, lang) for summary in library.summaries()]
+
+
+def _row(name: str, lang: str) -> Json:
+    exercise = library.find(name)
+    variables = exercise.variables_for(seed_of(DEFAULT_STUDENT, name))
+    return {
+        "id": name,
+        "name": exercise.public_name,
+        "title": exercise.title.render(lang, {}),
+        "chapter": CHAPTER_OF.get(name, 0),
+        "duration": text(duration_of(exercise), lang),
+        "isOptional": name in OPTIONAL,
+        "track": next(iter(exercise.tracks), ""),
+        "introduction": exercise.steps[0].say.render(lang, {**variables, "files": "…"}),
+    }
+
+
+def progress(homes: Sequence[Path], lang: str, after: str) -> Json:
+    """Return the standing of each attempt in these folders, and the next exercise."""
+    console = Console(lang)
+    standings = {}
+    finished = set()
+    for home in homes:
+        with environment(LABCTL_HOME=str(home)):
+            found = listing.read_progress(console)
+            finished |= found.finished
+            for exercise in (x for x in found.exercises if x.id in found.attempts):
+                mark, words = listing.standing_of(exercise, found, console)
+                standings[exercise.id] = (
+                    mark is Mark.GOOD,
+                    plain(resolve(words, lang, "")),
+                )
+    following = next_exercise(library.summaries(), standings, finished, after)
+    return {"standings": standings, "next": following and following.id}

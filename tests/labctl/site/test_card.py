@@ -1,0 +1,135 @@
+"""The browser's card and list of exercises, judged by the commands of a terminal."""
+
+import json
+import subprocess
+from contextlib import closing
+
+import pytest
+
+from labctl.classroom.exercises import folders
+from labctl.site.exercise_list import rows
+from labctl.site.tab import Tab
+from tests.browser.solver import solve_in
+from tests.labctl.site.test_tab import ask, other, tab
+from tests.released.test_browser import STORAGE
+from tests.support.messages import says, wording
+
+__all__ = ["other", "tab"]  # fixtures
+DOWN = "labctl down --yes"
+
+
+def run(tab, *lines):
+    for line in lines:
+        result = json.loads(tab.ask("do", json.dumps({"line": line})))
+    return "".join(text for text, _ in result["spans"])
+
+
+def edit(tab, name, edits):
+    for file, script in edits:
+        path = tab.box.home / "classroom" / name / "files" / file
+        subprocess.run(["sed", "-i", script, path], check=True)
+
+
+def press_buttons(tab):
+    """Run the card's commands until it offers none, and return them."""
+    pressed = [""]
+    while command := ask(tab, "exercise", last=pressed[-1])["command"]:
+        assert len(pressed) < 12, pressed
+        assert ask(tab, "exercise")["marks"] == []
+        run(tab, command)
+        pressed.append(command)
+    return pressed[1:]
+
+
+def marks_of(tab):
+    report = json.loads(tab.box.run("ex check --json").out)
+    return {
+        mark["id"]: (mark["score"], mark["max_score"]) for mark in report["results"]
+    }
+
+
+@pytest.mark.full(in_system=["session-expiry", "broken-ensemble", "bug-counting"])
+@pytest.mark.parametrize("name", folders.ids())
+def test_buttons_run_the_listed_commands_and_earn_what_typing_does(name, tmp_path):
+    start = f"ex start {name} --student Ada"
+    with closing(Tab(tmp_path / "first")) as first:
+        run(first, start)
+        steps = solve_in(first)
+    marks = []
+    for by_buttons in (True, False):
+        with closing(Tab(tmp_path / str(by_buttons))) as tab:
+            run(tab, start)
+            for step in steps:
+                for answer in step.predictions:
+                    assert ask(tab, "exercise")["command"] == ""
+                    run(tab, f"ex predict {answer}")
+                edit(tab, name, step.edits)
+                listed = ask(tab, "exercise")["commands"]
+                if by_buttons:
+                    assert press_buttons(tab) == listed
+                    assert ask(tab, "exercise")["isSolved"]
+                else:
+                    run(tab, *listed)
+                run(tab, "ex next")
+            marks.append(marks_of(tab))
+    assert marks[0] == marks[1]
+    assert all(score == most for score, most in marks[0].values())
+
+
+@pytest.mark.system
+def test_question_stands_beside_the_servers_that_the_step_will_start(tab):
+    run(tab, "ex start first-quorum --student Ada")
+    assert ask(tab, "exercise")["planned"] == [1, 2, 3, 4]
+    run(tab, "ex predict 3", "up --nodes 4")
+    assert not ask(tab, "exercise")["needsClearing"]
+    run(tab, "ex next")
+    assert ask(tab, "exercise")["needsClearing"]
+    run(tab, DOWN)
+    assert ask(tab, "exercise")["planned"] == [1, 2, 3]
+
+
+@pytest.mark.system
+def test_buttons_repair_a_wrong_command(tab):
+    run(tab, "ex start kill-leader --student Ada", "ex predict 5")
+    up, write, kill = ask(tab, "exercise")["commands"]
+    run(tab, up, write, "kill 1")
+    assert says(ask(tab, "exercise")["obstacle"], "blocked.down.instead")
+    assert press_buttons(tab) == ["labctl start 1", kill]
+    assert ask(tab, "exercise")["score"] == 3
+
+
+def test_question_about_files_or_a_log_stands_beside_them(tab):
+    def exhibit():
+        return "".join(text for text, _ in ask(tab, "exercise")["exhibit"])
+
+    run(tab, "ex start broken-ensemble")
+    assert "ensemble1/zoo2.cfg" in exhibit()
+    assert "clientPort=2482" in exhibit()
+    assert "ensemble2" not in exhibit()
+    run(tab, "ex start read-the-log")
+    assert "LEADING" in exhibit()
+
+
+def test_suggested_guide_command_shows_the_list_or_the_step(tab):
+    assert "write-zab" in run(tab, "labctl ex")
+    assert "Who leads" in run(tab, "ex start kill-leader", "labctl ex")
+
+
+@pytest.mark.system
+def test_list_is_that_of_the_terminal_and_includes_the_code_screen_s_attempts(tab):
+    run(tab, "ex start first-quorum --student Ada", "ex predict 3", "up --nodes 4")
+    run(tab, "ex next", "ex predict 1", DOWN, "up --nodes 3 --together")
+    progress = ask(tab, "exercises", code={}, after="")
+    lines = tab.box.run("ex ls").out.splitlines()
+    names = [row["name"] for row in rows("en")]
+    assert [word for line in lines for word in line.split()[:4] if word in names][
+        : len(names)
+    ] == names
+    is_finished, points = progress["standings"]["first-quorum"]
+    assert is_finished
+    assert any("✓ first-quorum" in line and points in line for line in lines)
+    assert any(f"→ {progress['next']} " in line for line in lines)
+
+    code = STORAGE["042d60e20"]["settings"]["quorumlab /lab/ code attempts"]
+    standings = ask(tab, "exercises", code=json.loads(code), after="")["standings"]
+    assert standings["write-recipes"] == [False, wording("ex.ls.begun")]
