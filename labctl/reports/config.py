@@ -14,6 +14,7 @@ from labctl.console.theme import ATTENTION, NAME, NOTE
 from labctl.console.wrap import fold
 from labctl.errors import NO_MATCH, LabError
 from labctl.i18n.markup import STRONG
+from labctl.i18n.settings import meaning_of
 from labctl.i18n.text import CATALOG, Text
 from labctl.lab.open_lab import OpenLab
 from labctl.operations.edits import pending_edits
@@ -30,7 +31,7 @@ def explain_key(name: str) -> Iterator[Text]:
         suggestion = nearest_key(name)
         hint = "key.near" if suggestion else "key.unknown.hint"
         raise LabError.of("key.unknown", NO_MATCH, hint, key=name, near=suggestion)
-    yield Text(f"set.{key.name}")
+    yield meaning_of(key.name)
     yield Text("key.default" if key.default else "key.none", {"value": key.default})
     yield Text(f"key.{key.fate}")
 
@@ -174,7 +175,7 @@ class ConfigPage:
             return [line]
         self.explained.add(key)
         short = f"short.set.{key}"
-        meaning = Text(short if short in CATALOG else f"set.{key}")
+        meaning = Text(short) if short in CATALOG else meaning_of(key)
         return [*self._paragraph(meaning), line]
 
 

@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 
+from labctl.i18n.settings import meaning_of
 from labctl.i18n.text import CATALOG
 from node.config_keys import KEYS, SUPPORT_LEVELS
 from tests.support.goldens import assert_matches_golden
@@ -63,12 +64,12 @@ def table(keys, language: int) -> Iterator[str]:
     names_by_row = {}
     for key in keys:
         default = f"`{key.default}`" if key.default else ""
-        row = default, CATALOG[f"set.{key.name}"][0]
+        row = default, CATALOG[meaning_of(key.name).key][0]
         names_by_row.setdefault(row, []).append(key.name)
     yield from (HEAD[language], "| --- | --- | --- |")
     for (default, _), names in names_by_row.items():
         cell = "<br>".join(f"`{name}`" for name in names)
-        yield f"| {cell} | {default} | {CATALOG[f'set.{names[0]}'][language]} |"
+        yield f"| {cell} | {default} | {CATALOG[meaning_of(names[0]).key][language]} |"
 
 
 @pytest.mark.parametrize(

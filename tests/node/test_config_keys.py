@@ -5,6 +5,7 @@ from pathlib import Path
 
 import pytest
 
+from labctl.i18n.settings import meaning_of
 from labctl.i18n.text import CATALOG
 from node.config import ConfigError, load_config, read_config
 from node.config_keys import (
@@ -195,7 +196,7 @@ def test_invalid_dynamic_file_is_reported(
 
 def test_every_key_has_a_meaning_in_both_languages():
     messages = {name for name in CATALOG if name.startswith("set.")} - {"set.myid"}
-    assert messages == {f"set.{name}" for name in KEYS}
+    assert messages == {meaning_of(name).key for name in KEYS}
     assert {
         f"key.{support_level}" for support_level in SUPPORT_LEVELS
     } <= CATALOG.keys()

@@ -12,6 +12,7 @@ from labctl.diagnosis.logs.causes import cause_of, length_cause
 from labctl.diagnosis.logs.layout import parse
 from labctl.diagnosis.logs.sanitize import clean
 from labctl.diagnosis.logs.templates import recognise
+from labctl.i18n.settings import meaning_of
 from labctl.i18n.text import CATALOG, Text
 from node.config_keys import KEYS, find_key
 from node.image.dialects import BITNAMI, CONFLUENT, OFFICIAL
@@ -136,10 +137,10 @@ def _explain_key(query: str) -> Answer | None:
     if key_info is None and match:
         keys_by_lowercase = {name.lower(): name for name in KEYS}
         key_info = KEYS.get(keys_by_lowercase.get(match[1].lower(), ""))
-    if key_info is None or f"set.{key_info.name}" not in CATALOG:
+    if key_info is None:
         return None
     title = Text("ask.key", {"name": key_info.name})
-    params = {"what": Text(f"set.{key_info.name}"), "default": key_info.default or "-"}
+    params = {"what": meaning_of(key_info.name), "default": key_info.default or "-"}
     return Answer(title, Text("ask.key.what", params), Text("ask.exact"))
 
 
