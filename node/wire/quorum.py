@@ -160,19 +160,6 @@ _SNAP = int(PacketType.SNAP)
 _TXN_TYPES = (PacketType.PROPOSAL, PacketType.INFORM)
 
 
-def pack_empty_packet(packet_type: int, zxid: int) -> bytes:
-    """Return a packet that is only a type and a zxid, as ACK and COMMIT are."""
-    return _EMPTY_PACKET.pack(packet_type, zxid, -1, -1)
-
-
-def pack_data(packet_type: int, zxid: int, data: bytes) -> bytes:
-    """Return a packet with data and no authinfo, as PROPOSAL is."""
-    return b"%b%b\xff\xff\xff\xff" % (
-        _PACKET_HEADER.pack(packet_type, zxid, len(data)),
-        data,
-    )
-
-
 @lru_cache
 def _pack_authinfo(authinfo: tuple[Id, ...] | None) -> bytes:
     if authinfo is None:

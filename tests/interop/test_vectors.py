@@ -111,27 +111,27 @@ def test_packets_parse_the_same_in_one_chunk_or_byte_by_byte(name: str):
 
 def test_learner_packets_built_from_values_match_the_recording():
     info = quorum.pack_learner_info(LearnerInfo(sid=1))
-    assert quorum.pack_data(PacketType.FOLLOWERINFO, 0, info) == recorded_message(
-        "leader", "FOLLOWERINFO"
-    )
+    assert quorum.pack_packets(
+        quorum.Batch.of(PacketType.FOLLOWERINFO, 0, info)
+    ) == recorded_message("leader", "FOLLOWERINFO")
     epoch = struct.pack(">i", 0)
-    assert quorum.pack_data(PacketType.ACKEPOCH, 0, epoch) == recorded_message(
-        "leader", "ACKEPOCH"
-    )
-    assert quorum.pack_empty_packet(PacketType.ACK, 6 << 32) == recorded_message(
-        "leader", "ACK"
-    )
+    assert quorum.pack_packets(
+        quorum.Batch.of(PacketType.ACKEPOCH, 0, epoch)
+    ) == recorded_message("leader", "ACKEPOCH")
+    assert quorum.pack_packets(
+        quorum.Batch.of(PacketType.ACK, 6 << 32)
+    ) == recorded_message("leader", "ACK")
 
 
 def test_leader_packets_built_from_values_match_the_recording():
     version = struct.pack(">i", 0x10000)
-    assert quorum.pack_data(
-        PacketType.LEADERINFO, 1 << 32, version
+    assert quorum.pack_packets(
+        quorum.Batch.of(PacketType.LEADERINFO, 1 << 32, version)
     ) == recorded_message("observer", "LEADERINFO")
-    assert quorum.pack_empty_packet(PacketType.UPTODATE, -1) == recorded_message(
-        "observer", "UPTODATE"
-    )
-    assert quorum.pack_empty_packet(PacketType.SYNC, 0) == recorded_message(
+    assert quorum.pack_packets(
+        quorum.Batch.of(PacketType.UPTODATE, -1)
+    ) == recorded_message("observer", "UPTODATE")
+    assert quorum.pack_packets(quorum.Batch.of(PacketType.SYNC, 0)) == recorded_message(
         "follower-diff", "SYNC"
     )
 

@@ -14,7 +14,7 @@ from labctl.narration.peer_message import Message, content
 from labctl.runtimes.base import DOWN, UP, NodeRun
 from node.wire.client import Op
 from node.wire.notification import Notification, pack_notification
-from node.wire.quorum import PacketType, pack_data, pack_empty_packet
+from node.wire.quorum import Batch, PacketType, pack_packets
 from node.wire.txn import HEADER
 
 
@@ -54,7 +54,7 @@ def test_held_vote_and_proposal_messages_are_decoded() -> None:
     )
     path = b"\0\0\0\2/a"
     entry = HEADER.pack(1, 1, 0x100000003, 0, Op.CREATE) + path
-    proposal = pack_data(PacketType.PROPOSAL, 0x100000003, entry)
+    proposal = pack_packets(Batch.of(PacketType.PROPOSAL, 0x100000003, entry))
     assert "0x100000003: create /a" in describe_message("PROPOSAL", proposal)
 
 
@@ -63,6 +63,6 @@ def test_held_vote_and_proposal_messages_are_decoded() -> None:
 def test_every_packet_type_is_described_even_when_malformed(
     kind: PacketType, lang: str
 ) -> None:
-    assert describe_message(kind.name, pack_empty_packet(kind, 0x200000001), lang)
+    assert describe_message(kind.name, pack_packets(Batch.of(kind, 0x200000001)), lang)
     assert describe_message(kind.name, b"\0\0\0\1", lang)
-    assert describe_message(kind.name, pack_data(kind, 1, b"x"), lang)
+    assert describe_message(kind.name, pack_packets(Batch.of(kind, 1, b"x")), lang)

@@ -10,12 +10,12 @@ import pytest
 from node.faults.commands import CommandRefused
 from node.faults.link_faults import LinkFaults, split_notifications, split_packets
 from node.wire.notification import Greeting, pack_greeting
-from node.wire.quorum import PacketType, pack_data, pack_empty_packet
+from node.wire.quorum import Batch, PacketType, pack_packets
 from tests.node.faults.wire import FakeTransport
 from tests.support import virtual_loop as leaping
 
-COMMIT = pack_empty_packet(PacketType.COMMIT, 7)
-PROPOSAL = pack_data(PacketType.PROPOSAL, 8, b"x" * 40)
+COMMIT = pack_packets(Batch.of(PacketType.COMMIT, 7))
+PROPOSAL = pack_packets(Batch.of(PacketType.PROPOSAL, 8, b"x" * 40))
 
 
 def run_in_event_loop(
@@ -38,7 +38,7 @@ def lab() -> tuple[LinkFaults, FakeTransport, Any]:
 
 def test_snapshot_bytes_after_a_snap_packet_are_not_parsed_as_packets() -> None:
     """Step mode delivers a SNAP and its tree in one write."""
-    snap_packet, tree = pack_empty_packet(PacketType.SNAP, 7), b"\x07" * 60
+    snap_packet, tree = pack_packets(Batch.of(PacketType.SNAP, 7)), b"\x07" * 60
     parts = [("COMMIT", COMMIT), ("SNAP", snap_packet), ("", tree)]
     assert list(split_packets(COMMIT + snap_packet + tree)) == parts
     assert list(split_packets(snap_packet)) == [("SNAP", snap_packet)]

@@ -11,11 +11,11 @@ from node.faults.commands import CommandRefused
 from node.faults.link_faults import LinkFaults, split_packets
 from node.faults.stepping import StepController, SteppedTransport
 from node.shell.timers import Timers
-from node.wire.quorum import PacketType, pack_empty_packet
+from node.wire.quorum import Batch, PacketType, pack_packets
 from tests.node.faults.wire import FakeTransport
 
-PROPOSAL = pack_empty_packet(PacketType.PROPOSAL, 1)
-COMMIT = pack_empty_packet(PacketType.COMMIT, 1)
+PROPOSAL = pack_packets(Batch.of(PacketType.PROPOSAL, 1))
+COMMIT = pack_packets(Batch.of(PacketType.COMMIT, 1))
 
 
 @contextmanager

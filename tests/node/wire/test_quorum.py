@@ -13,8 +13,6 @@ from node.wire.quorum import (
     ForwardedRequest,
     LearnerInfo,
     PacketType,
-    pack_data,
-    pack_empty_packet,
     pack_learner_info,
     pack_packets,
     pack_request,
@@ -73,28 +71,28 @@ def test_only_adjacent_packets_of_a_batchable_type_are_batched() -> None:
     ]  # fmt: skip
 
 
-def test_specialized_packers_match_the_general_packer() -> None:
-    assert pack_empty_packet(3, 7) == pack_packets(Batch.of(3, 7))
-    assert pack_data(2, 7, b"x") == pack_packets(Batch.of(2, 7, b"x"))
-
-
 def test_packet_parsing_stops_after_snap() -> None:
-    data = pack_empty_packet(PacketType.SNAP, 5)
+    data = pack_packets(Batch.of(PacketType.SNAP, 5))
     assert unpack_packets(data + bytes(100)) == ([Batch.of(15, 5)], len(data))
 
 
 @pytest.mark.parametrize(
     "data",
     [
-        pack_empty_packet(1, 1)[:12] + (packet_max() + 1).to_bytes(4, "big") + bytes(8),
-        pack_empty_packet(2, 1)[:12]
+        pack_packets(Batch.of(1, 1))[:12]
+        + (packet_max() + 1).to_bytes(4, "big")
+        + bytes(8),
+        pack_packets(Batch.of(2, 1))[:12]
         + (proposal_max() + 1).to_bytes(4, "big")
         + bytes(8),
-        pack_data(2, 1, bytes(packet_max() + 1)),
-        pack_empty_packet(2, 1)[:12] + b"\xff\xff\xff\xfe" + bytes(8),
-        pack_empty_packet(1, 1)[:16] + b"\x7f\xff\xff\xff",
-        pack_empty_packet(1, 1)[:16] + b"\0\0\0\1" + b"\x7f\xff\xff\xff" + bytes(8),
-        pack_empty_packet(1, 1)[:16] + b"\0\0\0\1" + b"\0\0\0\1\xff\0\0\0\0",
+        pack_packets(Batch.of(2, 1, bytes(packet_max() + 1))),
+        pack_packets(Batch.of(2, 1))[:12] + b"\xff\xff\xff\xfe" + bytes(8),
+        pack_packets(Batch.of(1, 1))[:16] + b"\x7f\xff\xff\xff",
+        pack_packets(Batch.of(1, 1))[:16]
+        + b"\0\0\0\1"
+        + b"\x7f\xff\xff\xff"
+        + bytes(8),
+        pack_packets(Batch.of(1, 1))[:16] + b"\0\0\0\1" + b"\0\0\0\1\xff\0\0\0\0",
     ],
 )
 def test_out_of_range_length_is_a_protocol_violation(data: bytes) -> None:
