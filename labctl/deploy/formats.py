@@ -42,5 +42,5 @@ def write(lab: OpenLab, format_name: str, folder: Path) -> list[Path]:
             write_output(path, text.encode())
     except OSError as error:
         params = {"path": error.filename or target, "why": error.strerror or error}
-        raise LabError(Text("render.unwritable", params), None, ENVIRONMENT) from error
+        raise LabError(Text("output.unwritable", params), None, ENVIRONMENT) from error
     return list(paths)

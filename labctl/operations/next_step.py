@@ -80,7 +80,7 @@ def _repair(
         return Text("next.refused", {"sid": down_sids[0]})
     for view in views:
         if view.run.is_host_silent:
-            return Text("next.host", {"host": view.run.host})
+            return Text("repair.host", {"host": view.run.host})
         if view.run.is_disconnected:
             return Text("next.heal", {"fault": network_fault(view.node.sid, ()).fault})
     if active and (status.faults or not is_puzzling):

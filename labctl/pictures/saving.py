@@ -27,4 +27,4 @@ def reporting_write_errors(path: Path) -> Iterator[None]:
         yield
     except OSError as error:
         params = {"path": error.filename or str(path), "why": error.strerror or error}
-        raise LabError.of("picture.unwritable", ENVIRONMENT, "", **params) from error
+        raise LabError.of("output.unwritable", ENVIRONMENT, "", **params) from error
