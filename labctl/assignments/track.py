@@ -1,6 +1,7 @@
 """The interface of a coding assignment, used by commands and graders."""
 
 from collections.abc import Callable
+from pathlib import Path
 from typing import NamedTuple
 
 from labctl.assignments.report import Answers, Report
@@ -28,6 +29,12 @@ class Track(NamedTuple):
     stages: tuple[str, ...]  # the parts that an exercise can give points for
     # Like `check`, with many more random runs from this seed on.
     search: Callable[[Source, Progress, int], Report] | None = None
+
+
+def starter_beside(module_file: str) -> Callable[[str], str]:
+    """Return a `Track.starter` that reads the files `starter.LANG.txt` by a module."""
+    folder = Path(module_file).parent
+    return lambda lang: (folder / f"starter.{lang}.txt").read_text("utf-8")
 
 
 def filename_of(track: str) -> str:

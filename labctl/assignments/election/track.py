@@ -1,22 +1,14 @@
 """Registers the election assignment with `labctl code`."""
 
-from pathlib import Path
-
 from labctl.assignments.election.lesson import lesson
 from labctl.assignments.election.random_runs import SEEDS, ElectionRandomRun
 from labctl.assignments.election.scenarios import STAGES, enabled_scenarios
 from labctl.assignments.election.tape import ElectionPlayer
 from labctl.assignments.election.trial import RUNS
 from labctl.assignments.staged.search import StagedCheck
-from labctl.assignments.track import Track
+from labctl.assignments.track import Track, starter_beside
 from labctl.usercode.election import method_lines
 from node.usercode.election import CLASS_NAME
-
-
-def starter_source(lang: str) -> str:
-    """Return the starter file with its comments in this language."""
-    return Path(__file__).with_name(f"starter.{lang}.txt").read_text("utf-8")
-
 
 CHECK = StagedCheck(
     runs=RUNS,
@@ -32,7 +24,7 @@ CHECK = StagedCheck(
 TRACK = Track(
     "server-election",
     (),
-    starter_source,
+    starter_beside(__file__),
     CHECK.check,
     CHECK.replay,
     STAGES,

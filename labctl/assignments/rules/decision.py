@@ -36,9 +36,9 @@ def _describe(question: RuleCall, answer: Any) -> tuple[str, dict[str, object]]:
         case "session_expiry", (now_ms, timeout_ms, _):
             return "", {"timeout": timeout_ms, "granted": answer - now_ms}
         case "newleader_steps", _:
-            if not _is_on_disk_before("save_epoch", answer):
+            if not is_on_disk_before("save_epoch", answer):
                 return ".epoch-first", {}
-            if _is_on_disk_before("ack", answer):
+            if is_on_disk_before("ack", answer):
                 return ".ack-first", {}
             return "", {}
         case _:
@@ -50,5 +50,6 @@ def _vote(vote: Vote) -> Text:
     return Text("rules.effect.vote", params)
 
 
-def _is_on_disk_before(step: str, order: Sequence[str]) -> bool:
+def is_on_disk_before(step: str, order: Sequence[str]) -> bool:
+    """Return whether, in this order, the write and its fsync come before a step."""
     return order.index("write") < order.index("fsync") < order.index(step)

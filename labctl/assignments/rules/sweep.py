@@ -8,6 +8,7 @@ from itertools import combinations, permutations
 from typing import Any, NamedTuple
 
 from labctl.assignments.rules import inputs
+from labctl.assignments.rules.decision import is_on_disk_before
 from labctl.usercode.rules import BUILT_IN, RuleCall, StudentRules, rule_call
 from node.rules import Vote
 from node.zxid import counter_of, epoch_of, make_zxid
@@ -170,20 +171,16 @@ def _directly_precedes(last_zxid: int, history: Sequence[int]) -> bool:
 
 def _check_proposal_steps(student: StudentRules) -> Iterator[Violation]:
     call, steps = _ask(student, "proposal_steps")
-    if not _is_on_disk_before("ack", steps):
+    if not is_on_disk_before("ack", steps):
         yield Violation("ack-after-disk", (call,))
 
 
 def _check_newleader_steps(student: StudentRules) -> Iterator[Violation]:
     call, steps = _ask(student, "newleader_steps")
-    if not _is_on_disk_before("save_epoch", steps):
+    if not is_on_disk_before("save_epoch", steps):
         yield Violation("epoch-after-history", (call,))
     elif steps.index("ack") < steps.index("save_epoch"):
         yield Violation("ack-after-disk", (call,))
-
-
-def _is_on_disk_before(step: str, steps: Sequence[str]) -> bool:
-    return steps.index("write") < steps.index("fsync") < steps.index(step)
 
 
 def _check_session_expiry(student: StudentRules) -> Iterator[Violation]:
