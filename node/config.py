@@ -77,7 +77,6 @@ class Config(NamedTuple):
     min_session_ms: int
     max_session_ms: int
     max_client_cnxns: int
-    peer_type: str
     listen_on_all_ips: bool
     extra: Mapping[str, str]
     key_locations: Mapping[str, str]  # file:line of each key, for later error messages
@@ -234,7 +233,6 @@ class _Reader:
             min_session_ms=min_ms,
             max_session_ms=max_ms,
             max_client_cnxns=self._number("maxClientCnxns", 60),
-            peer_type=peer_type,
             listen_on_all_ips=self._flag("quorumListenOnAllIPs"),
             groups=self._read_groups(servers),
             extra=self._extra_settings(),  # read last: the remaining keys

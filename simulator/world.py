@@ -226,7 +226,6 @@ def _make_config(sid: int, scenario: Scenario) -> Config:
         min_session_ms=2 * TICK_MS,
         max_session_ms=20 * TICK_MS,
         max_client_cnxns=0,
-        peer_type=servers[sid].role,
         listen_on_all_ips=False,
         extra=extra_settings,
         key_locations={},
