@@ -16,6 +16,7 @@ from tools.harness.waiting import wait_for
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 SOURCE_ELEMENT_JS = "document.querySelector('#source')"
+EDITOR_JS = "[editor.clientWidth, getComputedStyle(editor).fontSize]"
 LINE_HEIGHTS_JS = """[...document.querySelectorAll('.pce-line')]
   .map((line) => Math.round(line.getBoundingClientRect().height))"""
 
@@ -232,6 +233,7 @@ def test_election_starter_fails_its_first_stage_and_plays_the_run(reader, url):
 def test_zab_shows_its_passed_stage_and_its_trace_in_a_short_window(reader, url):
     reader.visit(f"{url}#code=server-replication", (1366, 650))
     reader.paste("#source", WRONG["commit-on-too-few"].source)
+    editor = reader.page.evaluate(EDITOR_JS)
     reader.click("#code-check")
     reader.page.evaluate("quorumlab.player.end()")
     stage = wording("replication.stage.shake-hands")
@@ -243,4 +245,8 @@ def test_zab_shows_its_passed_stage_and_its_trace_in_a_short_window(reader, url)
     assert says(lesson(reader), "guarantee.lost", path="/a")
     assert '"COMMIT"' in reader.texts("#editor .blamed")[0]
     trace = box_of(reader.page, "#lesson .trace")
-    assert trace["top"] + 150 < box_of(reader.page, ".code-result")["bottom"]
+    assert trace["top"] + 150 < box_of(reader.page, "#traces")["bottom"] <= 650
+    assert box_of(reader.page, "#picture")["height"] > 250
+    assert reader.page.evaluate(EDITOR_JS) == editor
+    load_axe(reader.page)
+    assert not axe_violations(reader.page)

@@ -57,10 +57,10 @@ export function lessonView(lesson, goToLine) {
     printed.length > 0 && el("pre", {}, printed.join("\n")),
     hint && el("p", { class: "hint" }, local(hint)),
     note && el("p", { class: "note" }, local(note)),
-    ...messages.flatMap(({ heading, start, lines }) => [
+    messages.length > 0 && el("div", { id: "traces" }, ...messages.flatMap(({ heading, start, lines }) => [
       el("p", {}, el("b", {}, local(heading)), " · ", local(start)),
-      el("pre", { class: "trace" }, lines.map((text) => local(text)).join("\n")),
-    ]),
+      el("pre", { class: "trace", tabindex: 0 }, lines.map((text) => local(text)).join("\n")),
+    ])),
     steps.length > 0 && el("ol", {}, ...steps.map(({ action, remark }) =>
       el("li", {}, el("code", {}, local(action)), remark && el("span", {}, local(remark))))),
   ];

@@ -156,7 +156,6 @@ export class CodeScreen {
         writeSetting(`code passed ${this.track}`, source);
         writeSetting(`code written ${this.track}`, { written: lesson.written.length, all: lesson.functions.length });
       }
-      if (this.editor.value === source) this.editor.markLine(lesson.line ?? 0);
     }).then(() => this.checking === check && this.#finishCheck(source));
   }
 
@@ -175,7 +174,7 @@ export class CodeScreen {
     if (lesson?.messages?.length) this.#exercise.open = false; // a trace needs the room, and its lesson names the stage
     this.#replay?.start();
     this.#draw();
-    if (lesson?.hasRun && this.editor.value === source) this.editor.markLine(lesson.line ?? 0); // the editor may have shrunk
+    if (lesson && !lesson.frames?.length && this.editor.value === source) this.editor.markLine(lesson.line ?? 0); // the editor has its height by now
     this.drawer.scrollTo(0, 0);
     (this.#replay ? stage.element : this.drawer).scrollIntoView({ block: "nearest" });
   }
