@@ -51,6 +51,7 @@ def test_open_terminal_leaves_room_for_the_picture_and_the_course(animated_reade
     reader, browser = animated_reader, animated_reader.page
     reader.visit(f"{url}#course=election")
     experiment(reader)
+    reader.type('do --client A "create -e /master A"')
     reader.type("labctl kill 1")
     reader.page.evaluate("quorumlab.player.end()")
     reader.type("labctl status")

@@ -149,6 +149,27 @@ def test_both_languages_have_the_same_sections_answers_and_steps():
 
 
 @every_language
+def test_first_chapter_draws_no_session_before_it_explains_one(lang):
+    first = course(lang)[0]
+    drawn = [
+        getattr(first.pictures[block.picture], "link", "") for block in first.blocks
+    ]
+    index = ["--client" in link for link in drawn].index(True)
+    term = {"en": "session", "zh": "会话"}[lang]
+    assert first.terms[term] == first.blocks[index].section
+
+
+@every_language
+def test_first_step_takes_no_write_out_of_the_opening_picture(lang):
+    for item in course(lang):
+        steps = [block for block in item.blocks if block.kind == "step" and block.link]
+        if steps and item.blocks[0].picture is not None:
+            opening = item.pictures[item.blocks[0].picture].link
+            start = item.pictures[steps[0].picture].link
+            assert not opening.startswith(f"{start}&do=do+"), item.id
+
+
+@every_language
 def test_index_has_the_protocols_words(lang):
     terms = {term for item in course(lang) for term in item.terms}
     assert {"sync", "DIFF", "TRUNC", "SNAP", "LOOKING", "COMMIT"} <= terms
