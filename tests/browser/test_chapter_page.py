@@ -142,6 +142,54 @@ def test_picture_follows_the_reading_and_an_experiment_leaves_it_alone(reader):
     assert says(reader.output, "short.why.leads", sid=3)
 
 
+def travel(reader, direction):
+    """Press Back or Forward, and return where the reader is then."""
+    reader.page.evaluate(f"navigation.{direction}().finished.then(() => null)")
+    settle(reader)
+    return address(reader), is_shown(reader, "#unsaved")
+
+
+def await_entry(reader, index):
+    reader.page.until(f"navigation.currentEntry.index === {index}")
+    settle(reader)
+
+
+@pytest.mark.parametrize(
+    ("way_out", "reloads"),
+    [("#aside", False), (STEP_BUTTON, False), ("#aside", True)],
+    ids=["button", "step", "reload"],
+)
+def test_experiment_that_has_ended_costs_no_press_of_back(reader, way_out, reloads):
+    open_chapter(reader, "election", "kill-the-leader")
+    entry = reader.page.evaluate("navigation.currentEntry.index")
+    experiment(reader)
+    if reloads:
+        reader.reload()
+    scroll_to(reader, ".step", 1)
+    reader.click(way_out, int(way_out == STEP_BUTTON))
+    await_entry(reader, entry)
+    assert not is_shown(reader, "#unsaved")
+    assert reader.texts("[data-key=n1] .block b") == ["master=A"]
+    assert travel(reader, "back") == ("#course=partitions", False)
+
+
+@pytest.mark.parametrize(
+    "way_out",
+    [["#to-levels"], ["#to-course"], ["#contents", "#sections a"], ["#chapter h3 a"]],
+    ids=["screen", "course", "section", "same section"],
+)
+def test_back_and_forward_pass_through_an_experiment(reader, way_out):
+    open_chapter(reader, "election", "bring-n2-back")
+    place = address(reader)
+    experiment(reader)
+    reader.click("[data-move=kill-leader]")
+    for selector in way_out:
+        reader.click(selector, 3 if "h3" in selector else 0)
+    assert (travel(reader, "back"), reader.leader) == ((place, True), None)
+    assert (travel(reader, "back"), reader.leader) == ((place, False), 3)
+    assert (travel(reader, "forward"), reader.leader) == ((place, True), None)
+
+
 def test_gap_is_drawn_at_its_place_in_the_log(reader):
     open_chapter(reader, "why-correct")
     reader.click("#show-chapter")

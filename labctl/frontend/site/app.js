@@ -53,11 +53,11 @@ export class App {
   }
 
   /**
-   * Go to an address; the browser's Back button returns.
+   * Go to an address; the browser's Back button returns, to an experiment too.
    * @param {string} address
    */
   navigate(address) {
-    if (location.hash !== `#${address}`) history.pushState(null, "", `#${address}`);
+    if (location.hash !== `#${address}` || history.state?.experiment) history.pushState(null, "", `#${address}`);
     this.#open();
   }
 

@@ -30,15 +30,13 @@ export class CourseScreen {
   progress = new CourseProgress();
   /** @type {ChapterPage | null} */
   page = null;
-  /** Whether the reader has left the chapter's picture to experiment. */
+  /** Whether the reader has left the chapter's picture to experiment. That is a step in the browser's history. */
   isExperimenting = false;
   /** Settles when the last address has its text. */
   opened = Promise.resolve();
   #visit = 0;
   /** The last one that this screen has put into the address bar. */
   #address = "";
-  /** Whether an experiment has added the entry that lets the browser's Back button end it. */
-  #isInHistory = false;
   #bar = new CourseBar(this);
   #unsaved = el("p", { id: "unsaved", "data-text": "course.unsaved", hidden: true });
   #pane = el("div", { class: "reading", onclick: (event) => this.#onClick(event) }, this.#bar.element, this.#unsaved);
@@ -60,10 +58,16 @@ export class CourseScreen {
     this.drawer = this.lab.terminal.element;
     this.tools = this.bench.tools;
     onLanguageChange(() => this.lab.isOnStage && this.page && this.#show(this.#placeOf(this.page)));
-    phone.addEventListener("change", () => this.lab.isOnStage && this.#onResize());
+    phone.addEventListener("change", () => this.lab.isOnStage && !this.isExperimenting && this.returnToChapter());
+    this.lab.addEventListener("change", () => this.isExperimenting && history.replaceState({ experiment: { link: this.lab.link } }, ""));
     window.addEventListener("popstate", () => {
-      if (this.isExperimenting) this.returnToChapter();
-      this.#isInHistory = false;
+      if (location.hash !== `#${this.#address}`) return; // the app opens the new address
+      if (history.state?.experiment) this.startExperiment();
+      else if (this.isExperimenting) this.returnToChapter();
+      else this.followReading();
+    });
+    window.addEventListener("click", ({ target }) => { // a link to the present address would overwrite the experiment's entry
+      if (this.isExperimenting && /** @type {Element} */ (target).closest("a")?.hash === location.hash) app.navigate(this.#address);
     });
     window.addEventListener("scroll", () => this.page?.onScroll());
   }
@@ -91,6 +95,7 @@ export class CourseScreen {
     this.app.remember("course");
     if (chapter) {
       this.#show({ chapter, section: route.get("section") ?? "" }, route.get("term"));
+      if (history.state?.experiment) this.startExperiment();
     } else if (this.page && this.chapters.includes(this.page.chapter)) {
       this.returnToChapter();
     } else {
@@ -102,7 +107,7 @@ export class CourseScreen {
   close() {
     this.#visit++;
     this.#address = "";
-    this.isExperimenting = this.#isInHistory = false;
+    this.isExperimenting = false;
     this.picture.leave();
     this.#placeStage(byId("main"));
   }
@@ -112,12 +117,12 @@ export class CourseScreen {
     const { page } = this;
     if (!page || !this.lab.isOnStage) return;
     const place = this.#placeOf(page);
-    if (addressOf(place) !== this.#address) {
+    if (addressOf(place) !== this.#address && !history.state?.experiment) {
       this.#address = addressOf(place);
       this.app.setAddress(this.#address);
       writeSetting("course section", place);
-      document.title = `${page.chapter.title} · quorumlab`;
     }
+    document.title = `${page.chapter.title} · quorumlab`;
     this.#bar.draw(page);
     if (this.isExperimenting || phone.matches || page.picture === null) return;
     this.picture.show(page.chapter.id, page.chapter.pictures[page.picture]);
@@ -144,10 +149,11 @@ export class CourseScreen {
     const { page, lab, bench } = this;
     if (!page) return;
     if (!this.isExperimenting) {
-      const link = shown?.started ? shown.link : "";
+      const link = history.state?.experiment?.link ?? (shown?.started ? shown.link : "");
       const { timeline } = this.app.stage.player;
-      if (!this.#isInHistory) history.pushState(null, "");
-      this.isExperimenting = this.#isInHistory = true;
+      if (!history.state?.experiment) history.pushState({ experiment: { link } }, "");
+      this.#address = location.hash.slice(1);
+      this.isExperimenting = true;
       this.picture.leave();
       this.#arrange();
       this.#bar.draw(page);
@@ -181,7 +187,6 @@ export class CourseScreen {
     this.page?.element.remove();
     this.page = new ChapterPage(chapters[index], next, this);
     this.#pane.append(this.page.element);
-    this.#address = "";
     if (!this.isExperimenting) this.#showChapterPicture();
     this.page.openAt(place.section, term);
     if (document.activeElement === document.body) this.page.focusCurrent({ focusVisible: false }); // keys scroll the text
@@ -189,6 +194,7 @@ export class CourseScreen {
   }
 
   #showChapterPicture() {
+    if (this.isExperimenting && history.state?.experiment) history.back();
     this.isExperimenting = false;
     this.app.session.enter(this.name); // an experiment's last commands no longer draw
     this.picture.leave();
@@ -209,10 +215,6 @@ export class CourseScreen {
   #placeStage(parent) {
     const { element } = this.app.stage;
     if (element.parentElement !== parent) parent.prepend(element);
-  }
-
-  #onResize() {
-    if (!this.isExperimenting) this.returnToChapter();
   }
 
   /** @param {ChapterPage} page */
