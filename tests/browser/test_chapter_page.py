@@ -190,6 +190,13 @@ def test_back_and_forward_pass_through_an_experiment(reader, way_out):
     assert (travel(reader, "forward"), reader.leader) == ((place, True), None)
 
 
+def test_phases_are_drawn_beside_the_text_that_asks_for_them(reader):
+    open_chapter(reader, "recovery", "why-the-epoch-comes-first")
+    for part in ("figure + div:has(+ .step)", "figure + div + .step"):
+        scroll_to(reader, part)
+        assert is_shown(reader, "#view-diagram"), part
+
+
 def test_gap_is_drawn_at_its_place_in_the_log(reader):
     open_chapter(reader, "why-correct")
     reader.click("#show-chapter")

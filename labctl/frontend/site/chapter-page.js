@@ -1,5 +1,5 @@
 // One chapter as a scrolling document. It knows which block is being read, and tells the screen.
-/** @import {Block, Chapter, Prediction} from "./chapter-types.js" */
+/** @import {Block, Chapter, LabPicture, Prediction} from "./chapter-types.js" */
 /** @import {CourseScreen} from "./course-screen.js" */
 import { button, el } from "../core/dom.js";
 import { t } from "../core/i18n.js";
@@ -222,7 +222,7 @@ export class ChapterPage {
 
   /**
    * Once a step has been played or its output is being read, it shows its result.
-   * So does the text that leads up to a section's first step.
+   * So does the text that leads up to a section's first step. A diagram of messages is shown unplayed, unless it is an answer.
    * @param {Block} block
    */
   #pictureOf(block) {
@@ -230,7 +230,8 @@ export class ChapterPage {
     const step = steps.find((view) => view.block === block) ?? steps[0];
     if (!step?.hasEvents || step.block.picture !== block.picture) return block.picture;
     const isOutputRead = step.block === block && block !== this.stop && step.evidence.getBoundingClientRect().top <= this.#readingLine;
-    return isOutputRead || step.isPlaying || this.progress.played.has(step.block.key) ? step.block.result : block.picture;
+    const isDiagram = /** @type {LabPicture} */ (this.chapter.pictures[Number(step.block.result)]).subject === "messages";
+    return isOutputRead || (isDiagram && !step.block.prediction) || step.isPlaying || this.progress.played.has(step.block.key) ? step.block.result : block.picture;
   }
 
   /** @param {Block} block */
