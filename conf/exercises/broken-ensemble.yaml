@@ -24,7 +24,7 @@ steps:
 
         Fix it in any editor, then show that it works: all three serve, and a new leader
         is elected when you kill the old one. For help, run
-        `labctl doctor zoo1.cfg zoo2.cfg zoo3.cfg` in that folder.
+        `labctl doctor "{files}/ensemble1/zoo*.cfg"`.
       zh: |
         有人搭了三台服务器，复制配置时漏改了一处。
         请读 zoo1.cfg、zoo2.cfg、zoo3.cfg 和 data1、data2、data3 里的 myid；先预测，
@@ -33,7 +33,7 @@ steps:
         {files}/ensemble1
 
         用编辑器修好后请验证：三台都能服务，杀掉 leader 后能选出新的 leader。
-        可以在该目录运行 `labctl doctor zoo1.cfg zoo2.cfg zoo3.cfg` 帮你检查。
+        可以运行 `labctl doctor "{files}/ensemble1/zoo*.cfg"` 帮你检查。
     predict:
       - id: twin
         type: node

@@ -10,7 +10,7 @@ from labctl.classroom.attempts.feedback import goal_of, mismatch_params
 from labctl.classroom.attempts.step_status import Action, StepStatus
 from labctl.classroom.attempts.submission import file_name
 from labctl.classroom.exercises.exercise import Question, Variables
-from labctl.classroom.journal import CommandGiven, events_of
+from labctl.classroom.journal import CommandGiven, events_of, is_paused
 from labctl.classroom.scoring.mark import Mark
 from labctl.console.console import Console
 from labctl.console.content import plain, resolve
@@ -49,12 +49,16 @@ def card(lang: str, last_line: str = "") -> Json | None:
     return {
         "id": exercise.id,
         "attempt": active.began_ms,
+        "student": active.student,
         "title": exercise.title.render(lang, {}),
         "subject": "clients"
         if exercise.is_about_clients and not planned
         else "servers",
         "planned": planned,
         "needsClearing": active.lab_is_up and is_new and not step.puzzle,
+        "hasLab": not (
+            status.is_last and status.is_finished and is_paused(active.journal)
+        ),
         "exhibit": _exhibit(status, files, lang),
         "step": status.number,
         "steps": len(exercise.steps),

@@ -12,7 +12,7 @@ from labctl.classroom.exercises.exercise import DEFAULT_STUDENT, seed_of
 from labctl.console.console import Console
 from labctl.console.content import plain, resolve
 from labctl.console.theme import Mark
-from labctl.i18n.text import text
+from labctl.i18n.text import Text, text
 from labctl.system.home import environment
 
 Json = dict[str, Any]
@@ -26,6 +26,10 @@ def rows(lang: str) -> list[Json]:
 def _row(name: str, lang: str) -> Json:
     exercise = library.find(name)
     variables = exercise.variables_for(seed_of(DEFAULT_STUDENT, name))
+    first_step = exercise.steps[0].say
+    introduction = first_step.render(lang, {**variables, "files": "…"})
+    if variables and "{" in first_step.en:
+        introduction = text(Text("site.example", {"step": introduction}), lang)
     return {
         "id": name,
         "name": exercise.public_name,
@@ -34,7 +38,7 @@ def _row(name: str, lang: str) -> Json:
         "duration": text(duration_of(exercise), lang),
         "isOptional": name in OPTIONAL,
         "track": next(iter(exercise.tracks), ""),
-        "introduction": exercise.steps[0].say.render(lang, {**variables, "files": "…"}),
+        "introduction": introduction,
     }
 
 

@@ -13,6 +13,7 @@ from labctl.execution.sandbox import Sandbox
 from labctl.site import build
 from tests.browser.axe import axe_violations, load_axe
 from tests.browser.course import STEP_BUTTON, choose_view, open_chapter
+from tests.browser.exercises import answer as answer_question
 from tests.browser.exercises import begin, follow, hand_in, run_commands
 from tests.browser.storage import saved_files
 from tests.browser.test_exported_page import VIEWPORT_SIZES, screenshot_path
@@ -425,7 +426,7 @@ def test_page_prompts_for_a_name_and_confirms_before_forfeiting_points(
     reader.type("n")
     assert (
         reader.code,
-        reader.page.evaluate("quorumlab.player.timeline.sids.length"),
+        reader.page.evaluate("quorumlab.player.timeline.last"),
     ) == (5, 0)
     reader.click(".question button")
     assert says(reader.output, "ex.locked")
@@ -435,8 +436,8 @@ def test_failed_command_is_offered_again_with_its_error(still_reader, url):
     reader = still_reader
     reader.visit(url)
     begin(reader, "broken-ensemble")
-    while reader.texts(".question"):
-        reader.click(".question button")
+    for _ in range(2):
+        answer_question(reader)
     offered = reader.texts("#ex-run code")
     reader.run("#ex-run")
     assert "myid" in reader.texts("#card .printout")[0]

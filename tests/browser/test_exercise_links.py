@@ -65,6 +65,12 @@ def test_pair_on_a_phone_begins_during_the_download_and_hands_in(url, tmp_path):
             reader.click(last_button)
         file = reader.downloads / "kill-leader-Ada.sub.gz"
         wait_for(lambda: file.exists() and file.stat().st_size, "the download")
+        follow(reader, "#ex-onward", "#student")
+        assert page.evaluate("document.querySelector('#student').value") == "Ada; Bo"
+        reader.click("#ex-begin")
+        reader.page.evaluate("quorumlab.app.navigate('exercise=kill-leader')")
+        page.until("Boolean(document.querySelector('#ex-result'))")
+        assert box_of(page, "#stage")["height"] == 0, "its servers are gone"
     with Sandbox() as box:
         (work,) = json.loads(box.run(["grade", str(file), "--json"]).out)["submissions"]
     assert (work["student"], work["partners"], work["score"]) == ("Ada", ["Bo"], 2)
@@ -125,3 +131,4 @@ def test_list_leads_to_each_exercise_and_back(still_reader, url):
     assert reader.texts("[data-id=kill-leader] small") == [wording("ex.ls.begun")]
     follow(reader, ".exercise[data-id=write-zab]", "#code-check")
     assert address(reader) == "#code=server-replication"
+    assert reader.texts("#code-exercise[open] #code-start")

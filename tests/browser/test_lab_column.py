@@ -87,6 +87,7 @@ def test_finished_exercise_leads_on_and_the_name_is_asked_once(reader):
     answer(reader, "0")
     reader.run("#ex-run")
     result = wording("tab.ex.finished", score=1, most=7)
+    result += wording("tab.ex.signed", student="Ada")
     assert reader.texts("#ex-result") == [result]
     assert reader.texts("#card .primary") == [wording("tab.do.ex.submit")]
     reader.click("#card .primary")

@@ -115,7 +115,7 @@ export class CodeScreen {
     this.track = this.tracks.find((name) => name === route.get("code")) ?? this.tracks[0];
     this.step = null;
     this.exercise = this.error = this.#submission = "";
-    this.#exercise.open = false;
+    this.#exercise.open = route.has("as");
     this.app.setAddress(this.home());
     this.app.remember(this.home());
     this.#openEditor();

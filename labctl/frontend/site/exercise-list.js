@@ -10,7 +10,7 @@ import { t } from "../core/i18n.js";
  */
 
 /** @param {Listed} exercise */
-export const addressOf = ({ name, track }) => (track ? `code=${track}` : `exercise=${name}`);
+export const addressOf = ({ name, track }) => (track ? `code=${track}&as=exercise` : `exercise=${name}`);
 
 /** @type {(chapters: Chapter[], number: number) => string} */
 export const chapterTitle = (chapters, number) => chapters.find((chapter) => chapter.number === number)?.title ?? t("ex.own");

@@ -15,10 +15,12 @@ import { printout } from "./terminal.js";
  * @typedef {object} Card
  * @property {string} id
  * @property {number} attempt
+ * @property {string} student
  * @property {string} title
  * @property {import("../core/types.js").Subject} subject
  * @property {number[]} planned The servers that the step has yet to start.
  * @property {boolean} needsClearing Servers of earlier work are still running.
+ * @property {boolean} hasLab False for a finished exercise whose servers have made way for another's.
  * @property {Span[] | null} exhibit Shown in place of the picture.
  * @property {number} step
  * @property {number} steps
@@ -43,7 +45,10 @@ import { printout } from "./terminal.js";
  */
 
 /** @param {string} text Its `backticks` mark code. */
-export const prose = (text) => text.split(/`([^`]+)`/).map((part, index) => (index % 2 ? el("code", {}, part) : part));
+const prose = (text) => text.split(/`([^`]+)`/).map((part, index) => (index % 2 ? el("code", {}, part) : part));
+
+/** @param {string} text */
+export const paragraphs = (text) => text.split("\n\n").map((part) => el("p", {}, ...prose(part)));
 
 /** @param {Card | null} card */
 export const isFinished = (card) => Boolean(card?.isSolved && card.step === card.steps);
@@ -90,11 +95,11 @@ export class ExerciseStep {
   #task() {
     const { text, predictions, question, goal, files, hints } = this.card;
     return [
-      el("p", {}, ...prose(text)),
+      ...paragraphs(text),
       ...predictions.map(([ask, answer]) => el("p", { class: "predicted" }, ...prose(ask), " ", el("b", {}, t("predicted", { answer })))),
       question && this.#questionForm(question),
       ...goal.map(goalView),
-      !question && files.length > 0 && el("div", { id: "ex-files", class: "buttons" }, el("b", {}, t("ex.files")),
+      files.length > 0 && el("div", { id: "ex-files", class: "buttons" }, el("b", {}, t("ex.files")),
         ...files.map(([name, line]) => button({}, () => this.pane.run(line), name))),
       ...hints.map((hint) => el("blockquote", { class: "hint" }, ...prose(hint))),
     ];
@@ -116,7 +121,7 @@ export class ExerciseStep {
     const { card } = this;
     const { label, address } = this.pane.onward;
     return [
-      el("p", { id: "ex-result", class: "finished", role: "status" }, t("ex.finished", card)),
+      el("p", { id: "ex-result", class: "finished", role: "status" }, t("ex.finished", card), el("small", {}, t("ex.signed", card))),
       ...this.#handIn(!card.wasSubmitted),
       button({ id: "ex-onward", class: card.wasSubmitted ? "primary" : "plain" }, singleClick(() => this.pane.lab.app.navigate(address)), label),
     ];

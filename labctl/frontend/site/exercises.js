@@ -10,7 +10,7 @@ import { commandLine } from "../core/commands.js";
 import { el, fill } from "../core/dom.js";
 import { language, t } from "../core/i18n.js";
 import { addressOf, chapterTitle, listView } from "./exercise-list.js";
-import { ExerciseStep, isFinished, prose } from "./exercise-step.js";
+import { ExerciseStep, isFinished, paragraphs } from "./exercise-step.js";
 import { readSetting } from "./storage.js";
 import { nameForm, studentName } from "./student.js";
 import { printout } from "./terminal.js";
@@ -75,7 +75,7 @@ export class ExercisesPane {
   /** @param {URLSearchParams} route */
   open(route) {
     const name = route.get("exercise") ?? "";
-    this.chosen = this.#find(name);
+    this.chosen = this.#find(name.toLowerCase());
     this.#unknown = this.chosen ? "" : name;
     this.#forgetOutput();
     this.#isListing = Boolean(this.#unknown || route.get("exercises"));
@@ -199,8 +199,9 @@ export class ExercisesPane {
       this.#show("list", "panel", [el("h2", {}, t("screen.exercises")), notice, listView(this.#contents, progress), loading]);
     } else if (!card || (chosen && chosen.id !== card.id)) {
       this.#show("waiting", "split", [this.heading(chosen?.title ?? lab.exercise, t("loading.saved")), loading]);
+      this.bench.offerMoves(false);
     } else {
-      this.#show(`${card.attempt} ${card.step} ${card.isSolved}`, "split", new ExerciseStep(this, card).view());
+      this.#show(`${card.attempt} ${card.step} ${card.isSolved}`, card.hasLab ? "split" : "panel", new ExerciseStep(this, card).view());
       if (lab.playback.isOver) this.#setStage(card);
     }
   }
@@ -214,7 +215,7 @@ export class ExercisesPane {
     const start = (student) => this.enterStep(["start", name, "--student", student, "--yes"]);
     return [
       this.heading(title, `${chapterTitle(this.#contents.chapters, chapter)} · ${duration}`),
-      el("p", {}, ...prose(introduction)),
+      ...paragraphs(introduction),
       nameForm({ field: "student", button: "ex-begin", exercise: id, why: t("ex.student") }, start),
     ];
   }

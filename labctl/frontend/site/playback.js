@@ -10,7 +10,7 @@ export class Playback extends EventTarget {
     super();
     this.stage = stage;
     stage.player.addEventListener("change", () => {
-      if (this.isOver || !stage.picture.showsPresent) return;
+      if (this.isOver || stage.player.playing || !stage.picture.showsPresent) return;
       this.isOver = true;
       this.dispatchEvent(new Event("end"));
     });

@@ -17,12 +17,14 @@ export const rememberStudent = (name) => writeSetting("student", name);
  */
 export function nameForm({ field, button, exercise, why }, start) {
   const input = el("input", { id: field, type: "text", autocomplete: "name", required: true, pattern: "\\s*[^\\s;；、].*" });
-  input.value = studentName();
+  const pair = readSetting("pair") ?? [];
+  input.value = pair[0] === studentName() ? pair.join("; ") : studentName();
   /** @param {Event} event */
   const onsubmit = (event) => {
     event.preventDefault();
     const [student, ...partners] = input.value.split(/[;；、]/).map((name) => name.trim());
     rememberStudent(student);
+    writeSetting("pair", [student, ...partners]);
     if (partners.length) setPartners(exercise, partners.join("; "));
     start(student);
   };
