@@ -30,6 +30,7 @@ VISITS = 3
 SHARED_LINK = "#seed=7&do=up&do=kill+leader"
 FIVE_SERVERS = "#seed=7&do=up+--nodes+5"
 LONG_CHAPTER = "#course=recovery"
+EXERCISE = "#exercise=kill-leader"
 MOVES = ("write", "kill-leader", "write", "start-all")
 ROUND = (
     "kill leader",
@@ -45,6 +46,7 @@ ROUND = (
 PICTURE_MS = """Math.max(...["picture", "first-contentful-paint"].map(
   (name) => performance.getEntriesByName(name)[0]?.startTime ?? Infinity))"""
 CHAPTER_MS = PICTURE_MS.replace("picture", "chapter")
+EXERCISE_MS = PICTURE_MS.replace("picture", "exercise")
 LIVE_MS = "performance.getEntriesByName('live')[0].startTime"
 SNAPSHOT_CACHED = "caches.match('memory').then(Boolean)"
 # From the next click to the first frame with an animation in the picture, and to the
@@ -92,15 +94,17 @@ def row(name: str, times_ms: list[float], limit_ms: int = 0) -> str:
     return line
 
 
-def first_paint(reader: Reader, site: Path, fragment: str) -> float:
+def first_paint(
+    reader: Reader, site: Path, fragment: str, mark: str = PICTURE_MS
+) -> float:
     """Open the site with an empty cache: a new port is a new origin."""
     with serve_site(site) as url:
         reader.page.reopen()
         reader.page.set_size(1440, 900)
         reader.page.open(url + fragment)
-        reader.page.until(f"{PICTURE_MS} < Infinity")
+        reader.page.until(f"{mark} < Infinity")
         reader.page.until("quorumlab.session.python.running")  # it has the bundle
-        return float(reader.page.evaluate(PICTURE_MS))
+        return float(reader.page.evaluate(mark))
 
 
 def live_servers(reader: Reader, url: str) -> Iterator[str]:
@@ -186,16 +190,18 @@ def first_pictures(reader: Reader, site: Path, rounds: int = VISITS) -> Iterator
 
     The pages take turns, so that a change in the machine's load affects them alike.
     """
-    story, chapter, shared, text = [], [], [], []
+    story, chapter, shared, text, exercise = [], [], [], [], []
     for _ in range(rounds):
         story.append(first_paint(reader, site, ""))
         chapter.append(first_paint(reader, site, LONG_CHAPTER))
         text.append(reader.page.evaluate(CHAPTER_MS))
         shared.append(first_paint(reader, site, SHARED_LINK))
+        exercise.append(first_paint(reader, site, EXERCISE, EXERCISE_MS))
     yield row("first picture, a story, empty cache", story, 500)
     yield row("first picture, shared link, empty cache", shared, 500)
     yield row("first picture, a chapter, empty cache", chapter, 500)
     yield row("a chapter's text, empty cache", text, 500)
+    yield row("an exercise's first screen, empty cache", exercise, 500)
     ratio = statistics.median(map(truediv, chapter, story))
     verdict = "met" if ratio <= 1.1 else "MISSED"
     yield f"first picture, chapter / story: {ratio:.2f}; limit 1.10: {verdict}"

@@ -23,8 +23,8 @@ steps:
         {files}/ensemble1
 
         Fix it in any editor, then show that it works: all three serve, and a new leader
-        is elected when you kill the old one. For help, run
-        `labctl doctor "{files}/ensemble1/zoo*.cfg"`.
+        is elected when you kill the old one. For help, give the paths of the three .cfg
+        files to `labctl doctor`.
       zh: |
         有人搭了三台服务器，复制配置时漏改了一处。
         请读 zoo1.cfg、zoo2.cfg、zoo3.cfg 和 data1、data2、data3 里的 myid；先预测，
@@ -33,7 +33,7 @@ steps:
         {files}/ensemble1
 
         用编辑器修好后请验证：三台都能服务，杀掉 leader 后能选出新的 leader。
-        可以运行 `labctl doctor "{files}/ensemble1/zoo*.cfg"` 帮你检查。
+        可以把三个 .cfg 文件的路径交给 `labctl doctor`，让它帮你检查。
     predict:
       - id: twin
         type: node

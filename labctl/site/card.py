@@ -10,7 +10,7 @@ from labctl.classroom.attempts.feedback import goal_of, mismatch_params
 from labctl.classroom.attempts.step_status import Action, StepStatus
 from labctl.classroom.attempts.submission import file_name
 from labctl.classroom.exercises.exercise import Question, Variables
-from labctl.classroom.journal import CommandGiven, events_of, is_paused
+from labctl.classroom.journal import CommandGiven, events_of
 from labctl.classroom.scoring.mark import Mark
 from labctl.console.console import Console
 from labctl.console.content import plain, resolve
@@ -19,6 +19,8 @@ from labctl.errors import LabError
 from labctl.i18n.decoding import decode_text
 from labctl.i18n.quoting import join_command
 from labctl.i18n.text import Text, text
+from labctl.lab.open_lab import open_lab
+from labctl.lab.runs import current_recording
 from labctl.site import terminal
 
 Json = dict[str, Any]
@@ -56,9 +58,7 @@ def card(lang: str, last_line: str = "") -> Json | None:
         else "servers",
         "planned": planned,
         "needsClearing": active.lab_is_up and is_new and not step.puzzle,
-        "hasLab": not (
-            status.is_last and status.is_finished and is_paused(active.journal)
-        ),
+        "hasLab": not attempt.is_complete(active) or _owns_lab(status, lang),
         "exhibit": _exhibit(status, files, lang),
         "step": status.number,
         "steps": len(exercise.steps),
@@ -112,6 +112,14 @@ def _next_command(status: StepStatus, last_line: str) -> str:
     if len(lines) > 1 and lines[0] == last_line and last_line.startswith(_UNTRACED):
         return lines[1]
     return lines[0] if lines else ""
+
+
+def _owns_lab(status: StepStatus, lang: str) -> bool:
+    """Return whether the lab is still the one in which the attempt was finished."""
+    if not status.attempt.lab_is_up:
+        return status.step.is_exhibit
+    lab = open_lab(status.attempt.lab, Console(lang))
+    return current_recording(lab).records[0] in status.records
 
 
 def _question(question: Question, status: StepStatus, lang: str) -> Json:

@@ -193,6 +193,7 @@ export class ExercisesPane {
     const loading = el("p", { id: "ex-loading", role: "status" }, t("ex.loading"), lab.app.session.python.download);
     if (chosen && !workIn(lab.saved, chosen) && (lab.isSelected || !studentName())) {
       this.#show(`about ${chosen.id}`, "panel", [...this.#introduction(chosen), loading]);
+      performance.mark("exercise"); // for bench/site.py
     } else if (!chosen && (this.#isListing || !(card || lab.exercise))) {
       const progress = this.#progress ?? { standings: {}, next: studentName() ? null : this.#contents.exercises[0].id };
       const notice = this.#unknown && el("blockquote", { role: "alert" }, t("ex.unknown", { name: this.#unknown }));

@@ -133,3 +133,14 @@ def test_list_is_that_of_the_terminal_and_includes_the_code_screen_s_attempts(ta
     code = STORAGE["042d60e20"]["settings"]["quorumlab /lab/ code attempts"]
     standings = ask(tab, "exercises", code=json.loads(code), after="")["standings"]
     assert standings["write-recipes"] == [False, wording("ex.ls.begun")]
+
+
+@pytest.mark.system
+def test_finished_exercise_does_not_claim_another_s_servers(tab):
+    run(tab, "ex start start-order --student Ada", "ex predict 1", "ex predict 1")
+    (up,) = press_buttons(tab)
+    run(tab, "ex check", "kill 1")
+    assert ask(tab, "exercise")["hasLab"]
+    run(tab, "ex start no-majority", "ex predict 1", "ex predict 1", DOWN, up)
+    run(tab, "ex start start-order --yes")
+    assert not ask(tab, "exercise")["hasLab"]
