@@ -26,9 +26,8 @@ def rows(lang: str) -> list[Json]:
 def _row(name: str, lang: str) -> Json:
     exercise = library.find(name)
     variables = exercise.variables_for(seed_of(DEFAULT_STUDENT, name))
-    first_step = exercise.steps[0].say
-    introduction = first_step.render(lang, {**variables, "files": "…"})
-    if variables and "{" in first_step.en:
+    introduction = exercise.steps[0].say.render(lang, {**variables, "files": "…"})
+    if library.has_cases(name) or exercise.choices:
         introduction = text(Text("site.example", {"step": introduction}), lang)
     return {
         "id": name,

@@ -16,6 +16,7 @@ from tools.harness.waiting import wait_for
 pytestmark = [pytest.mark.browser, pytest.mark.site, pytest.mark.slow]
 
 PHONE = (390, 750)
+NAMES_JS = "[...document.querySelectorAll('#card input')].map((one) => one.value)"
 # A third of Python arrives, and the rest when the test says so.
 SLOW_DOWNLOAD_JS = """{
   const real = fetch;
@@ -51,7 +52,8 @@ def test_pair_on_a_phone_begins_during_the_download_and_hands_in(url, tmp_path):
         assert share == pytest.approx(1 / 3, abs=0.01)
         for part in ("#card h2", "#card > p", "#student", "#ex-loading"):
             assert is_on_screen(reader, part), part
-        page.evaluate("document.querySelector('#student').value = 'Ada; Bo'")
+        page.evaluate("document.querySelector('#student').value = 'Ada'")
+        page.evaluate("document.querySelector('#student-partners').value = 'Bo'")
         page.evaluate("document.querySelector('#ex-begin').click(), deliverRest()")
         page.until("Boolean(document.querySelector('.question'))")
         load_axe(page)
@@ -66,7 +68,7 @@ def test_pair_on_a_phone_begins_during_the_download_and_hands_in(url, tmp_path):
         file = reader.downloads / "kill-leader-Ada.sub.gz"
         wait_for(lambda: file.exists() and file.stat().st_size, "the download")
         follow(reader, "#ex-onward", "#student")
-        assert page.evaluate("document.querySelector('#student').value") == "Ada; Bo"
+        assert page.evaluate(NAMES_JS) == ["Ada", "Bo"]
         reader.click("#ex-begin")
         reader.page.evaluate("quorumlab.app.navigate('exercise=kill-leader')")
         page.until("Boolean(document.querySelector('#ex-result'))")
@@ -124,6 +126,7 @@ def test_list_leads_to_each_exercise_and_back(still_reader, url):
     assert says(sections[-1], "tab.ex.own")
     follow(reader, ".exercise[data-id=kill-leader]", "#student")
     reader.fill("#student", "Ada")
+    reader.fill("#student-partners", "Bo")
     reader.click("#ex-begin")
     assert hand_in(reader) == "kill-leader-Ada.sub.gz"
     reader.page.evaluate("history.back()")
@@ -131,4 +134,7 @@ def test_list_leads_to_each_exercise_and_back(still_reader, url):
     assert reader.texts("[data-id=kill-leader] small") == [wording("ex.ls.begun")]
     follow(reader, ".exercise[data-id=write-zab]", "#code-check")
     assert address(reader) == "#code=server-replication"
-    assert reader.texts("#code-exercise[open] #code-start")
+    reader.click("#code-start")
+    assert (
+        reader.page.evaluate("document.querySelector('#code-partners').value") == "Bo"
+    )

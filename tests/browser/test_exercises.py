@@ -14,6 +14,8 @@ from tests.browser.course import choose, settle
 from tests.browser.exercises import answer, begin, follow, hand_in, run_commands
 from tests.browser.solver import Edit, solve
 from tests.browser.storage import saved_files
+from tests.labctl.assignments.elections import EAGER
+from tests.labctl.assignments.replications import ZAB
 from tests.labctl.assignments.solutions import CORRECT_RULES
 from tests.support.messages import says, wording
 from tools.harness.browser.site import Reader, open_reader
@@ -125,8 +127,13 @@ def test_goal_and_level_are_shown_after_their_predictions(still_reader, url):
 
 
 def solution_source(track: str) -> str:
-    if track == "rules":
-        return CORRECT_RULES["reference"]
+    servers = {
+        "rules": CORRECT_RULES["reference"],
+        "server-election": EAGER,
+        "server-replication": ZAB,
+    }
+    if track in servers:
+        return servers[track]
     quickest = {
         "counter": "list",
         "election": "one-znode",

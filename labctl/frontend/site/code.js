@@ -368,7 +368,7 @@ export class CodeScreen {
         run: (...args) => this.#runExercise(args),
         showReference: () => this.#showReference(),
       })
-      : [nameForm({ field: "code-student", button: "code-start", exercise: this.exercise, why: t("code.exercise.why") }, (student) => this.#runExercise(["start", this.exercise, `--student=${student}`]))]));
+      : [nameForm({ field: "code-student", button: "code-start", why: t("code.exercise.why") }, (student) => this.#runExercise(["start", this.exercise, `--student=${student}`]), () => this.exercise)]));
   }
 
   #introduction() {

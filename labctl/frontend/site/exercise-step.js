@@ -45,10 +45,7 @@ import { printout } from "./terminal.js";
  */
 
 /** @param {string} text Its `backticks` mark code. */
-const prose = (text) => text.split(/`([^`]+)`/).map((part, index) => (index % 2 ? el("code", {}, part) : part));
-
-/** @param {string} text */
-export const paragraphs = (text) => text.split("\n\n").map((part) => el("p", {}, ...prose(part)));
+export const prose = (text) => text.split(/`([^`]+)`/).map((part, index) => (index % 2 ? el("code", {}, part) : part));
 
 /** @param {Card | null} card */
 export const isFinished = (card) => Boolean(card?.isSolved && card.step === card.steps);
@@ -95,7 +92,7 @@ export class ExerciseStep {
   #task() {
     const { text, predictions, question, goal, files, hints } = this.card;
     return [
-      ...paragraphs(text),
+      el("p", {}, ...prose(text)),
       ...predictions.map(([ask, answer]) => el("p", { class: "predicted" }, ...prose(ask), " ", el("b", {}, t("predicted", { answer })))),
       question && this.#questionForm(question),
       ...goal.map(goalView),

@@ -10,7 +10,7 @@ import { commandLine } from "../core/commands.js";
 import { el, fill } from "../core/dom.js";
 import { language, t } from "../core/i18n.js";
 import { addressOf, chapterTitle, listView } from "./exercise-list.js";
-import { ExerciseStep, isFinished, paragraphs } from "./exercise-step.js";
+import { ExerciseStep, isFinished, prose } from "./exercise-step.js";
 import { readSetting } from "./storage.js";
 import { nameForm, studentName } from "./student.js";
 import { printout } from "./terminal.js";
@@ -216,8 +216,8 @@ export class ExercisesPane {
     const start = (student) => this.enterStep(["start", name, "--student", student, "--yes"]);
     return [
       this.heading(title, `${chapterTitle(this.#contents.chapters, chapter)} · ${duration}`),
-      ...paragraphs(introduction),
-      nameForm({ field: "student", button: "ex-begin", exercise: id, why: t("ex.student") }, start),
+      el("p", {}, ...prose(introduction)),
+      nameForm({ field: "student", button: "ex-begin", why: t("ex.student") }, start, () => id),
     ];
   }
 

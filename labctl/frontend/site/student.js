@@ -11,22 +11,23 @@ export const studentName = () => readSetting("student") ?? readSetting("code stu
 export const rememberStudent = (name) => writeSetting("student", name);
 
 /**
- * The form that starts an exercise. As in a terminal, a pair can give both names.
- * @param {{field: string, button: string, exercise: string, why: string}} form The first two are ids.
- * @param {(student: string) => void} start
+ * The form that starts an exercise. It offers the names that began the last one.
+ * @param {{field: string, button: string, why: string}} form The first two are ids.
+ * @param {(student: string) => unknown} start
+ * @param {() => string} exercise Its id.
  */
-export function nameForm({ field, button, exercise, why }, start) {
-  const input = el("input", { id: field, type: "text", autocomplete: "name", required: true, pattern: "\\s*[^\\s;；、].*" });
-  const pair = readSetting("pair") ?? [];
-  input.value = pair[0] === studentName() ? pair.join("; ") : studentName();
+export function nameForm({ field, button, why }, start, exercise) {
+  const name = el("input", { id: field, type: "text", autocomplete: "name", required: true, pattern: ".*\\S.*" });
+  const partners = el("input", { id: `${field}-partners`, type: "text", autocomplete: "off" });
+  [name.value, partners.value] = [studentName(), readSetting("last partners") ?? ""];
   /** @param {Event} event */
   const onsubmit = (event) => {
     event.preventDefault();
-    const [student, ...partners] = input.value.split(/[;；、]/).map((name) => name.trim());
-    rememberStudent(student);
-    writeSetting("pair", [student, ...partners]);
-    if (partners.length) setPartners(exercise, partners.join("; "));
-    start(student);
+    rememberStudent(name.value.trim());
+    writeSetting("last partners", partners.value);
+    if (partners.value) setPartners(exercise(), partners.value);
+    start(name.value.trim());
   };
-  return el("form", { onsubmit }, el("p", {}, why), el("label", {}, t("code.student"), input), el("button", { id: button, class: "primary" }, t("ex.begin")));
+  return el("form", { onsubmit }, el("p", {}, why), el("label", {}, t("code.student"), name),
+    el("label", {}, t("ex.partners"), partners), el("button", { id: button, class: "primary" }, t("ex.begin")));
 }
