@@ -12,10 +12,11 @@ import pytest
 from labctl.classroom.attempts import code_checks
 from labctl.classroom.exercises import library, reading
 from labctl.classroom.exercises.course import CHAPTER_OF, OPTIONAL
+from labctl.console.console import Console
 from labctl.errors import LabError
 from labctl.execution.sandbox import Sandbox
 from labctl.glossary.explain import find_term
-from labctl.site.build import course_contents
+from labctl.site.build import bundle_and_contents
 from tests.labctl.classroom.own_exercise import EXERCISE, ok, save, submission
 from tests.support.messages import says, wording
 
@@ -161,7 +162,7 @@ def test_site_refuses_an_exercise_that_only_the_fast_parser_reads(tmp_path):
     asking = EXERCISE.replace("steps:", "title: {en: Who leads?, zh: 谁}\nsteps:", 1)
     save(tmp_path, re.sub(r"(?m)^title: (?!{en: Who).*\n", "", asking))
     with pytest.raises(LabError, match="a browser cannot read line"):
-        course_contents(tmp_path)
+        bundle_and_contents(None, tmp_path, Console("en"))
 
 
 def page_after(box, *lines):
