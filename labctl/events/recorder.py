@@ -53,9 +53,10 @@ class Recorder:
             self.append(event, seq, at_ms, _caller_location(), *cause)
 
     @contextlib.contextmanager
-    def pending(self) -> Iterator[float]:
+    def pending(self, at_ms: float | None = None) -> Iterator[float]:
         """Yield the time of events that the block records once they have happened."""
-        at_ms = clock.current().stamp_ms()
+        if at_ms is None:
+            at_ms = clock.current().stamp_ms()
         pending = self.folder / _PENDING_FILE
         with contextlib.suppress(OSError):  # it only keeps live views in order
             pending.write_bytes(str(at_ms).encode())
