@@ -15,12 +15,12 @@ from tests.support.messages import says
 def graded(box, path, *options):
     report = box.run(["grade", path, "--json", *options])
     (submission,) = json.loads(report.out)["submissions"]
-    # One stage's answers do not replay: in 0.6.0, `delay` spared new connections.
     remark = submission["code_remarks"][0]
     if options:
         assert says(remark, "grade.code.earlier")
     else:
-        assert says(remark, "grade.code.unconfirmed", stages="lose-votes")
+        outdated = "lose-votes, meet-zookeeper"  # 0.8.0 cannot replay these either
+        assert says(remark, "grade.code.unconfirmed", stages=outdated)
     return submission["score"]
 
 
