@@ -7,6 +7,7 @@ from labctl.classroom.attempts import attempt
 from labctl.classroom.attempts.checklist import outcome
 from labctl.classroom.attempts.exhibit import print_exhibit
 from labctl.classroom.attempts.feedback import goal_of, mismatch_params
+from labctl.classroom.attempts.partners import partners_of
 from labctl.classroom.attempts.step_status import Action, StepStatus
 from labctl.classroom.attempts.submission import file_name
 from labctl.classroom.exercises.exercise import Question, Variables
@@ -51,7 +52,7 @@ def card(lang: str, last_line: str = "") -> Json | None:
     return {
         "id": exercise.id,
         "attempt": active.began_ms,
-        "student": active.student,
+        "names": "; ".join((active.student, *partners_of(active))),
         "title": exercise.title.render(lang, {}),
         "subject": "clients"
         if exercise.is_about_clients and not planned

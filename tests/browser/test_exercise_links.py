@@ -78,6 +78,22 @@ def test_pair_on_a_phone_begins_during_the_download_and_hands_in(url, tmp_path):
     assert (work["student"], work["partners"], work["score"]) == ("Ada", ["Bo"], 2)
 
 
+def test_saved_notice_names_everyone_in_the_file(still_reader, url):
+    reader = still_reader
+    reader.visit(f"{url}#exercises=all")
+    begin(reader, "kill-leader", "Ada，Bo")
+    answer(reader)
+    file = "kill-leader-Ada.sub.gz"
+    assert hand_in(reader) == file
+    notice = wording("tab.ex.saved.unfinished", file=file, names="Ada; Bo")
+    assert reader.texts("#ex-saved") == [notice]
+    reader.click("#ex-menu summary")
+    reader.fill("#ex-partners", "; Cy")
+    assert reader.texts("#ex-saved") == [notice], "the file is as it was"
+    hand_in(reader)
+    assert reader.texts("#ex-saved") == [notice.replace("Bo", "Bo; Cy")]
+
+
 def test_link_resumes_its_attempt_whatever_was_done_since(still_reader, url):
     reader = still_reader
     reader.visit(f"{url}#lab")

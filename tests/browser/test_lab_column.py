@@ -38,7 +38,8 @@ def test_saving_an_unfinished_exercise_says_so_on_its_card(reader):
     begin(reader, "kill-leader")
     reader.click(".question button")
     hand_in(reader)
-    notice = wording("tab.ex.saved.unfinished", file="kill-leader-Ada.sub.gz")
+    file = "kill-leader-Ada.sub.gz"
+    notice = wording("tab.ex.saved.unfinished", file=file, names="Ada")
     assert notice in shown_text(reader, "#card")
     assert is_inside(reader, "#ex-saved", "#exercises")
 
@@ -87,7 +88,7 @@ def test_finished_exercise_leads_on_and_the_name_is_asked_once(reader):
     answer(reader, "0")
     reader.run("#ex-run")
     result = wording("tab.ex.finished", score=1, most=7)
-    result += wording("tab.ex.signed", student="Ada")
+    result += wording("tab.ex.signed", names="Ada")
     assert reader.texts("#ex-result") == [result]
     assert reader.texts("#card .primary") == [wording("tab.do.ex.submit")]
     reader.click("#card .primary")

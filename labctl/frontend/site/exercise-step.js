@@ -15,7 +15,7 @@ import { printout } from "./terminal.js";
  * @typedef {object} Card
  * @property {string} id
  * @property {number} attempt
- * @property {string} student
+ * @property {string} names The student, and the partners in the last submission.
  * @property {string} title
  * @property {import("../core/types.js").Subject} subject
  * @property {number[]} planned The servers that the step has yet to start.
@@ -84,7 +84,7 @@ export class ExerciseStep {
       card.explanation && el("p", { id: "ex-explanation" }, ...prose(card.explanation)),
       isOver && pane.output && printout(pane.output),
       el("div", { id: "ex-action" }, ...(isOver ? this.#action() : [this.#primary("skip", () => pane.lab.playback.skip(), t("skip-playback"))])),
-      pane.savedFile && el("blockquote", { id: "ex-saved", role: "status" }, t(isFinished(card) ? "ex.saved" : "ex.saved.unfinished", { file: pane.savedFile })),
+      pane.savedFile && el("blockquote", { id: "ex-saved", role: "status" }, t(isFinished(card) ? "ex.saved" : "ex.saved.unfinished", { file: pane.savedFile, names: card.names })),
       isFinished(card) ? storageNotice() : el("div", { id: "ex-more" }, card.cost !== null && hint, this.#menu()),
     ];
   }

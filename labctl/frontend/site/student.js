@@ -4,6 +4,8 @@ import { t } from "../core/i18n.js";
 import { setPartners } from "./partners.js";
 import { readSetting, writeSetting } from "./storage.js";
 
+const NAME_SEPARATOR = /[;；、，&+]| and | 和 /; // as in labctl/classroom/attempts/prompts.py
+
 /** @returns {string} Releases kept the name on the Code screen separately. */
 export const studentName = () => readSetting("student") ?? readSetting("code student") ?? "";
 
@@ -11,7 +13,7 @@ export const studentName = () => readSetting("student") ?? readSetting("code stu
 export const rememberStudent = (name) => writeSetting("student", name);
 
 /**
- * The form that starts an exercise. It offers the names that began the last one.
+ * The form that starts an exercise. It offers the last one's names. A second name in the first field is a partner's.
  * @param {{field: string, button: string, why: string}} form The first two are ids.
  * @param {(student: string) => unknown} start
  * @param {() => string} exercise Its id.
@@ -23,10 +25,13 @@ export function nameForm({ field, button, why }, start, exercise) {
   /** @param {Event} event */
   const onsubmit = (event) => {
     event.preventDefault();
-    rememberStudent(name.value.trim());
-    writeSetting("last partners", partners.value);
-    if (partners.value) setPartners(exercise(), partners.value);
-    start(name.value.trim());
+    const names = [...name.value.split(NAME_SEPARATOR), partners.value];
+    const [student, ...others] = names.map((one) => one.trim()).filter(Boolean);
+    if (!student) return;
+    rememberStudent(student);
+    writeSetting("last partners", others.join("; "));
+    if (others.length) setPartners(exercise(), others.join("; "));
+    start(student);
   };
   return el("form", { onsubmit }, el("p", {}, why), el("label", {}, t("code.student"), name),
     el("label", {}, t("ex.partners"), partners), el("button", { id: button, class: "primary" }, t("ex.begin")));
