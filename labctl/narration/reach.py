@@ -16,7 +16,8 @@ def minority_text(cluster: ClusterState, sid: int) -> Text | None:
     for fault in cluster.faults.values():
         if fault.what.effect.stops("NOTIFICATION"):
             unreachable |= _other_ends(links_of(fault), sid)
-    running = (peer.sid for peer in cluster.alive() if peer.voter)
+    voters = cluster.quorum.voters
+    running = (p.sid for p in cluster.alive() if cluster.server_id(p.sid) in voters)
     reached = tuple(voter for voter in running if voter not in unreachable)
     if cluster.agree(reached) or cluster.changed_rule:
         return None

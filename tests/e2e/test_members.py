@@ -75,6 +75,18 @@ def test_generated_lab_follows_a_clients_reconfigs(cli, tmp_path):
     follow_a_clients_changes(cli)
 
 
+def test_server_removed_while_down_votes_by_its_old_list(cli, tmp_path):
+    cli.ok(*own_files(cli, tmp_path, skips_acls=True))
+    cli.ok("kill", "3")
+    assert reconfig(cli, leaving="3") == 2
+    cli.ok("kill", "1,2")
+    started = cli.run("start", "3").stdout
+    assert says(started, "short.ElectionStarted.self.after", voters=3)
+    assert says(started, "verdict.no", have=0, voters=2)
+    why = cli.run("why", "3").stdout
+    assert says(why, "why.reach.count", have=1, voters=3, reached="n3")
+
+
 def test_add_brings_back_a_server_that_a_client_removed(cli, tmp_path):
     cli.ok(*own_files(cli, tmp_path, skips_acls=True))
     reconfig(cli, leaving="3")

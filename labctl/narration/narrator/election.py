@@ -28,7 +28,7 @@ Notification = events.NotificationSent | events.NotificationReceived
 def _narrate_election_started(
     cluster: ClusterState, sid: int, event: events.ElectionStarted
 ) -> Narration:
-    if event.leader == NO_VOTE or not cluster.peers[sid].voter:
+    if event.leader == NO_VOTE:
         return story("ElectionStarted", "ElectionStarted.observer")
     if event.code:
         return story("ElectionStarted", "ElectionStarted.code")
@@ -48,9 +48,9 @@ def _narrate_notification(event: Notification) -> Narration:
 
 
 def _vote_changed(
-    cluster: ClusterState, sid: int, event: events.VoteChanged
+    _cluster: ClusterState, sid: int, event: events.VoteChanged
 ) -> Narration:
-    if event.old_leader == NO_VOTE or not cluster.peers[sid].voter:
+    if event.old_leader == NO_VOTE:
         return routine("VoteChanged.observer", "VoteChanged.observer.why")
     if event.because == events.BY_CODE:
         why = (
