@@ -189,7 +189,7 @@ def assess_outcome(
         outcome = "none.changed-rule"
         params["rule"] = rule_text(rule)
     elif leader is None:
-        outcome = _leaderless_outcome(lab, cluster, live_voters)
+        outcome = _leaderless_outcome(cluster, live_voters)
     elif not has_changed:
         params["out"] = out = _left_out(cluster, leader.sid)
         outcome = "same-without" if out else "same-joined"
@@ -203,16 +203,11 @@ def assess_outcome(
     return Text(f"outcome.{outcome}", params)
 
 
-def _leaderless_outcome(
-    lab: OpenLab, cluster: ClusterState, live_voters: list[int]
-) -> str:
+def _leaderless_outcome(cluster: ClusterState, live_voters: list[int]) -> str:
     rules = {peer.quorum for peer in cluster.alive() if peer.quorum}
     if cluster.odd and len(rules) > 1:
         return "none.own-counts"
-    if cluster.agree(live_voters):
-        return "none-agreed"
-    # Only Zab promises that an outage loses nothing.
-    return "none.by-code" if lab.topology.replication_file else "none"
+    return "none-agreed" if cluster.agree(live_voters) else "none"
 
 
 def _print_lost_writes(lab: OpenLab) -> None:

@@ -44,7 +44,7 @@ _QUORUM = any_of(
     *("why.quorum", "why.no-quorum", "why.no-leader"),
     *("why.quorum.changed-rule", "why.no-quorum.changed-rule"),
 )
-_OUTCOME = any_of("outcome.new", "outcome.same", "outcome.none", "outcome.none.by-code")
+_OUTCOME = any_of("outcome.new", "outcome.same", "outcome.none")
 _SCORE = any_of("ex.sum", "ex.sum.hints")
 _VERDICT_PATTERN = re.compile(f"[✓✗!] {_QUORUM}|  {_OUTCOME}|.*{_SCORE}")
 _WATCH_EVENT = any_of(

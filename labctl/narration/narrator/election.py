@@ -26,7 +26,7 @@ Notification = events.NotificationSent | events.NotificationReceived
 
 
 def _narrate_election_started(
-    cluster: ClusterState, sid: int, event: events.ElectionStarted
+    cluster: ClusterState, _sid: int, event: events.ElectionStarted
 ) -> Narration:
     if event.leader == NO_VOTE:
         return story("ElectionStarted", "ElectionStarted.observer")

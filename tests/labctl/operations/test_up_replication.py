@@ -29,7 +29,6 @@ ZABS_REASONS = (
     r"a quorum had|from a quorum|disks? holds?|is durable|whole history|in sync with n"
     r"|never follow|one above|changed rule|majority (now has|has confirmed|has now)"
     r"|to its followers|must match|never committed|will remove|too few|too different"
-    r"|loses no data"
 )
 
 

@@ -89,9 +89,10 @@ def won_a_majority(c, count, voters, sids):
     return sizes_match and sids == counted <= eligible and count >= c.facts.majority
 
 
-@claim("<#> of <#> votes, so it is chosen")
-def chose_by_majority(c, count, voters):
-    return won_a_majority(c, count, voters, set(c.event.votes))
+@claim("counts <#> of <#> votes for <N>")
+def chose_by_majority(c, count, voters, leader):
+    is_majority = won_a_majority(c, count, voters, set(c.event.votes))
+    return is_majority and leader == c.event.leader
 
 
 @claim("a majority reports that <N> already leads")
