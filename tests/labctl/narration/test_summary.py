@@ -59,7 +59,7 @@ def test_kill_shows_each_change_of_state_and_why_answers_first():
         "n1 n3 ? LOOKING each votes for itself: 1 of 3, needs 2",
         "n1 votes for n3 equally new data, so the higher id (3) wins",
         "n3 ▲ LEADING 2 of 3 votes (n1, n3): a majority",
-        "n1 ● FOLLOWING counts 2 of 3 votes for n3",
+        "n1 ● FOLLOWING by its count, n3 has 2 of 3 votes",
         "n3 leads epoch 2 a new term of office; it serves clients",
     ]
     assert "one more failure stops the service" in killed

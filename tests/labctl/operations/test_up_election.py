@@ -25,7 +25,7 @@ from tests.support.messages import says, wording
 UP = "up --election mine.py"
 ZOOKEEPERS_REASONS = (
     r"higher id|is better|wins|better vote|votes for itself|already (leads|backs)"
-    r"|changed rule|back-off|zoo\.cfg|counts \d of \d votes for|more than half"
+    r"|changed rule|back-off|zoo\.cfg|by its count|more than half"
 )
 
 

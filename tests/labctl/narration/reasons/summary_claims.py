@@ -89,8 +89,8 @@ def won_a_majority(c, count, voters, sids):
     return sizes_match and sids == counted <= eligible and count >= c.facts.majority
 
 
-@claim("counts <#> of <#> votes for <N>")
-def chose_by_majority(c, count, voters, leader):
+@claim("by its count, <N> has <#> of <#> votes")
+def chose_by_majority(c, leader, count, voters):
     is_majority = won_a_majority(c, count, voters, set(c.event.votes))
     return is_majority and leader == c.event.leader
 
