@@ -89,10 +89,9 @@ def won_a_majority(c, count, voters, sids):
     return sizes_match and sids == counted <= eligible and count >= c.facts.majority
 
 
-@claim("by its count, <N> has <#> of <#> votes")
-def chose_by_majority(c, leader, count, voters):
-    is_majority = won_a_majority(c, count, voters, set(c.event.votes))
-    return is_majority and leader == c.event.leader
+@claim("by its count, +<#> of <#> votes")  # an earlier claim takes "n2 has"
+def chose_by_majority(c, count, voters):
+    return won_a_majority(c, count, voters, set(c.event.votes))
 
 
 @claim("a majority reports that <N> already leads")
