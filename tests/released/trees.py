@@ -31,6 +31,7 @@ RELEASED_COMMITS = (
     "042d60e20",
 )
 # No release runs on the newest Typer, so `make` installs an older one for them.
+# A release that needs another version has it in a subfolder, named by its commit.
 _LIBRARIES_DIR = Path(sys.prefix, "released")
 _IMAGE_TAG = b"quorumlab/node:{"
 
@@ -75,7 +76,7 @@ class OldCli:
     def __init__(self, commit: str, home: Path) -> None:
         self.tree = tree(commit)
         self.home = home
-        paths = [self.tree, _LIBRARIES_DIR]
+        paths = [self.tree, _LIBRARIES_DIR / commit, _LIBRARIES_DIR]
         self.environment: Mapping[str, str] = {
             **os.environ,
             "LABCTL_HOME": str(home),

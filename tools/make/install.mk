@@ -22,6 +22,7 @@ $(QUICK): pyproject.toml
 $(DEV): pyproject.toml
 	$(call install,[dev])
 	@$(INSTALL_INTO) .venv/released typer==0.28.0  # for tests/released
+	@$(INSTALL_INTO) .venv/released/2b6a516e typer==0.30.1
 	@$(INSTALL_INTO) .venv/oldest -r tests/e2e/oldest.txt
 	@touch $(READY) $(QUICK) $@
 
