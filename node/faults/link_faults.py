@@ -391,10 +391,6 @@ class FaultyTransport:
         """Return the number of unsent bytes, queued here or in the transport."""
         return self.held + self.transport.get_write_buffer_size()
 
-    def get_extra_info(self, name: str) -> Any:
-        """Return information about the underlying transport, as asyncio does."""
-        return self.transport.get_extra_info(name)
-
     def is_held_by(self, fault: LinkFault) -> bool:
         """Return whether this fault has begun to keep messages back here."""
         return fault.action in BLOCKING_ACTIONS and fault.id in self._triggered_faults

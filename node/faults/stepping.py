@@ -251,10 +251,6 @@ class SteppedTransport:
         """Return the transport's unsent bytes, not counting pending messages."""
         return self.inner_transport.get_write_buffer_size()
 
-    def get_extra_info(self, name: str) -> Any:
-        """Return information about the underlying transport, as asyncio does."""
-        return self.inner_transport.get_extra_info(name)
-
     def _close_if_drained(self) -> None:
         if self._closing and not self.queue:
             self.inner_transport.close()

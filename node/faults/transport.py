@@ -1,7 +1,7 @@
 """The interfaces through which faults are injected into peer connections."""
 
 from collections.abc import Callable, Iterable
-from typing import Any, Protocol
+from typing import Protocol
 
 # Splits what is written into messages, each with the name of its type.
 SplitMessages = Callable[[bytes], Iterable[tuple[str, bytes]]]
@@ -27,9 +27,6 @@ class Transport(Protocol):
 
     def get_write_buffer_size(self) -> int:
         """Return how many bytes wait to be written."""
-
-    def get_extra_info(self, name: str) -> Any:
-        """Return information about the socket, as asyncio does."""
 
 
 class InjectionPoint(Protocol):
