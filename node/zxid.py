@@ -46,7 +46,7 @@ def gaps_between(zxids: Iterable[int]) -> tuple[int, ...]:
 
 
 def show(zxid: int) -> str:
-    """Format a zxid as ZooKeeper does: `0x100000002`; -1 is all ones."""
+    """Format a zxid or session id as ZooKeeper does: `0x100000002`; -1 is all ones."""
     return f"0x{zxid & 0xFFFFFFFFFFFFFFFF:x}"
 
 

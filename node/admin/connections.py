@@ -6,8 +6,8 @@ Based on ZooKeeper's ServerCnxn (dumpConnectionInfo, getConnectionInfo).
 from typing import Any
 
 from node.clients.connection import Connection
+from node.zxid import show
 
-_UINT64_MASK = 0xFFFFFFFFFFFFFFFF
 _UINT32_MASK = 0xFFFFFFFF
 
 
@@ -25,9 +25,9 @@ def cons_line(conn: Connection, now_ms: int, wall_ms: int) -> str:
     last = f"lcxid=0x{conn.last_cxid & _UINT32_MASK:x}," if conn.last_cxid >= 0 else ""
     return (
         f"{stat_line(conn)[:-1]},"
-        f"sid=0x{conn.session & _UINT64_MASK:x},lop={conn.last_op_name()},"
+        f"sid={show(conn.session)},lop={conn.last_op_name()},"
         f"est={_established_wall_ms(conn, now_ms, wall_ms)},to={conn.timeout_ms},{last}"
-        f"lzxid=0x{conn.last_zxid & _UINT64_MASK:x},lresp={conn.last_response_ms},"
+        f"lzxid={show(conn.last_zxid)},lresp={conn.last_response_ms},"
         f"llat={latency.last_ms},minlat={latency.min_ms},"
         f"avglat={latency.average_ms():.0f},maxlat={latency.max_ms})"
     )

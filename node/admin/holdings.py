@@ -2,14 +2,12 @@
 
 Every server knows all sessions and their ephemerals, because those are in the tree; it
 knows only its own clients' watches. Sessions are plain signed numbers here; the caller
-formats them as decimal or `session_name`.
+formats them as decimal or hex.
 """
 
 from typing import TypedDict
 
 from node.clients.service import Service
-
-_UINT64_MASK = 0xFFFFFFFFFFFFFFFF
 
 
 class WatchSummary(TypedDict):
@@ -18,11 +16,6 @@ class WatchSummary(TypedDict):
     num_connections: int
     num_paths: int
     num_total_watches: int
-
-
-def session_name(session: int) -> str:
-    """Return a session id as logs and four-letter words write it."""
-    return f"0x{session & _UINT64_MASK:x}"
 
 
 def ephemerals(service: Service) -> dict[int, list[str]]:

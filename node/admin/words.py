@@ -176,7 +176,7 @@ class FourLetterWords:
         service = self.view.node.service
         ephemerals = _with_session_names(holdings.ephemerals(service))
         connections = [
-            f"\tip: /{conn.address} sessionId: {holdings.session_name(conn.session)}\n"
+            f"\tip: /{conn.address} sessionId: {show(conn.session)}\n"
             for conn in service.connections
         ]
         return (
@@ -193,7 +193,7 @@ class FourLetterWords:
         expiries = self.view.session_expiries()
         if expiries is None:
             lines = [
-                f"{holdings.session_name(session)}\t{timeout_ms}ms\n"
+                f"{show(session)}\t{timeout_ms}ms\n"
                 for session, timeout_ms in holdings.session_timeouts(service).items()
             ]
             return f"Global Sessions({len(lines)}):\n{''.join(lines)}"
@@ -201,7 +201,7 @@ class FourLetterWords:
         for wall_ms, sessions in expiries.items():
             date = time.strftime("%a %b %d %H:%M:%S UTC %Y", time.gmtime(wall_ms / 1e3))
             text += f"{len(sessions)} expire at {date}:\n"
-            text += "".join(f"\t{holdings.session_name(s)}\n" for s in sessions)
+            text += "".join(f"\t{show(s)}\n" for s in sessions)
         return text
 
     def _wchc(self) -> str:
@@ -211,9 +211,7 @@ class FourLetterWords:
 
     def _wchp(self) -> str:
         sessions_by_path = holdings.sessions_by_path(self.view.node.service)
-        names = {
-            p: [*map(holdings.session_name, w)] for p, w in sessions_by_path.items()
-        }
+        names = {p: [*map(show, w)] for p, w in sessions_by_path.items()}
         return _format_table(names)
 
     def _wchs(self) -> str:
@@ -226,7 +224,7 @@ class FourLetterWords:
 
 
 def _with_session_names(table: dict[int, list[str]]) -> dict[str, list[str]]:
-    return {holdings.session_name(session): paths for session, paths in table.items()}
+    return {show(session): paths for session, paths in table.items()}
 
 
 def _format_settings(pairs: dict[str, object]) -> str:

@@ -10,7 +10,6 @@ from node.wording.line import UNKNOWN, V3_5, V3_8, V3_9, Line, LogContext
 from node.zxid import show
 
 _UNSAFE_CHARS = dict.fromkeys(map(ord, "\t\n\r"))  # they would forge a line
-_UINT64_MASK = 0xFFFFFFFFFFFFFFFF
 _UPGRADE_NOTE = "This should only happen when you are upgrading your installation"
 
 
@@ -123,7 +122,7 @@ def log_read_only_started(
 
 def log_session_opened(context: LogContext, event: events.SessionOpened) -> Lines:
     """Log that a client has connected."""
-    session = _session_hex(event.session)
+    session = show(event.session)
     if context.before(V3_5):
         thread = "NIOServerCxn.Factory"
         action = (
@@ -162,7 +161,7 @@ def log_session_refused(_context: LogContext, event: events.SessionRefused) -> L
             )
             yield Line(thread, "ZooKeeperServer", text)
         case "expired":
-            session = _session_hex(event.session)
+            session = show(event.session)
             text = f"Invalid session {session} for client {where}, probably expired"
             yield Line(thread, "ZooKeeperServer", text)
         case _:
@@ -175,7 +174,7 @@ def log_client_logged_in(
     """Log a client's successful SASL login."""
     text = f"adding SASL authorization for authorizationID: {event.user}"
     if not context.before(V3_8):
-        text = f"Session {_session_hex(event.session)}: {text}"
+        text = f"Session {show(event.session)}: {text}"
     yield Line(f"NIOWorkerThread-{UNKNOWN}", "ZooKeeperServer", text)
 
 
@@ -201,7 +200,7 @@ def log_client_login_refused(
 def log_audit(context: LogContext, event: login_events.Audited) -> Lines:
     """Write a line of the audit log."""
     pairs = event._asdict()
-    pairs["session"] = _session_hex(event.session) if event.session else ""
+    pairs["session"] = show(event.session) if event.session else ""
     pairs["user"] = pairs.pop("users")
     order = "session user ip operation znode znode_type acl result".split()
     text = "\t".join(
@@ -213,7 +212,7 @@ def log_audit(context: LogContext, event: login_events.Audited) -> Lines:
 
 def log_session_expired(context: LogContext, event: events.SessionExpired) -> Lines:
     """Log that a session has expired."""
-    session = _session_hex(event.session)
+    session = show(event.session)
     text = f"Expiring session {session}, timeout of {event.timeout_ms}ms exceeded"
     yield Line("SessionTracker", "ZooKeeperServer", text)
     if not context.before(V3_5):
@@ -224,17 +223,14 @@ def log_session_expired(context: LogContext, event: events.SessionExpired) -> Li
 def log_session_closed(context: LogContext, event: events.SessionClosed) -> Lines:
     """Log that a session ended; only 3.4 logs this."""
     if context.before(V3_5):
-        text = (
-            "Processed session termination for sessionid:"
-            f" {_session_hex(event.session)}"
-        )
+        text = f"Processed session termination for sessionid: {show(event.session)}"
         thread = f"ProcessThread(sid:{context.my_id} cport:-1):"
         yield Line(thread, "PrepRequestProcessor", text)
 
 
 def log_client_lost(context: LogContext, event: events.ClientLost) -> Lines:
     """Log that a client's connection broke, or why the server closed it."""
-    session = _session_hex(event.session)
+    session = show(event.session)
     thread = f"NIOWorkerThread-{UNKNOWN}"
     if event.why == "too-large":
         trace = (
@@ -344,10 +340,6 @@ def log_code_failed(context: LogContext, event: service_events.CodeFailed) -> Li
     detail = f" ({event.detail})" if event.detail else ""
     trace = f"quorumlab.StudentCodeException: {event.place}: {what}{detail}"
     yield Line(context.peer, "QuorumPeer", "Unexpected exception", "WARN", trace)
-
-
-def _session_hex(session: int) -> str:
-    return f"0x{session & _UINT64_MASK:x}"
 
 
 FORMATTERS: Mapping[type[Any], Callable[[LogContext, Any], Lines]] = {
