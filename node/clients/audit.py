@@ -7,6 +7,7 @@ Only the server that a client is connected to logs its requests, as in ZooKeeper
 from collections.abc import Iterable, Iterator
 from typing import Any
 
+from node.cli_grammar import permission_letters
 from node.clients.connection import Connection, Pending
 from node.clients.multi import operations
 from node.login_events import Audited
@@ -18,7 +19,6 @@ from node.wire.client import (
     EventType,
     Id,
     Op,
-    Perm,
     RequestedACL,
     SetACLRequest,
     SetDataRequest,
@@ -41,14 +41,7 @@ _CREATE_MODES = (
     "persistent_with_ttl",
     "persistent_sequential_with_ttl",
 )
-_PERMISSION_LETTERS = (
-    (Perm.CREATE, "c"),
-    (Perm.DELETE, "d"),
-    (Perm.READ, "r"),
-    (Perm.WRITE, "w"),
-    (Perm.ADMIN, "a"),
-)
-SUCCESS, FAILURE, INVOKED = "success", "failure", "invoked"
+SUCCESS, FAILURE = "success", "failure"
 
 
 def audit_events(
@@ -113,9 +106,7 @@ def _user_names(ids: Iterable[Id]) -> Iterator[str]:
 
 
 def _format_acl_entry(entry: RequestedACL | ACL) -> str:
-    perms = "".join(
-        letter for perm, letter in _PERMISSION_LETTERS if entry.perms & perm
-    )
+    perms = permission_letters(entry.perms)
     name = entry.id.id
     if entry.id.scheme in ("digest", "auth") and name and ":" in name:
         name = name.partition(":")[0] + ":x"  # a password or its hash, as getACL masks
