@@ -211,10 +211,7 @@ def _extended_types_enabled(config: Config) -> bool:
     begin with the server id, so server 255 must not create sessions.
     """
     key = "extendedTypesEnabled"
-    value = config.extra.get(key, "false").lower()
-    if value not in ("true", "false"):
-        raise ConfigError(f"{config.where(key)}: {key} must be true or false")
-    is_enabled = value == "true"
+    is_enabled = config.flag(key)
     if is_enabled and config.my_id > SID_MAX:
         raise ConfigError(
             f"{config.where(key)}: {key} is true but server id {config.my_id} is too"
