@@ -108,33 +108,26 @@ def _split(line: str) -> tuple[str, str]:
     return match[1], match[2]
 
 
+_ESCAPE_PATTERN = re.compile(r"\\u(.{0,4})|\\(.?)", re.DOTALL)
 _ESCAPES = {"t": "\t", "n": "\n", "r": "\r", "f": "\f"}
 
 
 def _unescape(text: str, line: int) -> str:
     if "\\" not in text:
         return text
-    out = []
-    at = 0
-    while at < len(text):
-        char = text[at]
-        if char != "\\":
-            out.append(char)
-            at += 1
-        elif text[at + 1 : at + 2] == "u":
-            digits = text[at + 2 : at + 6]
-            try:
-                if len(digits) != 4:
-                    raise ValueError(digits)
-                out.append(chr(int(digits, 16)))
-            except ValueError:
-                raise PropertiesError("Malformed \\uxxxx encoding.", line) from None
-            at += 6
-        else:
-            escaped_char = text[at + 1 : at + 2]
-            out.append(_ESCAPES.get(escaped_char, escaped_char))
-            at += 2
-    return _combine_surrogates("".join(out))
+    try:
+        return _combine_surrogates(_ESCAPE_PATTERN.sub(_escaped_char, text))
+    except ValueError:
+        raise PropertiesError("Malformed \\uxxxx encoding.", line) from None
+
+
+def _escaped_char(escape: re.Match[str]) -> str:
+    digits, char = escape.groups()
+    if digits is None:
+        return _ESCAPES.get(char, char)
+    if len(digits) != 4:
+        raise ValueError(digits)
+    return chr(int(digits, 16))
 
 
 def _combine_surrogates(text: str) -> str:
