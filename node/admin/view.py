@@ -15,9 +15,8 @@ from node.admin.process import descriptor_counts, process_metrics
 from node.broadcast.leader import Leader
 from node.broadcast.learner import Learner
 from node.clients.service import Service
-from node.clients.session import SessionTracker
 from node.config import Config
-from node.measures import Measures, Summary
+from node.measures import Measures
 from node.members import JoinProgress
 from node.peer import Peer
 from node.server import Server
@@ -82,14 +81,6 @@ class NodeInterface(Protocol):
     @property
     def metrics(self) -> Metrics:
         """The node's metrics."""
-
-    @property
-    def tracker(self) -> SessionTracker:
-        """The session tracker, used while this server leads."""
-
-    @property
-    def proposal_bytes(self) -> Summary:
-        """The sizes of the transactions that this server proposed as leader."""
 
     @property
     def disks(self) -> tuple[Disk, Disk]:
@@ -199,7 +190,7 @@ class View:
 
     def proposal_sizes(self) -> dict[str, int]:
         """Return the sizes of a leader's last, smallest and largest proposal."""
-        seen = self.node.proposal_bytes
+        seen = self.node.server.requests.proposal_bytes
         if not seen.count:
             return dict.fromkeys(("last", "min", "max"), -1)
         return {
@@ -268,9 +259,10 @@ class View:
         if node.config.servers and not isinstance(node.peer.role, Leader):
             return None
         wall_offset_ms = node.wall_ms() - node.now_ms()
+        tracker = node.server.requests.tracker
         return {
             expiry_ms + wall_offset_ms: sessions
-            for expiry_ms, sessions in node.tracker.by_expiry_time().items()
+            for expiry_ms, sessions in tracker.by_expiry_time().items()
         }
 
     def environment(self) -> dict[str, object]:

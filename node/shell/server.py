@@ -11,7 +11,6 @@ from node.admin.commands import Commands
 from node.admin.metrics import Metrics
 from node.admin.view import View
 from node.admin.words import FourLetterWords
-from node.clients.session import SessionTracker
 from node.config import ADMIN_PORT, Config, ConfigError
 from node.effects import EXTERNAL_CAUSE, Note, note
 from node.events import AdminUnavailable, ConfigUnwritten, NodeStopped, TlsRefused
@@ -23,7 +22,6 @@ from node.faults.node_faults import NodeFaults
 from node.faults.power import PowerCut
 from node.faults.stepping import StepController
 from node.identity import peer_logins
-from node.measures import Summary
 from node.peer import Peer
 from node.quorum import Ensemble
 from node.server import Server
@@ -345,19 +343,9 @@ class Node:
         return self.stepping.on
 
     @property
-    def tracker(self) -> SessionTracker:
-        """The session tracker, used while this server leads."""
-        return self.server.requests.tracker
-
-    @property
     def disks(self) -> tuple[Disk, Disk]:
         """The folders of the snapshots and of the log."""
         return self.store.snap_disk, self.store.log_disk
-
-    @property
-    def proposal_bytes(self) -> Summary:
-        """The sizes of the transactions that this server proposed as leader."""
-        return self.server.requests.proposal_bytes
 
     def answer(self, command: str, argument: int | None) -> bytes:
         """Return the answer to a four-letter word."""
