@@ -5,7 +5,7 @@ import socket
 import sys
 from collections.abc import Callable, Iterator, Sequence
 from functools import partial
-from typing import TYPE_CHECKING, Protocol, TypeVar
+from typing import TYPE_CHECKING, TypeVar
 
 from node.admin.commands import Commands
 from node.admin.metrics import Metrics
@@ -47,6 +47,8 @@ from node.wire.notification import Notification
 from node.wire.quorum import Batch
 
 if TYPE_CHECKING:
+    from node.shell.admin_port import AdminPort
+    from node.shell.metrics_port import MetricsPort
     from node.shell.student_code import CodeInstaller
 
 EVENTS_FLUSH_S = 0.2  # how long an event about writes may be gathered
@@ -55,16 +57,6 @@ EXIT_DISK = 10
 EXIT_KILLED = 137
 
 T = TypeVar("T")
-
-
-class HttpPort(Protocol):
-    """An HTTP listener; it exists only if h11 is installed."""
-
-    async def open(self) -> None:
-        """Start listening."""
-
-    def close(self) -> None:
-        """Stop listening."""
 
 
 class Node:
@@ -147,9 +139,9 @@ class Node:
         self.words = FourLetterWords(view)
         self.commands = Commands(view)
         self.render_metrics = view.render_metrics
-        self.admin_port: HttpPort | None = None
-        self.lab_port: HttpPort | None = None
-        self.metrics_port: HttpPort | None = None
+        self.admin_port: AdminPort | None = None
+        self.lab_port: AdminPort | None = None
+        self.metrics_port: MetricsPort | None = None
 
     def _fault_commands(self) -> dict[str, CommandHandler]:
         """Return the handler of each kind of lab command."""
@@ -266,8 +258,8 @@ class Node:
         await self.admin_port.open()
         if lab := lab_of(self.system.variables):
             defaults = self.config._replace(extra={})
-            self.lab_port = local = AdminPort(defaults, self.commands, self)
-            await local.open_local(socket_address(lab, self.config.my_id))
+            self.lab_port = AdminPort(defaults, self.commands, self)
+            await self.lab_port.open_local(socket_address(lab, self.config.my_id))
 
     async def _open_metrics(self) -> None:
         """Open the Prometheus port; it is configured, so a failure is fatal."""
