@@ -330,9 +330,7 @@ class Commands:
             "session_id_to_ephemeral_paths": _with_decimal_keys(
                 holdings.ephemerals(service)
             ),
-            "session_id_to_timeout_ms": _with_decimal_keys(
-                holdings.session_timeouts(service)
-            ),
+            "session_id_to_timeout_ms": _with_decimal_keys(service.tree.sessions),
         }
 
     def _watches(self, _: Query) -> Document:

@@ -26,11 +26,6 @@ def ephemerals(service: Service) -> dict[int, list[str]]:
     }
 
 
-def session_timeouts(service: Service) -> dict[int, int]:
-    """Return the timeout of each session, in milliseconds."""
-    return dict(service.tree.sessions)
-
-
 def paths_by_session(service: Service) -> dict[int, list[str]]:
     """Return the watched paths of each session, for the `wchc` command."""
     paths: dict[int, list[str]] = {}

@@ -194,7 +194,7 @@ class FourLetterWords:
         if expiries is None:
             lines = [
                 f"{show(session)}\t{timeout_ms}ms\n"
-                for session, timeout_ms in holdings.session_timeouts(service).items()
+                for session, timeout_ms in service.tree.sessions.items()
             ]
             return f"Global Sessions({len(lines)}):\n{''.join(lines)}"
         text = f"Session Sets ({len(expiries)})/({sum(map(len, expiries.values()))}):\n"
