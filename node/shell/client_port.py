@@ -16,7 +16,7 @@ from node.effects import Note, note
 from node.events import ListenerOpened, PortUnavailable
 from node.shell.addresses import Listeners
 from node.shell.election_port import set_socket_options
-from node.shell.secure import Sockets
+from node.shell.secure import Sockets, format_address
 from node.tls.names import subject
 
 UNSENT_BYTES_HIGH = 1 << 20  # bytes waiting for a slow reader before we stop reading it
@@ -175,8 +175,7 @@ class Client(asyncio.Protocol):
         self.transport = transport
         set_socket_options(transport, keepalive=self.port.keepalive)
         transport.set_write_buffer_limits(high=UNSENT_BYTES_HIGH)
-        host, number = (transport.get_extra_info("peername") or ("?", 0))[:2]
-        address = f"[{host}]:{number}" if ":" in host else f"{host}:{number}"
+        address = format_address(transport.get_extra_info("peername"))
         owner = self.port.owner
         self.conn = owner.service.connect(address, owner.now_ms())
         if self.conn is None:

@@ -443,11 +443,8 @@ def greeting_of(own_server: ServerSpec | None) -> bytes:
     """Return a server's encoded greeting; b"" for a standalone server."""
     if own_server is None:
         return b""
-    address_texts = [
-        f"[{host}]:{port}" if ":" in host else f"{host}:{port}"
-        for host, port in own_server.election_addresses
-    ]
-    return pack_greeting(Greeting(own_server.sid, tuple(address_texts)))
+    addresses = tuple(map(format_address, own_server.election_addresses))
+    return pack_greeting(Greeting(own_server.sid, addresses))
 
 
 def set_socket_options(transport: Any, *, keepalive: bool = False) -> None:
