@@ -219,8 +219,6 @@ class Tab:
         entries = self.feed.since(int(number)) if boot_id == self.feed.boot else None
         return {
             "entries": entries and json.loads(f"[{','.join(entries)}]"),
-            "voters": self.feed.voters,
-            "observers": self.feed.observers,
             "nowMs": read_cached_status(self.box.folder).now_ms,
             "waiting": self._step_mode_status(),
             "link": str(self._current_link()),

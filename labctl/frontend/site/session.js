@@ -115,7 +115,7 @@ export class Session {
       const known = Math.max(0, shown - recent.before);
       if (!continues) performance.mark("live"); // for bench/site.py
       this.#boot = recent.boot;
-      player.load(new Timeline({ ...news, ...recent, entries: recent.entries.slice(0, known) }));
+      player.load(new Timeline({ ...recent, entries: recent.entries.slice(0, known) }));
       news.entries = recent.entries.slice(known);
     }
     this.stage.setStepping(news.waiting);

@@ -216,10 +216,10 @@ def test_pictures_show_the_run_that_prints_the_books_lines(name, recorder, tmp_p
                 # An experiment starts from the link, and must find the recorded lab.
                 link = item.pictures[block.result].link
                 assert ask("follow", link=link)["code"] == 0
-                lab, servers = recording["labs"][link], ask("events")
-                assert lab["voters"] == servers["voters"]
-                assert lab["observers"] == servers["observers"]
-                window = ask("window")
+                ask("events")  # as the page does
+                lab, window = recording["labs"][link], ask("window")
+                assert lab["voters"] == window["voters"]
+                assert lab["observers"] == window["observers"]
                 entries = recording["runs"][lab["run"]][window["before"] : lab["end"]]
                 # A link draws added servers from the start.
                 if "do=add" in link:
