@@ -382,10 +382,7 @@ class Tab:
             request.get("played"),
         )
         partners = request.get("partners", "")
-        try:
-            name, content = self.game.submission(request["student"], page, partners)
-        except LabError as error:
-            return {"error": text(error.message, self.lang)}
+        name, content = self.game.submission(request["student"], page, partners)
         return {"name": name, "content": _base64(content)}
 
     def _exercise_card(self, request: Json) -> Json | None:
