@@ -18,7 +18,7 @@ from labctl.classroom.exercises.exercise import Bilingual
 from labctl.console.console import Console
 from labctl.errors import USAGE, CodeTooLarge
 from labctl.execution.sandbox import Sandbox
-from labctl.i18n.text import ENGLISH, LANGUAGES, Text, text
+from labctl.i18n.text import ENGLISH, LANGUAGES, Text
 from labctl.pictures.json_data import to_json
 from labctl.shipped import SHIPPED
 from labctl.usercode.source import SIZE_MAX, Source
@@ -102,11 +102,11 @@ def _report_json(report: Report, positions: list[int]) -> Json:
     lesson = {
         "status": report.status.value,
         "written": report.written,
-        "tried": _translations_of(report.search_summary),
-        "headline": _translations_of(report.headline),
+        "tried": to_json(report.search_summary),
+        "headline": to_json(report.headline),
         "stages": to_json(_stage_lines(report)),
-        "nextStep": _translations_of(report.next_step),
-        "cost": _translations_of(report.cost.text if report.cost else None),
+        "nextStep": to_json(report.next_step),
+        "cost": to_json(report.cost.text if report.cost else None),
     }
     return lesson | (_failure(report.failure, positions) if report.failure else {})
 
@@ -125,22 +125,22 @@ def _failure(failure: Failure, positions: list[int]) -> Json:
     call, decision = failure.call, failure.decision
     return {
         "kind": failure.kind,
-        "summary": _translations_of(failure.summary),
+        "summary": to_json(failure.summary),
         "steps": [
             {
-                "action": _translations_of(step.action),
-                "remark": _translations_of(step.remark),
+                "action": to_json(step.action),
+                "remark": to_json(step.remark),
                 "from": positions[min(step.commands.start, len(positions) - 1)],
                 "to": positions[min(step.commands.stop, len(positions) - 1)],
             }
             for step in failure.steps
         ],
         "messages": to_json(failure.messages),
-        "note": _translations_of(failure.note),
-        "call": _translations_of(call.text if call else None),
+        "note": to_json(failure.note),
+        "call": to_json(call.text if call else None),
         "printed": call.printed if call else failure.printed,
         "line": failure.marked_line,
-        "hint": _translations_of(failure.hint),
+        "hint": to_json(failure.hint),
         "frames": to_json(failure.frames) if failure.steps else [],
         "decision": to_json(decision),
     }
@@ -174,10 +174,6 @@ def _packed_files(folder: Path, root: Path) -> dict[str, str]:
         content = base64.b64encode(zlib.compress(path.read_bytes()))
         files[path.relative_to(root).as_posix()] = content.decode()
     return files
-
-
-def _translations_of(message: Text | None) -> list[str] | None:
-    return [text(message, lang) for lang in LANGUAGES] if message else None
 
 
 def _render_each_language(message: Bilingual) -> list[str]:
