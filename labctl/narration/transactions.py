@@ -98,10 +98,8 @@ def _status_by_node(
     return statuses
 
 
-def describe_txn(entry: bytes | None) -> tuple[str, str]:
+def describe_txn(entry: bytes) -> tuple[str, str]:
     """Return the transaction's type and, if it has one, its path."""
-    if entry is None:
-        return "", ""
     head = header_of(entry)
     name = _OP_NAMES.get(head.type, str(head.type))
     if head.type in _OPS_WITH_PATH:
