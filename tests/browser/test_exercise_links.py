@@ -111,7 +111,7 @@ def test_link_resumes_its_attempt_whatever_was_done_since(still_reader, url):
     assert (reader.texts("#card > *"), reader.leader) == before
     assert address(reader) == "#exercise=network-split"
     reader.click("#to-lab")
-    assert reader.page.evaluate("quorumlab.lab.commands") == ["up", "kill 1"]
+    assert reader.commands == ["up", "kill 1"]
 
 
 @pytest.mark.full

@@ -219,4 +219,4 @@ def test_lab_and_exercises_keep_their_own_servers(reader):
     reader.type("kill 1")
     reader.click("#to-exercises")
     assert "The leader dies" in shown_text(reader, "#card")
-    assert reader.page.evaluate("quorumlab.lab.commands") == ["up", "kill 2"]
+    assert reader.commands == ["up", "kill 2"]

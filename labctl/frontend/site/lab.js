@@ -76,11 +76,6 @@ export class Lab extends EventTarget {
     return this.app.screen?.name === this.owner;
   }
 
-  /** The commands that made the lab, without `labctl`; none if it has no servers. */
-  get commands() {
-    return new URLSearchParams(this.link).getAll("do");
-  }
-
   /**
    * Queue a job, before which Python gets this lab if it holds another.
    * @param {(job: Job) => unknown} work

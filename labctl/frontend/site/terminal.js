@@ -98,10 +98,6 @@ export class Terminal {
     this.element.open = true;
   }
 
-  fold() {
-    this.element.open = false;
-  }
-
   clear() {
     this.screen.replaceChildren();
     this.#lastCommand.textContent = "";

@@ -169,6 +169,12 @@ class Reader:
         return self.page.evaluate(f"{TIMELINE_JS}.latest.leader")
 
     @property
+    def commands(self) -> list[str]:
+        """The commands that made the lab, without `labctl`."""
+        script = "new URLSearchParams(quorumlab.lab.link).getAll('do')"
+        return self.page.evaluate(script)
+
+    @property
     def events(self) -> list[object]:
         return json.loads(self.page.evaluate(f"JSON.stringify({TIMELINE_JS}.entries)"))
 
