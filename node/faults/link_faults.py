@@ -226,14 +226,14 @@ class LinkFaults:
 
     def _parse(self, entry: Any) -> LinkFault:
         fields = checked(entry, "a link fault", LinkFault._fields)
-        action = fields.get("action")
+        action = text(fields, "action")
         to = fields.get("to")
         if action not in ACTIONS:
             raise CommandRefused(f"action {action!r} is none of {', '.join(ACTIONS)}")
         # The peer need not be a member: this server may have missed a reconfig.
         if type(to) is not int or to < 0 or to == self.my_id:
             raise CommandRefused(f"there is no other server {to!r}")
-        from_type = fields.get("from_type") or ""
+        from_type = text(fields, "from_type")
         if from_type and from_type not in MESSAGE_TYPES:
             raise CommandRefused(f"from_type {from_type!r} is no type of message")
         delay_ms, for_ms, jitter_ms = (

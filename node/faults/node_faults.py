@@ -122,7 +122,7 @@ class NodeFaults:
 
 def _parse(entry: Any) -> NodeFault:
     fields = checked(entry, "a node fault", NodeFault._fields)
-    action = fields.get("action")
+    action = text(fields, "action")
     if action not in NEEDS_MS_ARGUMENT:
         raise CommandRefused(
             f"action {action!r} is none of {', '.join(NEEDS_MS_ARGUMENT)}"

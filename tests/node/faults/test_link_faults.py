@@ -220,6 +220,7 @@ async def test_incoming_connection_over_a_cut_link_is_ignored_then_closed() -> N
         (b'{"to": 2, "action": "burn"}', "'burn'"),
         (b'{"to": 2, "action": "cut", "form_type": "ACK"}', "form_type"),
         (b'{"to": 2, "action": "hold", "from_type": "HELLO"}', "HELLO"),
+        (b'{"to": 2, "action": "cut", "from_type": ["ACK"]}', "from_type"),
         (b'{"to": 2, "action": "delay"}', "delay_ms"),
         (b'{"to": 2, "action": "cut", "for_ms": -1}', "for_ms"),
         (b'[{"to": 2, "action": "cut"}, {"to": -9, "action": "cut"}]', "-9"),

@@ -146,6 +146,7 @@ def test_node_fault_expires_after_its_duration() -> None:
     "order",
     [
         {"action": "fire"},
+        {"action": ["full"]},
         {"action": "full", "ms": 5},
         {"action": "fsync-delay"},
         {"action": "fsync-delay", "ms": -5},
