@@ -183,7 +183,6 @@ export class StoriesScreen {
         player.play();
       }),
       action("explore", "plain", () => app.navigate(story.links[1])),
-      ...(next ? [] : [action("course", "plain", () => app.navigate("course"))]),
     ];
   }
 }
