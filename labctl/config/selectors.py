@@ -72,13 +72,6 @@ def select(
     return tuple(sorted(target_sids))
 
 
-def _id_range(term: str) -> range:
-    span = _ID_RANGE.fullmatch(term.strip())
-    if span is None:
-        return range(0)
-    return range(int(span[1]), min(int(span[2] or span[1]), 255) + 1)
-
-
 def _match_terms(terms: Iterable[str], nodes: Sequence[SelectableNode]) -> set[int]:
     return {sid for term in terms for sid in _match_term(term.strip(), nodes)}
 
@@ -87,8 +80,9 @@ def _match_term(term: str, nodes: Sequence[SelectableNode]) -> set[int]:
     all_sids = {node.sid for node in nodes}
     if match := re.fullmatch(r"(?:!|not:)(.+)", term):
         return all_sids - _match_term(match[1], nodes)
-    if _ID_RANGE.fullmatch(term):
-        ids = set(_id_range(term))
+    if span := _ID_RANGE.fullmatch(term):
+        first, last = int(span[1]), int(span[2] or span[1])
+        ids = set(range(first, min(last, 255) + 1))
         if not ids or not ids <= all_sids:
             raise unknown_id_error(term, tuple(all_sids))
         return ids
