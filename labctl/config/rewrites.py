@@ -9,13 +9,11 @@ from labctl.config.server_files import settings_in
 from labctl.errors import LabError
 from labctl.i18n.decoding import decode_text
 from labctl.i18n.text import Text
-from node.config_keys import hide_secret
+from node.config_keys import MEMBERSHIP_PREFIXES, hide_secret
 
 # With reconfig, a server moves these between zoo.cfg and its dynamic file by itself.
 _MEMBERSHIP = (
-    "server.",
-    "group.",
-    "weight.",
+    *MEMBERSHIP_PREFIXES,
     "clientPort",
     "dynamicConfigFile",
     "peerType",
