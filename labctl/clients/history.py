@@ -10,7 +10,6 @@ from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from labctl.system.atomic import write_atomically
 from labctl.system.inputs import read_limited
 
 WRITE_OPS = frozenset({"create", "set", "delete"})
@@ -102,10 +101,6 @@ class History:
     def unknown(self) -> list[Call]:
         """The writes that were never answered."""
         return [w for w in self.writes if w.returned is None]
-
-    def save(self, path: Path) -> None:
-        """Write one JSON object per line."""
-        write_atomically(path, "".join(self.lines()).encode())
 
     def lines(self) -> Iterator[str]:
         """Yield the calls and events as JSON lines."""

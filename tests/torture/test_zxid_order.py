@@ -157,11 +157,11 @@ def test_ephemeral_may_disappear_only_when_its_session_closes() -> None:
     assert broken_rules([own_call, seen, no_node_read], log[:1]) == {"rule 4"}
 
 
-def test_history_round_trips_through_save_and_load(tmp_path: Path) -> None:
+def test_history_round_trips_through_a_file(tmp_path: Path) -> None:
     history = History(
         [CREATE_CALL, WATCHING_READ, CHANGE_CALL._replace(names=("x",))], [WATCH_EVENT]
     )
-    history.save(tmp_path / "history.jsonl")
+    (tmp_path / "history.jsonl").write_text("".join(history.lines()))
     loaded_history = load(tmp_path / "history.jsonl")
     assert (loaded_history.calls, loaded_history.events) == (
         history.calls,

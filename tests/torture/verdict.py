@@ -114,7 +114,7 @@ def check_against_logs(
     assert len(counts) >= WRITES_MIN, f"void: only {len(counts)} acknowledged writes"
     if report or order_violations:
         history_path = keep_dir / "history.jsonl"
-        history.save(history_path)
+        history_path.write_text("".join(history.lines()))
         summary = "\n".join((report + order_violations)[:10])
         raise AssertionError(f"see {history_path}\n{summary}")
 

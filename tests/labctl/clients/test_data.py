@@ -117,7 +117,7 @@ def log(*zxids: int, session: int = SESSION, path: str = "/load") -> dict[int, b
 
 def saved(folder: Path, kind: History, *, ended: bool = True) -> Path:
     path = folder / "history.jsonl"
-    kind.save(path)
+    path.write_text("".join(kind.lines()))
     with path.open("a") as file:
         file.write(json.dumps({"load": {"root": "/load"}}) + "\n")
         if ended:
