@@ -29,7 +29,6 @@ _OPS = {
     "exists": Op.EXISTS,
     "children": Op.GET_CHILDREN2,
     "sync": Op.SYNC,
-    "ping": Op.PING,
 }
 _WATCH_KINDS_BY_EVENT = {
     EventType.NODE_CREATED: (DATA_WATCHES, EXISTS_WATCHES),
@@ -403,7 +402,7 @@ def request_body(call: Call | Command) -> bytes:
 
 def _with_reply(call: Call, body: bytes) -> Call:
     """Return the history record with the reply's fields filled in."""
-    if call.kind in ("delete", "sync", "ping"):
+    if call.kind in ("delete", "sync"):
         return call
     stat = unpack(wire.Stat, body[-wire.STAT.size :])  # it ends every other reply
     call = call._replace(stat=ZnodeStat.of(stat._asdict()))
