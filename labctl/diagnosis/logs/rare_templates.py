@@ -46,9 +46,7 @@ def is_zookeeper(cls: str) -> bool:
 
 # Those whose every line `templates.py` takes apart, or that only set things up.
 _OTHER_CLASSES = """
-    FileSnap Follower LeaderSessionTracker LearnerSessionTracker QuorumZooKeeperServer
-    NIOServerCnxnFactory NettyServerCnxn Login Environment ZookeeperBanner ServerConfig
-    X509Util SaslQuorumAuthLearner SaslQuorumAuthServer PurgeTxnLog Util
+    LeaderSessionTracker LearnerSessionTracker ZookeeperBanner ServerConfig
 """.split()
 
 
