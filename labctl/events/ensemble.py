@@ -507,24 +507,19 @@ class Ensemble:
             case _:
                 return None
 
-    def obstacles(
-        self, sids: Collection[int], of: int | None = None
-    ) -> tuple[str, ...]:
+    def obstacles(self, sids: Collection[int]) -> tuple[str, ...]:
         """Return the faults that keep these servers apart, or from starting."""
         if not self.faults:
             return ()
-        pairs = ((a, b) for a in sids for b in sids if of in (None, a, b))
+        pairs = ((a, b) for a in sids for b in sids)
         found = [fault for pair in pairs for fault in self._too_slow(*pair)]
-        found += [f for sid in sids if of in (None, sid) for f in self._filling(sid)]
-        names = (
-            f.fault for f in self.faults if f in found or self._separates(f, sids, of)
-        )
+        found += [f for sid in sids for f in self._filling(sid)]
+        names = (f.fault for f in self.faults if f in found or self._separates(f, sids))
         return tuple(dict.fromkeys(names))
 
     @staticmethod
-    def _separates(fault: FaultSet, sids: Collection[int], of: int | None) -> bool:
-        links = (link for link in links_of(fault) if of is None or of in link)
-        is_between = any(a in sids and b in sids for a, b in links)
+    def _separates(fault: FaultSet, sids: Collection[int]) -> bool:
+        is_between = any(a in sids and b in sids for a, b in links_of(fault))
         effect = fault.what.effect
         return is_between and bool(effect.holds_from or effect.loses in _WRITE_MESSAGES)
 
