@@ -38,8 +38,8 @@ EXPIRE_LIMIT_S = 10.0
 _CONTAINER_ADMIN_PORT = 8080
 
 
-def set_client_fault(lab: OpenLab, spec: ClientFault, for_ms: int) -> str:
-    """Set a client fault in every node, describe it, and return its id."""
+def set_client_fault(lab: OpenLab, spec: ClientFault, for_ms: int) -> None:
+    """Set a client fault in every node, and describe it."""
     _validate(spec)
     lab.topology.require_python(lab.topology.sids, spec.kind)
     session = resolve_client(lab, spec.client)
@@ -64,11 +64,10 @@ def set_client_fault(lab: OpenLab, spec: ClientFault, for_ms: int) -> str:
             lab.record_action(event, send)  # the fault may fire while being sent
         _narrate_so_far(monitor)
     conclude_fault(lab, fault, Text("fault.spends") if spec.action == "lose" else None)
-    return fault
 
 
-def expire_sessions(lab: OpenLab, client: str) -> list[str]:
-    """Expire sessions immediately; return their ids once they are closed."""
+def expire_sessions(lab: OpenLab, client: str) -> None:
+    """Expire sessions immediately, and wait until they are closed."""
     lab.topology.require_python(lab.topology.sids, "expire")
     session = resolve_client(lab, client)
     ephemerals = live_sessions(lab)
@@ -85,18 +84,17 @@ def expire_sessions(lab: OpenLab, client: str) -> list[str]:
         if not expired_ids:
             raise LabError.of("client.no-leader", NO_MATCH)
         if skips_settling(lab, monitor):
-            return [*map(session_name, expired_ids)]
+            return
         _await_expiry(lab, monitor, expired_ids)
     for session in expired_ids:
         paths = tuple(ephemerals.get(session, ()))
         params = {"session": session_name(session), "paths": paths}
         key = "client.expired.ephemerals" if paths else "client.expired"
         lab.console.result(Mark.GOOD, Text(key, params))
-    return [*map(session_name, expired_ids)]
 
 
-def disconnect_clients(lab: OpenLab, client: str) -> list[str]:
-    """Drop the clients' connections once; return their session ids."""
+def disconnect_clients(lab: OpenLab, client: str) -> None:
+    """Drop the clients' connections once."""
     lab.topology.require_python(lab.topology.sids, "disconnect")
     session = resolve_client(lab, client)
     sessions_by_node: dict[int, list[int]] = {}
@@ -105,14 +103,12 @@ def disconnect_clients(lab: OpenLab, client: str) -> list[str]:
             sessions_by_node.setdefault(sid, []).append(connected)
     if not sessions_by_node:
         raise LabError.of("client.not-connected", NO_MATCH, target=client)
-    dropped_ids: list[int] = []
     with lab.monitor() as monitor:
         lab.record_command("disconnect", [client if session else ALL_CLIENTS], ())
         # Each node gets only its own sessions: a client that moves is not hit twice.
         for sid, sessions in sessions_by_node.items():
-            dropped_ids += _apply_to_sessions(lab, sid, "disconnect", sessions)
+            _apply_to_sessions(lab, sid, "disconnect", sessions)
         _narrate_so_far(monitor)
-    return [*map(session_name, dropped_ids)]
 
 
 def trace_clients(lab: OpenLab) -> None:
