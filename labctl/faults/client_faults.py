@@ -62,7 +62,7 @@ def set_client_fault(lab: OpenLab, spec: ClientFault, for_ms: int) -> None:
         send = partial(inject, lab, event, CLIENT_FAULTS, commands)
         with monitor.noting(None, what, cause, Action.SET_FAULT):
             lab.record_action(event, send)  # the fault may fire while being sent
-        _narrate_so_far(monitor)
+        monitor.narrate_available()
     conclude_fault(lab, fault, Text("fault.spends") if spec.action == "lose" else None)
 
 
@@ -108,7 +108,7 @@ def disconnect_clients(lab: OpenLab, client: str) -> None:
         # Each node gets only its own sessions: a client that moves is not hit twice.
         for sid, sessions in sessions_by_node.items():
             _apply_to_sessions(lab, sid, "disconnect", sessions)
-        _narrate_so_far(monitor)
+        monitor.narrate_available()
 
 
 def trace_clients(lab: OpenLab) -> None:
@@ -149,10 +149,6 @@ def _await_expiry(lab: OpenLab, monitor: EventMonitor, sessions: list[int]) -> N
 
     if not monitor.until(have_expired, EXPIRE_LIMIT_S, what=Text("long-wait.expiry")):
         raise LabError.of("client.expire-slow", TIMED_OUT, limit=int(EXPIRE_LIMIT_S))
-
-
-def _narrate_so_far(monitor: EventMonitor) -> None:
-    monitor.until(lambda _state: True, 0.0)
 
 
 def _validate(spec: ClientFault) -> None:
