@@ -9,6 +9,7 @@ name changes with its network.
 import os
 import platform
 from collections.abc import Callable, Mapping
+from functools import partial
 from pathlib import Path
 
 from labctl.config.fault_ledger import token
@@ -24,6 +25,8 @@ FOLDER = "quorumlab.folder"
 OWNER_FILE = "owner"
 
 LabelTest = Callable[[Mapping[str, str]], bool]
+# Reads the topology and the token from the resources that pass a test.
+Describe = Callable[[LabelTest], tuple[str, str]]
 extra_labels: dict[str, str] = {}  # for every lab of this process
 
 
@@ -36,7 +39,7 @@ def ownership_labels(
     lab: str,
     folder: Path,
     existing_labels: Callable[[], Mapping[str, str]],
-    existing_token: Callable[[Mapping[str, str]], str],
+    describe: Describe,
 ) -> dict[str, str]:
     """Return the labels that the lab's resources have, or else those for new ones.
 
@@ -47,18 +50,14 @@ def ownership_labels(
     if (folder / "lab.json").exists():
         found = existing_labels()
         existing = {name: found[name] for name in labels if name in found}
-        if LAB in existing and _has_made(folder, existing, existing_token):
+        if LAB in existing and _has_made(folder, existing, describe):
             labels = existing
             if FOLDER in existing and not stored_owner(folder):
                 store_owner(folder, existing)
     return {**extra_labels, **labels}
 
 
-def _has_made(
-    folder: Path,
-    labels: Mapping[str, str],
-    existing_token: Callable[[Mapping[str, str]], str],
-) -> bool:
+def _has_made(folder: Path, labels: Mapping[str, str], describe: Describe) -> bool:
     """Return whether the lab in this folder made the resources with these labels."""
     if names_folder(labels, folder):
         return True
@@ -66,7 +65,8 @@ def _has_made(
     is_here = is_same_folder(named, folder)
     if named and not is_here and os.path.exists(Path(named, "lab.json")):  # noqa: PTH110  (never raises)
         return False  # our folder may be a copy of that one, token and all
-    if secret := existing_token(labels):
+    _, secret = describe(partial(has_labels, labels))
+    if secret:
         return secret == token(folder)
     return is_here and not stored_owner(folder)
 

@@ -61,8 +61,9 @@ class EngineRuntime(RemoteRuntime):
         super().__init__(topology, folder)
         self.client = connect(topology.engine)
         self.clock = EngineClock(folder, partial(clock_ms, self.client))
+        describe = partial(description, self.client, topology.lab)
         self.labels = ownership_labels(
-            topology.lab, folder, self._existing_labels, self._existing_token
+            topology.lab, folder, self._existing_labels, describe
         )
         self.image = ""  # the id of the image for new servers, once it is ready
 
@@ -169,11 +170,6 @@ class EngineRuntime(RemoteRuntime):
     def _existing_labels(self) -> Mapping[str, str]:
         network = find(self.client.networks.get, self.prefix)
         return labels_of(network) if network else {}
-
-    def _existing_token(self, labels: Mapping[str, str]) -> str:
-        is_ours = partial(has_labels, labels)
-        _, token = description(self.client, self.topology.lab, is_ours)
-        return token
 
     def _run_once(self, entrypoint: list[str], **options: Any) -> bytes:
         """Run a command in a temporary container of our image."""

@@ -105,8 +105,9 @@ class KubernetesRuntime(RemoteRuntime, KubernetesCapabilities):
         self.output = PodOutput(self.cluster, self._pod, self.node_folder)
         self._avoided_hosts: set[str] = set()  # the cluster may think them healthy
         self._removal_notes: list[Text] = []
+        describe = partial(objects.description, self.cluster, topology.lab)
         self.labels = ownership_labels(
-            topology.lab, folder, self._existing_labels, self._existing_token
+            topology.lab, folder, self._existing_labels, describe
         )
         if (folder / "lab.json").exists():
             forwarding.ensure_forwarded(folder)
@@ -376,8 +377,3 @@ class KubernetesRuntime(RemoteRuntime, KubernetesCapabilities):
     def _existing_labels(self) -> Mapping[str, str]:
         config = self.cluster.get(cluster.CONFIGS, self.prefix)
         return annotations_of(config) if config else {}
-
-    def _existing_token(self, labels: Mapping[str, str]) -> str:
-        is_ours = partial(has_labels, labels)
-        _, token = objects.description(self.cluster, self.topology.lab, is_ours)
-        return token
