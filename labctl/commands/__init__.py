@@ -17,12 +17,7 @@ from labctl.commands import (
     utilities,
 )
 from labctl.execution.declaration import register
-from labctl.execution.execute import (
-    ATTEMPT_HOOKS,
-    CHANGE_HOOKS,
-    ERROR_HOOKS,
-    FINAL_HOOKS,
-)
+from labctl.execution.execute import ERROR_HOOKS, FINAL_HOOKS, RUN_HOOKS
 
 
 def load() -> None:
@@ -39,7 +34,6 @@ def load() -> None:
         timeline,
     ):
         register(vars(module).values())
-    CHANGE_HOOKS[:] = [classroom.record_in_attempt]
-    ATTEMPT_HOOKS[:] = [classroom.lock_attempt]
+    RUN_HOOKS[:] = [classroom.record_in_attempt, classroom.lock_attempt]
     ERROR_HOOKS[:] = [next_step.withhold_repair]
     FINAL_HOOKS[:] = [next_step.suggest_next]
