@@ -5,8 +5,7 @@ import re
 import unicodedata
 from collections.abc import Sequence
 
-from labctl.errors import LabError
-from labctl.execution.parser import Invocation, tokenize
+from labctl.execution.parser import try_tokenize
 
 _CLOSING_QUOTES = {"“": "”", "‘": "’"}
 _PASTED_DASHES = re.compile(r"^[—–][—–-]?")  # what word processors make of `--`
@@ -51,18 +50,9 @@ def _quoted_length(arg: str, rest: list[str]) -> int:
     return next((n for n, word in enumerate(rest, 1) if word.endswith(closing)), 0)
 
 
-def _tokenized(args: list[str]) -> Invocation | None:
-    invocation = Invocation(args)
-    try:
-        tokenize(invocation)
-    except LabError:  # for example, the last option still needs its value
-        return None
-    return invocation
-
-
 def _is_request_data(before: list[str]) -> bool:
     """Return whether the next word continues an unquoted request: `do set /a …`."""
-    invocation = _tokenized(before)
+    invocation = try_tokenize(before)
     if not (invocation and invocation.command and invocation.command.takes_requests):
         return False
     return any(
@@ -73,7 +63,7 @@ def _is_request_data(before: list[str]) -> bool:
 
 def _is_free_value(before: list[str]) -> bool:
     """Return whether the next word is the value of an option that takes any text."""
-    invocation = _tokenized([*before, "value"])
+    invocation = try_tokenize([*before, "value"])
     param = invocation and invocation.owners.get(len(invocation.words) - 1)
     if not param or param.positional:
         return False
@@ -89,7 +79,7 @@ def _has_free_value(arg: str, before: list[str]) -> bool:
 def _repair_dashes(arg: str, before: list[str]) -> str:
     """Turn `—json` into `--json`, if the command takes that option at this position."""
     option = _PASTED_DASHES.sub("--", arg)
-    invocation = None if "--" in before else _tokenized(before)
+    invocation = None if "--" in before else try_tokenize(before)
     is_option = invocation and option.partition("=")[0] in invocation.flags
     return option if is_option else arg
 
