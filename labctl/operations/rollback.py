@@ -11,6 +11,7 @@ from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
 from labctl.operations.progress import waiting_for_engine
 from labctl.runtimes.base import DOWN, wait_until
+from labctl.runtimes.together import handling_ctrl_c
 from labctl.system.home import home
 from labctl.system.ownership import has_server_data, remove_files
 
@@ -34,20 +35,11 @@ def rolled_back_on_failure(
         is_outcome = isinstance(error, NotSettled | StartFailed)
         if is_outcome and (lab.topology.code_paths or not fresh):
             raise
-        with _ignoring_ctrl_c():
+        with handling_ctrl_c(signal.SIG_IGN):
             _roll_back(lab, sids, fresh=is_new)
         if is_new and isinstance(error, SlowStart):
             error.hint = None  # the lab is gone; the rollback has named its logs
         raise
-
-
-@contextlib.contextmanager
-def _ignoring_ctrl_c() -> Iterator[None]:
-    with contextlib.ExitStack() as restore:
-        with contextlib.suppress(ValueError):  # only the main thread gets signals
-            handler = signal.signal(signal.SIGINT, signal.SIG_IGN)
-            restore.callback(signal.signal, signal.SIGINT, handler)
-        yield
 
 
 def _roll_back(lab: OpenLab, started: Sequence[int], *, fresh: bool) -> None:

@@ -78,12 +78,17 @@ def _attempt(action: Callable[[int], None], sid: int) -> None:
 def deferring_ctrl_c() -> Iterator[None]:
     """Let the block finish before Ctrl-C takes effect, so that no node is left out."""
     received: list[int] = []
-    with ExitStack() as restore:
-        with suppress(ValueError):  # only the main thread gets signals
-            handler = signal.signal(
-                signal.SIGINT, lambda number, _: received.append(number)
-            )
-            restore.callback(signal.signal, signal.SIGINT, handler)
+    with handling_ctrl_c(lambda number, _: received.append(number)):
         yield
     if received:
         signal.raise_signal(signal.SIGINT)
+
+
+@contextmanager
+def handling_ctrl_c(handler: Callable[..., None] | signal.Handlers) -> Iterator[None]:
+    """Give Ctrl-C to this signal handler during the block."""
+    with ExitStack() as restore:
+        with suppress(ValueError):  # only the main thread gets signals
+            previous = signal.signal(signal.SIGINT, handler)
+            restore.callback(signal.signal, signal.SIGINT, previous)
+        yield
