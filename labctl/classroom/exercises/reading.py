@@ -5,7 +5,6 @@ from functools import cache
 from pathlib import Path
 from typing import NamedTuple
 
-from labctl.classroom.exercises.course import CHAPTER_OF
 from labctl.classroom.exercises.exercise import Exercise
 from labctl.glossary.explain import find_term, is_term
 from labctl.i18n.text import ENGLISH
@@ -71,11 +70,6 @@ def sections_for(exercise: Exercise, lang: str) -> list[Section]:
         if rows:
             return [section(number, heading, lang) for number, heading, _ in rows]
     return []
-
-
-def page_of(exercise: Exercise, lang: str) -> Path | None:
-    """Return the file of the chapter that prepares for an exercise, if one does."""
-    return pages(lang).get(CHAPTER_OF.get(exercise.id, 0))
 
 
 def pages(lang: str) -> dict[int, Path]:

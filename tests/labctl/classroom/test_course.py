@@ -159,7 +159,7 @@ def test_notebook_cell_and_github_workflow_give_partial_marks(tmp_path, monkeypa
 @pytest.mark.parametrize("folder", [".", "conf"])
 def test_path_of_an_exercises_chapter_opens_from_any_folder(folder, monkeypatch):
     monkeypatch.chdir(ROOT / folder)
-    page = reading.page_of(library.find("first-quorum"), "en")
+    page = reading.pages("en")[CHAPTER_OF["first-quorum"]]
     assert Path(page).samefile(CHAPTERS[2])
 
 
@@ -167,5 +167,5 @@ def test_lab_without_chapters_names_none(tmp_path, monkeypatch):
     (tmp_path / "questions.md").touch()  # as in a browser
     monkeypatch.setattr(reading, "_COURSE_DIR", tmp_path)
     exercise = library.find("first-quorum")
-    assert reading.page_of(exercise, "en") is None
+    assert reading.pages("en") == {}
     assert reading.sections_for(exercise, "en") == []
