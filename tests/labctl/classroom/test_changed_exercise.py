@@ -57,7 +57,8 @@ def copy_id(entry):
 
 
 def rewrite(**fields):
-    submissions.write(Path(WORK), submissions.read(Path(WORK))._replace(**fields))
+    work = submissions.read(Path(WORK))._replace(**fields)
+    submissions.save(Path(WORK), submissions.pack(work))
 
 
 def places(value):

@@ -91,9 +91,8 @@ def test_basis_field_must_name_a_check_of_the_same_step(tmp_path):
 def test_grade_names_the_error_in_an_exercise(tmp_path, monkeypatch):
     monkeypatch.setenv("LABCTL_EXERCISES", str(tmp_path))
     write_exercise(tmp_path, "minutes: 5", "minutes: five")
-    submission.write(
-        tmp_path / "w.sub.gz", submission.Submission("mine", "", "Ada", [])
-    )
+    work = submission.Submission("mine", "", "Ada", [])
+    submission.save(tmp_path / "w.sub.gz", submission.pack(work))
     (note,) = grade(tmp_path / "w.sub.gz", Console("en")).notes("en")
     assert "the exercise has an error" in note
     assert "minutes: must be a whole number" in note

@@ -29,7 +29,7 @@ def upload(desk, folder, student, *partners, score=10):
     origin = Origin(student, personal=True)
     work = submission.Submission(NAME, "", student, records, origin, partners=partners)
     path = desk.folder / "in" / f"{folder}_assignsubmission_file" / "w.sub.gz"
-    submission.write(path, work)
+    submission.save(path, submission.pack(work))
     return path
 
 

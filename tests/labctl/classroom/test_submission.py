@@ -223,8 +223,8 @@ def test_oversized_submission_is_not_written(tmp_path: Path) -> None:
     records = solved(NAME, "ada")
     too_many_records = records * (submission.RECORDS_MAX // len(records) + 1)
     with pytest.raises(Refused):
-        submission.write(
+        submission.save(
             tmp_path / "a.sub.gz",
-            submission.Submission(NAME, "", "ada", too_many_records),
+            submission.pack(submission.Submission(NAME, "", "ada", too_many_records)),
         )
     assert list(tmp_path.iterdir()) == []
