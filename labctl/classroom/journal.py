@@ -168,15 +168,11 @@ def lab_events(records: Iterable[Record]) -> list[Record]:
     return [record for record in records if not is_journal_record(record)]
 
 
-def is_more_recent(kind: type, other_kind: type, records: Iterable[Record]) -> bool:
-    """Return whether a `kind` event occurs with no `other_kind` event after it."""
-    events = [r.event for r in records if isinstance(r.event, (kind, other_kind))]
-    return bool(events) and isinstance(events[-1], kind)
-
-
 def is_paused(records: Iterable[Record]) -> bool:
     """Return whether the attempt is paused at the end of these records."""
-    return is_more_recent(AttemptPaused, AttemptResumed, records)
+    kinds = AttemptPaused | AttemptResumed
+    events = [record.event for record in records if isinstance(record.event, kinds)]
+    return bool(events) and isinstance(events[-1], AttemptPaused)
 
 
 def events_of(kind: type[Event], records: Iterable[Record]) -> list[Event]:

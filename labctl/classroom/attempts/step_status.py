@@ -11,7 +11,7 @@ from itertools import count
 from labctl.classroom.attempts import attempt
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.obstacles import Obstacle, find_obstacle
-from labctl.classroom.exercises.exercise import Hint, Question, Step, split_commands
+from labctl.classroom.exercises.exercise import Hint, Question, split_commands
 from labctl.classroom.journal import (
     HintTaken,
     PredictionLocked,
@@ -104,8 +104,14 @@ class StepStatus:
 
     @property
     def shown_marks(self) -> Marks:
-        """The marks of the whole attempt, as the student may see them."""
-        return without_early_verdicts(self.marks, self.step)
+        """The marks of the whole attempt, as the student may see them.
+
+        The verdict on a prediction is withheld until its event has happened. This
+        matters on a file's own scale, where a fixed answer scores at once.
+        """
+        marks, own = self.marks, self.step_marks
+        shown = (x.withheld() if x.is_early and x in own else x for x in marks.marks)
+        return marks._replace(marks=tuple(shown))
 
     @property
     def checklist(self) -> list[Mark]:
@@ -280,13 +286,3 @@ class StepStatus:
 def current_status(console: Console) -> StepStatus:
     """Return the status of the attempt that was begun or resumed last."""
     return StepStatus(attempt.current(), console)
-
-
-def without_early_verdicts(marks: Marks, step: Step) -> Marks:
-    """Withhold the verdict on each prediction whose event has not happened yet.
-
-    This matters on a file's own scale, where a fixed answer scores at once.
-    """
-    own = marks.of(step.id)
-    shown = (x.withheld() if x.is_early and x in own else x for x in marks.marks)
-    return marks._replace(marks=tuple(shown))
