@@ -8,10 +8,10 @@ twice. A wiped server can cause that, so a level with wipes keeps the exact numb
 from collections.abc import Hashable, Iterable, Iterator, Sequence
 
 from labctl.classroom.exercises.exercise import Form
+from labctl.classroom.scoring.histories import has_zxid
 from labctl.classroom.scoring.verdicts import StepState, judge
-from labctl.events.cluster_state import ClusterState, NodeState
+from labctl.events.cluster_state import ClusterState
 from labctl.events.lab_events import ClientDid, FaultSet
-from labctl.events.log_comparison import spans_contain
 from labctl.events.states import LOOKING
 from node.events import Record
 
@@ -75,7 +75,7 @@ def _disagreements(cluster: ClusterState) -> Hashable:
         (peer.sid, other.sid)
         for peer in cluster.peers.values()
         for other in cluster.peers.values()
-        if not _holds(other, peer.log.last)
+        if not has_zxid(other.log, peer.log.last)
     )
 
 
@@ -88,13 +88,9 @@ def _saved_writes(records: Sequence[Record], cluster: ClusterState) -> Hashable:
         and record.event.result.startswith("ok 0x")
     ]
     return frozenset(
-        frozenset(sid for sid, peer in cluster.peers.items() if _holds(peer, zxid))
+        frozenset(p.sid for p in cluster.peers.values() if has_zxid(p.log, zxid))
         for zxid in zxids
     )
-
-
-def _holds(peer: NodeState, zxid: int) -> bool:
-    return zxid <= peer.log.base or spans_contain(peer.log.logged, zxid)
 
 
 def _faults(records: Sequence[Record], cluster: ClusterState) -> Hashable:

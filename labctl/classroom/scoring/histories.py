@@ -5,7 +5,7 @@ from collections.abc import Iterable
 
 from labctl.events.cluster_state import ClusterState
 from labctl.events.lab_events import ClientDid
-from labctl.events.log_comparison import spans_contain
+from labctl.events.log_comparison import NodeLog, spans_contain
 from node.events import Record
 
 
@@ -33,11 +33,14 @@ def lost_write(records: Iterable[Record], cluster: ClusterState) -> tuple[str, .
         if operation.op in ("create", "set") and status == "ok" and detail[:2] == "0x":
             zxid = int(detail, 16)
             for leader in cluster.leaders():
-                if zxid > leader.log.base and not spans_contain(
-                    leader.log.logged, zxid
-                ):
+                if not has_zxid(leader.log, zxid):
                     return (record.id,)
     return ()
+
+
+def has_zxid(log: NodeLog, zxid: int) -> bool:
+    """Return whether a server has this transaction, in its log or in its snapshot."""
+    return zxid <= log.base or spans_contain(log.logged, zxid)
 
 
 class _AckedWrites:
