@@ -14,6 +14,7 @@ from labctl.classroom.exercises.folders import (
     next_archive_path,
     versions,
 )
+from labctl.console.glyphs import one_line
 from labctl.errors import CONFLICT, LabError
 from labctl.i18n.decoding import decode_text
 from labctl.system.atomic import write_new
@@ -42,7 +43,8 @@ class UnknownCopy(NamedTuple):
         """Return the changes that lead from a file of the teacher's to the copy."""
         ours = _text_of(version).split("\n")
         lines = difflib.unified_diff(ours, self.text.split("\n"), n=1, lineterm="")
-        return [_printable(line) for line in list(lines)[2:]]  # without file names
+        # Control characters are spelled out, or a copy could hide a change with them.
+        return [one_line(line) for line in list(lines)[2:]]  # without file names
 
     def archive(self) -> Path:
         """Store the copy as an earlier version of the teacher's file; return where."""
@@ -66,8 +68,3 @@ def known_ids(path: Path) -> set[str]:
 
 def _text_of(path: Path) -> str:
     return decode_text(path.read_bytes())
-
-
-def _printable(line: str) -> str:
-    """Spell out control characters, with which a copy could hide a change."""
-    return "".join(char if char.isprintable() else ascii(char)[1:-1] for char in line)

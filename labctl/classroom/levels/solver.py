@@ -1,16 +1,15 @@
 """Searches a level's allowed moves breadth first, on the simulated lab."""
 
-from collections.abc import Callable, Hashable, Sequence
+from collections.abc import Hashable, Sequence
 from functools import partial
 from math import ceil
 from typing import NamedTuple
 
+from labctl.assignments.track import Progress, no_progress
 from labctl.classroom.attempts.scripted_lab import ScriptedLab
 from labctl.classroom.exercises.exercise import LEVEL_SEED, Exercise
 from labctl.classroom.levels.board import Board, Moves, Reached
 from labctl.system.parallel import mapped
-
-Progress = Callable[[int, int], None]  # commands run, and allowed
 
 # The positions of one batch share a lab, whose setup costs as much as ten moves.
 _BATCH_MIN = 3
@@ -30,7 +29,7 @@ def solve(
     level: Exercise,
     depth_max: int,
     commands_max: int,
-    progress: Progress = lambda _done, _total: None,
+    progress: Progress = no_progress,  # gets the commands run, and allowed
 ) -> Search:
     """Search whole depths, until the next is expected to exceed `commands_max`."""
     solutions: list[Moves] = []

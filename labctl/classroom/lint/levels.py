@@ -3,12 +3,13 @@
 import shlex
 from collections.abc import Iterator, Sequence
 
+from labctl.assignments.track import Progress
 from labctl.classroom.exercises.exercise import LEVEL_SEED, Exercise, split_command
 from labctl.classroom.exercises.moves import are_legal
 from labctl.classroom.journal import PredictionLocked
 from labctl.classroom.levels.board import Moves
 from labctl.classroom.levels.simulate import play, record_play
-from labctl.classroom.levels.solver import Progress, Search, solve
+from labctl.classroom.levels.solver import Search, solve
 from labctl.classroom.lint.notes import Doubt, Note
 from labctl.classroom.scoring.level_marks import CLAIM_ID
 from labctl.classroom.scoring.marking import mark

@@ -9,7 +9,8 @@ from collections.abc import Iterator, Sequence
 
 from labctl.classroom.lint.careless.mutations import Line, Mutant
 from labctl.classroom.lint.careless.runs import Reference
-from labctl.config.selectors import SelectableNode, select
+from labctl.classroom.scoring.changes import selectable_nodes
+from labctl.config.selectors import select
 from labctl.errors import LabError
 from labctl.events.cluster_state import ClusterState
 from labctl.execution.recorded import shell_invocation
@@ -44,12 +45,8 @@ def reasonable_mutants(reference: Reference, position: int) -> Iterator[Mutant]:
 def _targets(text: str, cluster: ClusterState) -> tuple[str, list[int]]:
     """Return a command's name and the servers that it names, the leader last."""
     invocation = shell_invocation(shlex.split(text))
-    nodes = [
-        SelectableNode(peer.sid, peer.voter, peer.up, peer.state)
-        for peer in cluster.peers.values()
-    ]
     try:
-        sids = select(invocation.values.get("targets", ()), nodes)
+        sids = select(invocation.values.get("targets", ()), selectable_nodes(cluster))
     except LabError:
         sids = ()
     leaders = [peer.sid for peer in cluster.leaders()]
