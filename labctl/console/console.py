@@ -77,7 +77,6 @@ class Console(Printer):
         self.origin_ms = 0.0  # t+0 of the narration
         self.release: Release | None = None  # whose log lines accompany the narration
         self.prefers_summary = False  # no option asked for an amount of detail
-        self.flush_summary: Callable[[], None] = lambda: None  # rows held for merging
         self.narrate_pending: Callable[[], None] = lambda: None  # before a pdb prompt
 
     @property
@@ -116,10 +115,6 @@ class Console(Printer):
     def gone(self) -> bool:
         """Whether the reader has closed the output."""
         return self.pipe.broken
-
-    def flush_rows(self) -> None:
-        """Print the rows of the summary that are held back for merging."""
-        self.flush_summary()
 
     def progress(self, message: Text | None) -> None:
         """On a terminal, show a line that the next one overwrites; None erases it."""

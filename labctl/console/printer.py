@@ -17,7 +17,7 @@ begin a part of the screen, after a blank line; `gap` begins any other part.
 """
 
 import sys
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from typing import TextIO
 
@@ -56,6 +56,7 @@ class Printer:
         self.ascii = bare or not can_encode(_GLYPHS, self.pipe.encoding)
         self.is_mute = False  # a command may then skip finding out what to print
         self.muted_roles: frozenset[Role] = frozenset()
+        self.flush_summary: Callable[[], None] = lambda: None
         self._indent = INDENT
         self._has_printed = False
         self._owes_gap = False
@@ -235,7 +236,8 @@ class Printer:
             self.muted_roles = before
 
     def flush_rows(self) -> None:
-        """Print whatever is held back and belongs before the next line."""
+        """Print the rows of the summary that are held back for merging."""
+        self.flush_summary()
 
     @property
     def _width(self) -> float:

@@ -4,7 +4,6 @@ from collections.abc import Iterable
 from typing import cast
 
 from labctl.console.console import Console
-from labctl.console.line import PROTOCOL, WIRE
 from labctl.i18n.progress import BuildDetail, ProgressUpdate
 from labctl.i18n.text import Text
 
@@ -16,7 +15,6 @@ def print_progress(steps: Iterable[Text], console: Console) -> None:
 
     On a terminal an update overwrites the last; a pipe gets an update now and then.
     """
-    is_verbose = console.level in (PROTOCOL, WIRE)
     logged_s = 0
     try:
         for step in steps:
@@ -27,7 +25,7 @@ def print_progress(steps: Iterable[Text], console: Console) -> None:
                 if console.shows_progress or seconds < logged_s + _LOG_INTERVAL_S:
                     continue
                 logged_s = seconds
-            elif isinstance(step, BuildDetail) and not is_verbose:
+            elif isinstance(step, BuildDetail) and not console.is_verbose:
                 continue
             console.print(step)
             console.pipe.flush()
