@@ -90,8 +90,7 @@ def gist(term: str, lang: str) -> Passage:
     """Return an entry's answer in one line; by default, its first sentence."""
     key = f"gist.{term}" if f"gist.{term}" in CATALOG else f"term.{term}"
     sentence = _SENTENCE_END.split(text(Text(key), lang))[0]
-    title = text(Text(f"heading.{term}"), lang)
-    return Passage(title, sentence, f"labctl explain {term}", term)
+    return definition(term, lang)._replace(text=sentence)
 
 
 def _word_rarity(word: str, lang: str) -> float:

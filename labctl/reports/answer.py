@@ -81,21 +81,14 @@ class Definitions(NearestPassages):
             _print_passage(console, passage)
 
 
-@dataclass
-class Candidates(Result):
+class Candidates(NearestPassages):
     """The entries that a story may be about, if none of them is clearly ahead."""
-
-    passages: list[Passage]
 
     def show(self, console: Console) -> None:
         """Print each title with its short answer."""
         console.result(Mark.WARNING, Text("explain.unsure"))
         for passage in self.passages:
             _print_passage(console, passage)
-
-    def document(self, console: Console) -> Json:
-        """Return the candidates in the format of the nearest passages."""
-        return {"term": None, "nearest": [it._asdict() for it in self.passages]}
 
 
 @dataclass
@@ -189,7 +182,8 @@ def explain(question: str, ctx: Context) -> Result:
     passages = [] if is_name(question) else nearest(question, lang)
     if not entry and (terms := story_candidates(question)):
         pages = [it for it in passages if not it.source.startswith("labctl")]
-        return Candidates([*(gist(name, lang) for name in terms), *pages[:1]])
+        gists = [gist(name, lang) for name in terms]
+        return Candidates([*gists, *pages[:1]], None, ctx.has_lab)
     if passages:
         return NearestPassages(passages, entry, ctx.has_lab)
     return entry or _term_entry(find_term(question, lookup.known_names()), ctx)
