@@ -38,7 +38,6 @@ class Result(NamedTuple):
     steps: int
     reached: dict[str, int]  # pairs and plans, of simulator.checkers.coverage
     cleaned_count: int  # containers and TTL nodes that a leader ended
-    locks: int = 0  # how often the lock was acquired
 
 
 def play(
@@ -83,7 +82,6 @@ def play(
         world.scheduler.steps,
         dict(checker.coverage),
         checker.agreed_history.model.cleaned_count,
-        checker.lock.acquisitions,
     )
 
 

@@ -11,11 +11,9 @@ class Lock:
         """`model` is used to look up which sessions are alive."""
         self.model = model
         self.holders: set[int] = set()  # the sessions that believe they hold it
-        self.acquisitions = 0
 
     def on_acquired(self, session: int) -> None:
         """Record that a session holds the lock; check that no other one does."""
-        self.acquisitions += 1
         self.holders = {*self.holders, session} & self.model.sessions.keys()
         if len(self.holders) > 1:
             names = " and ".join(f"{holder:#x}" for holder in sorted(self.holders))
