@@ -10,6 +10,7 @@ from labctl.i18n.text import Text
 from labctl.pictures.client_view.frame import Frame
 from labctl.usercode.source import CodeError
 
+SEED = 1  # of every lab that plays a check's run, or repeats it
 # What a program answered during a check, as JSON.  It is enough to repeat that check
 # without the program: see `Track.replay`.
 Answers = Mapping[str, Any]
@@ -79,7 +80,6 @@ class Failure(NamedTuple):
     line: int = 0  # where the program failed
     printed: tuple[str, ...] = ()  # before the program failed
     commands: tuple[str, ...] = ()  # repeat the run on a simulated lab; `up` first
-    seed: int = 1
     uses_rules: bool = False  # the lab's servers must run the student's file
     replaced: tuple[str, ...] = ()  # its functions that ours stand in for in this run
     setting: Text | None = None  # how this run began, or what came of its mistake
@@ -111,7 +111,7 @@ class Failure(NamedTuple):
     def lab_commands(self, path: str) -> list[list[str]]:
         """Return the commands that repeat this run of the file at `path`."""
         up_command, *commands = map(shlex.split, self.commands)
-        up_command += ["--runtime", "sim", "--seed", str(self.seed)]
+        up_command += ["--runtime", "sim", "--seed", str(SEED)]
         if self.uses_rules:
             up_command += ["--rules", path]
         if self.server_code is not None:

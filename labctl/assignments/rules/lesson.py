@@ -7,13 +7,7 @@ from labctl.assignments.report import Call, Decision, Failure, Step
 from labctl.assignments.rules.blame import find_culprit
 from labctl.assignments.rules.decision import effect_of
 from labctl.assignments.rules.sweep import Violation
-from labctl.assignments.rules.trial import (
-    SEED,
-    UNFINISHED_KINDS,
-    UNSETTLED,
-    Trial,
-    TrialStep,
-)
+from labctl.assignments.rules.trial import UNFINISHED_KINDS, UNSETTLED, Trial, TrialStep
 from labctl.events.lab_events import GuaranteeBroken
 from labctl.i18n.text import Text
 from labctl.narration.guarantees import guarantee_text
@@ -72,7 +66,6 @@ def lesson(student: StudentRules, trial: Trial) -> Failure:
         hint=_hint(question) if question else None,
         commands=commands,
         step=max((n for n in asking_steps if n <= len(commands)), default=0),
-        seed=SEED,
         uses_rules=True,
         decision=_decision(student, trial, question) if question else None,
     )

@@ -5,6 +5,7 @@ from contextlib import closing, suppress
 from functools import cmp_to_key
 from typing import Any, NamedTuple, cast
 
+from labctl.assignments.report import SEED
 from labctl.assignments.rules.scenarios import ROLES
 from labctl.errors import BUG, DONE, INTERRUPTED, TIMED_OUT, EndlessSimulation
 from labctl.execution.sandbox import Sandbox
@@ -15,7 +16,6 @@ from node.rules import Vote
 from simulator.lab import EPOCH_MS
 from simulator.monitor.verdict import Verdict
 
-SEED = 1
 ENDLESS_ELECTION = "endless-election"
 STARTUP_TIMEOUT = "never-starts"
 UNSETTLED = "never-settles"

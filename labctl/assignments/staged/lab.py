@@ -4,8 +4,8 @@ import shlex
 from collections import Counter
 from collections.abc import Iterator
 
-from labctl.assignments.report import ServerCode
-from labctl.assignments.rules.trial import SEED, TrialStep, leaders_of, nodes_of
+from labctl.assignments.report import SEED, ServerCode
+from labctl.assignments.rules.trial import TrialStep, leaders_of, nodes_of
 from labctl.assignments.staged.tape import Recorder
 from labctl.errors import BUG, DONE, INTERRUPTED, EndlessSimulation
 from labctl.execution.sandbox import Captured, Sandbox

@@ -9,7 +9,7 @@ from typing import Any, Generic, Protocol, TypeVar
 from labctl.assignments.report import Failure, ServerCode
 from labctl.assignments.rules.lesson import steps_of
 from labctl.assignments.rules.shrink import drop_commands
-from labctl.assignments.rules.trial import SEED, Trial
+from labctl.assignments.rules.trial import Trial
 from labctl.assignments.staged.lab import GRACE, CodeLab
 from labctl.assignments.staged.scenario import Scenario
 from labctl.assignments.staged.tape import Recorder
@@ -73,7 +73,6 @@ class Runs(Generic[Run]):
         return failure._replace(
             steps=(up, *steps),
             commands=trial.commands,
-            seed=SEED,
             server_code=code,
         )
 
