@@ -6,7 +6,7 @@ from labctl.assignments.election.scenarios import STAGES, enabled_scenarios
 from labctl.assignments.election.tape import ElectionPlayer
 from labctl.assignments.election.trial import RUNS
 from labctl.assignments.staged.search import StagedCheck
-from labctl.assignments.track import Track, starter_beside
+from labctl.assignments.track import starter_beside
 from labctl.usercode.election import method_lines
 from node.usercode.election import CLASS_NAME
 
@@ -21,12 +21,4 @@ CHECK = StagedCheck(
     explain=lesson,
     player=ElectionPlayer,
 )
-TRACK = Track(
-    "server-election",
-    (),
-    starter_beside(__file__),
-    CHECK.check,
-    CHECK.replay,
-    STAGES,
-    CHECK.search,
-)
+TRACK = CHECK.track(starter_beside(__file__))

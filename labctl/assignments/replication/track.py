@@ -6,7 +6,7 @@ from labctl.assignments.replication.random_runs import SEEDS, ReplicationRandomR
 from labctl.assignments.replication.tape import ReplicationPlayer
 from labctl.assignments.replication.trial import RUNS
 from labctl.assignments.staged.search import StagedCheck
-from labctl.assignments.track import Track, starter_beside
+from labctl.assignments.track import starter_beside
 from labctl.usercode.replication import method_lines
 from node.usercode.replication_lab import FOLLOWER, LEADER
 
@@ -21,12 +21,4 @@ CHECK = StagedCheck(
     explain=lesson,
     player=ReplicationPlayer,
 )
-TRACK = Track(
-    "server-replication",
-    (),
-    starter_beside(__file__),
-    CHECK.check,
-    CHECK.replay,
-    CHECK.stages,
-    CHECK.search,
-)
+TRACK = CHECK.track(starter_beside(__file__))

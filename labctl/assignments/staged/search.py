@@ -12,7 +12,7 @@ from labctl.assignments.staged.random_run import FIRST_EVERYDAY_SEED
 from labctl.assignments.staged.runs import RecordingLabs, Run, Runs
 from labctl.assignments.staged.scenario import Scenario
 from labctl.assignments.staged.tape import Player, Recorder, TapeReader
-from labctl.assignments.track import Progress
+from labctl.assignments.track import Progress, Track
 from labctl.execution.preloading import preload_commands
 from labctl.i18n.text import Text
 from labctl.system.parallel import mapped
@@ -44,22 +44,27 @@ class StagedCheck(Generic[Run]):
         scenarios += [scenario for scenario in more if scenario not in scenarios]
         return sorted(scenarios, key=lambda run: self.stages.index(run.stage))
 
-    def check(self, source: Source, progress: Progress) -> Report:
-        """Check a file; a failure is shrunk and explained."""
-        return self._check(source, progress, self.scenarios())
+    def track(self, starter: Callable[[str], str]) -> Track:
+        """Return the assignment that this check marks."""
+        name = f"server-{self.runs.part}"
+        return Track(
+            name, (), starter, self.check, self.replay, self.stages, self.search
+        )
 
     def search(self, source: Source, progress: Progress, first_seed: int) -> Report:
         """Check a file with many more random runs."""
         stage = self.stages[-2]  # it has every situation, and the file on all servers
         seeds = range(first_seed, first_seed + _LONG_SEARCH_RUNS)
         more = [self.random_run(stage, seed) for seed in seeds]
-        return self._check(source, progress, self.scenarios(more))
+        return self.check(source, progress, more)
 
-    def _check(
-        self, source: Source, progress: Progress, scenarios: Sequence[Scenario]
+    def check(
+        self, source: Source, progress: Progress, more: Sequence[Scenario] = ()
     ) -> Report:
+        """Check a file, also with `more` runs; a failure is shrunk and explained."""
         self.check_form(source)
         graded = self.scenarios()
+        scenarios = self.scenarios(more)
         labs = RecordingLabs(self.runs, source, scenarios)
         tapes = {}
         done = commands = 0
