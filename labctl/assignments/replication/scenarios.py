@@ -4,7 +4,7 @@ The election is the lab's own, so `up` makes n2 the leader of two or three serve
 n3 of four or five. Among equal histories, the highest id leads next.
 """
 
-from labctl.assignments.rules.scenarios import deferred_write
+from labctl.assignments.rules.scenarios import deferred_write, unshared_write
 from labctl.assignments.staged.scenario import MEET_ZOOKEEPER, Scenario, scenario
 
 STAGES = ("shake-hands", "broadcast", "catch-up", "change-leaders", MEET_ZOOKEEPER)
@@ -24,13 +24,9 @@ def _slow(sids: object, delay: str = "1s") -> str:
     return f"disk {sids} --fsync-delay {delay}"
 
 
-def _lone_write(leader: int, name: str) -> str:
-    """Return commands for a write that only the leader logs."""
-    return f"{_writes(leader, name)}; {_hold(f'{leader}->*', 'PROPOSAL')}; send"
-
-
 _UP = "up --patient"  # no timeout ends a held write, or hides a forgotten one
 _WRITE_A, _WRITE_B, _WRITE_C = (f'do "create /{name} 1"' for name in "abc")
+_LONE_WRITE = unshared_write("2", "/a")
 # n3 saves a snapshot when it begins to lead, and then restarts from that.
 _FORGET_RECENT = "restart 2; restart 3"
 _SHARED_FSYNC = (
@@ -40,9 +36,9 @@ _JOIN_DURING_WRITES = (
     f"{_UP}; {_WRITE_C}; kill 3; {_writes(2, 'ab')}; {_hold('1->2', 'ACK')}; send;"
     " start 3; heal --all"
 )
-_OLD_LEADER_RETURNS = f"{_UP}; {_lone_write(2, 'a')}; kill 2; heal --all; start 2"
+_OLD_LEADER_RETURNS = f"{_UP}; {_LONE_WRITE}; kill 2; heal --all; start 2"
 _OLD_LEADER_RETURNS_LATE = (
-    f"{_UP}; {_lone_write(2, 'a')}; kill 2; heal --all; {_WRITE_B}; start 2"
+    f"{_UP}; {_LONE_WRITE}; kill 2; heal --all; {_WRITE_B}; start 2"
 )
 _ABSENCES = (
     f"{_UP}; kill 1; {_WRITE_A}; start 1; kill 1; {_WRITE_B}; start 1; {_WRITE_C}"
@@ -131,7 +127,7 @@ _LEADER_CHANGES = {
     "the old leader has a write of its own": f"{_OLD_LEADER_RETURNS}; {_WRITE_B}",
     "the old leader has also missed writes": _OLD_LEADER_RETURNS_LATE,
     "a follower has a longer log": (
-        f"{_UP}; {_lone_write(2, 'a')}; {_hold('1->3', 'ACKEPOCH')}; kill 2; start 2;"
+        f"{_UP}; {_LONE_WRITE}; {_hold('1->3', 'ACKEPOCH')}; kill 2; start 2;"
         " heal --all"
     ),
     "a promise is repeated": (
@@ -147,10 +143,10 @@ _LEADER_CHANGES = {
         f" heal --all; {_hold('2->4', 'ACKEPOCH')}; start 3; start 1; heal --all"
     ),
     "a longer log of an older epoch": (
-        f"{_UP}; {_lone_write(2, 'a')}; kill 2; heal --all; kill 3; start 2; {_WRITE_B}"
+        f"{_UP}; {_LONE_WRITE}; kill 2; heal --all; kill 3; start 2; {_WRITE_B}"
     ),
     "the new leader has a write of its own": (
-        f"{_UP}; {_lone_write(2, 'a')}; crash all; heal --all; start 1,2; {_WRITE_B}"
+        f"{_UP}; {_LONE_WRITE}; crash all; heal --all; start 1,2; {_WRITE_B}"
     ),
     "an epoch's only write is dropped": (
         f"{_UP}; {_WRITE_A}; kill 2; {_hold('3->1', 'PROPOSAL')}; {_WRITE_B};"
@@ -200,9 +196,9 @@ def _power_cut(slow: int, other: int) -> str:
     )
 
 
-_MINORITY_DIES = (f"{_UP}; {_lone_write(2, 'a')}; kill 2", _power_cut(2, 1))
+_MINORITY_DIES = (f"{_UP}; {_LONE_WRITE}; kill 2", _power_cut(2, 1))
 _HISTORY_NEVER_ARRIVES = (
-    f"{_UP}; {_lone_write(2, 'a')}; kill 1,3; heal --all;"
+    f"{_UP}; {_LONE_WRITE}; kill 1,3; heal --all;"
     f" {_hold('2->1', 'DIFF')}; start 1; kill 2; heal --all; start 3"
 )
 

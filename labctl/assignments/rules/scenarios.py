@@ -37,7 +37,7 @@ def deferred_write(node: str, path: str) -> str:
     return f'do {options} --node {node} "create {path} 1"'
 
 
-def _unshared_write(leader: str, path: str) -> str:
+def unshared_write(leader: str, path: str) -> str:
     """Return commands for a write that only the leader logs."""
     return f'{deferred_write(leader, path)}; hold "{leader}->*" --from PROPOSAL; send'
 
@@ -80,7 +80,7 @@ FIXED_SCENARIOS = (
     scenario(
         "a write reaches only the leader, which dies",
         "commit_point is_quorum",
-        f"up; {_unshared_write('{A}', '/a')}; kill {{A}}",
+        f"up; {unshared_write('{A}', '/a')}; kill {{A}}",
     ),
     scenario(
         "two of five are down, and a write reaches two of the rest",
@@ -120,12 +120,12 @@ FIXED_SCENARIOS = (
     scenario(
         "the old leader returns with a write that nobody else has",
         "sync_mode",
-        f"up; {_unshared_write('{A}', '/lost')}; kill {{A}}; heal --all; start {{A}}",
+        f"up; {unshared_write('{A}', '/lost')}; kill {{A}}; heal --all; start {{A}}",
     ),
     scenario(
         "the old leader returns after newer writes",
         "sync_mode",
-        f"up; {_unshared_write('{A}', '/lost')}; kill {{A}}; heal --all",
+        f"up; {unshared_write('{A}', '/lost')}; kill {{A}}; heal --all",
         'do "create /a 1"; start {A}',
     ),
     scenario(
@@ -142,7 +142,7 @@ FIXED_SCENARIOS = (
     scenario(
         "uncommitted writes of two epochs compete",
         "vote_beats sync_mode",
-        f"up; {_unshared_write('{A}', '/old')}; kill {{A}}",
+        f"up; {unshared_write('{A}', '/old')}; kill {{A}}",
         'hold "{C}->*" --from PROPOSAL; do --node {C} "create /new 1"; kill {C}',
         "heal --all; start {A}; kill {A}; start {C}",
     ),
@@ -171,13 +171,13 @@ FIXED_SCENARIOS = (
     scenario(
         "a follower fails while it adopts a write that only the leader has",
         "newleader_steps",
-        f"up; kill {{C}}; {_unshared_write('{A}', '/a')}; kill {{B}}; heal --all",
+        f"up; kill {{C}}; {unshared_write('{A}', '/a')}; kill {{B}}; heal --all",
         "disk {B} --full-after 1; start {B}; kill {A}; heal --all; start {B},{C}",
     ),
     scenario(
         "a follower fails to save its epoch, and a rival has a newer one",
         "newleader_steps",
-        f"up; {_unshared_write('{A}', '/a')}",
+        f"up; {unshared_write('{A}', '/a')}",
         'hold "{C}->{B}" --from NEWLEADER; kill {A}; kill {B},{C}; heal --all',
         "disk {B} --full-after 3; start {A},{B}; kill {A}; heal --all; start {B},{C}",
     ),
@@ -210,7 +210,7 @@ def random_scenario(seed: int) -> Scenario:
             f"partition {target} / rest": 1,
             f"disk {node} --fsync-delay 3s": 1,
             f'hold "{target}->*" --from {rng.choice(_HELD_MESSAGES)}': 1,
-            f"{_unshared_write('leader', f'/k{number}')}; kill leader": 1,
+            f"{unshared_write('leader', f'/k{number}')}; kill leader": 1,
         }
         lines += rng.choices(list(weights), list(weights.values()))
     return scenario(f"random run {seed}", "", *lines, "heal --all", "start down")
