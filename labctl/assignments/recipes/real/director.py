@@ -159,7 +159,7 @@ class _Director:
     def _follow_action(self, cue: Cue, action: Action) -> None:
         arrival = self._await_action(cue.name, action)
         self._threads[cue.name, action.thread] = arrival.thread
-        self.judge.allowances[cue.name] = (cue.is_excused, cue.is_deposed)
+        self.judge.allowances[cue.name] = (cue.act.is_excused, cue.act.is_deposed)
         command = action.command
         if command is not None:
             self.judge.observe(cue.name, action)

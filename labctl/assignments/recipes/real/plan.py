@@ -5,7 +5,7 @@ from typing import NamedTuple
 from labctl.assignments.recipes.actions import REPLIED, RESUME, Input
 from labctl.assignments.recipes.scenarios import Scenario
 from labctl.assignments.recipes.search import Run
-from labctl.assignments.recipes.specs import ADMIN
+from labctl.assignments.recipes.specs import ADMIN, Act
 from labctl.assignments.recipes.world import act_of
 
 
@@ -15,10 +15,9 @@ class Cue(NamedTuple):
     name: str
     move: str
     input: Input
-    is_held: bool = False  # after it, its thread waits for a later cue
-    repeats: int = 0
-    is_excused: bool = False  # as in Act
-    is_deposed: bool = False
+    is_held: bool  # after it, its thread waits for a later cue
+    repeats: int
+    act: Act  # as the search judged it
 
 
 class Plan(NamedTuple):
@@ -50,18 +49,8 @@ def plan_of(recipe: str, run: Run) -> Plan:
             and other.action.thread == step.action.thread
         )
         is_held = next(later, None) in (REPLIED, RESUME)
-        _, _, is_excused, is_deposed = act_of(step.tree, step.client, step.action)
-        cues.append(
-            Cue(
-                step.name,
-                step.move,
-                step.input,
-                is_held,
-                step.repeats,
-                is_excused,
-                is_deposed,
-            )
-        )
+        act = act_of(step.tree, step.client, step.action)
+        cues.append(Cue(step.name, step.move, step.input, is_held, step.repeats, act))
     names = (client.point.name for client in run.end.clients)
     return Plan(
         recipe, run.scenario, tuple(n for n in names if n != ADMIN), tuple(cues)
