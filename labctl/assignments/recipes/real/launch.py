@@ -27,13 +27,6 @@ class Job(NamedTuple):
     stuck_after_s: float | None = None
 
 
-class Confirmation(NamedTuple):
-    """The second opinion on a failing run."""
-
-    is_confirmed: bool
-    text: Text
-
-
 def run_plan(plan: Plan, source: Source, stuck_after_s: float | None = None) -> Outcome:
     """Repeat a run with kazoo; LabError if the servers or the worker fail."""
     with TemporaryDirectory(prefix="labctl-", ignore_cleanup_errors=True) as folder:
@@ -55,17 +48,15 @@ def run_plan(plan: Plan, source: Source, stuck_after_s: float | None = None) -> 
     raise LabError.of("recipes.real.failed", INCONCLUSIVE, why=printable(why))
 
 
-def confirm(plan: Plan, source: Source, kind: str) -> Confirmation:
+def confirm(plan: Plan, source: Source, kind: str) -> tuple[bool, Text]:
     """Repeat a failing run, and say whether real clients came to the same harm."""
     harm, params, followed = run_plan(plan, source)
     if harm is None:
         key = "recipes.real.unharmed" if followed else "recipes.real.diverged"
-        return Confirmation(is_confirmed=False, text=Text(key))
+        return False, Text(key)
     is_same = is_same_harm(kind, harm)
     key = "recipes.real.confirmed" if is_same else "recipes.real.other"
-    return Confirmation(
-        is_same, Text(key, {"harm": Text(f"recipes.harm.{harm}", params)})
-    )
+    return is_same, Text(key, {"harm": Text(f"recipes.harm.{harm}", params)})
 
 
 def is_same_harm(reported: str, real: str | None) -> bool:
