@@ -13,7 +13,7 @@ from labctl.assignments.replication.scenarios import (
     STAGES,
 )
 from labctl.assignments.replication.term_checker import TermChecker, Violation
-from labctl.assignments.rules.trial import Trial, leaders_of, nodes_of
+from labctl.assignments.rules.trial import Trial, first_harm, leaders_of, nodes_of
 from labctl.assignments.staged.lab import GRACE, CodeLab
 from labctl.assignments.staged.runs import Runs
 from labctl.assignments.staged.scenario import MEET_ZOOKEEPER, Scenario
@@ -121,10 +121,7 @@ class Runner:
 
     def harm(self) -> Verdict | None:
         """Return the first guarantee to clients that the lab has seen broken."""
-        monitor = self.lab.ensemble.monitor
-        assert monitor is not None
-        verdicts = (verdict for _, verdict in monitor.verdicts.values())
-        return next((v for v in verdicts if v.kind not in _HARMLESS_VERDICTS), None)
+        return first_harm(self.lab, _HARMLESS_VERDICTS)
 
     def result(self, verdict: Verdict | None) -> ReplicationRun:
         """Return the run so far."""

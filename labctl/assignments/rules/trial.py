@@ -1,6 +1,6 @@
 """Plays a list of commands on a simulated lab that runs a student's rules."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Container, Iterator, Sequence
 from contextlib import closing, suppress
 from functools import cmp_to_key
 from typing import Any, NamedTuple, cast
@@ -81,14 +81,6 @@ class TrialLabs:
             runner.sandbox.close()
 
 
-class _OutOfWork(Exception):
-    """A command used up its work budget."""
-
-    def __init__(self, verdict: Verdict) -> None:
-        super().__init__(verdict.kind)
-        self.verdict = verdict
-
-
 class _TrialRunner:
     """One lab, which returns to the state after its `up` for each new trial."""
 
@@ -122,18 +114,19 @@ class _TrialRunner:
         except EndlessElection:
             played.append(self._unfinished_step(command))
             return Verdict(ENDLESS_ELECTION, ())
-        except _OutOfWork as error:
+        except EndlessSimulation as error:
             played.append(self._unfinished_step(command))
-            return error.verdict
+            sids = cast(tuple[int, ...], error.message.params["nodes"])
+            return Verdict(UNSETTLED, sids)
         asked = tuple(self.student.asked)
         played.append(TrialStep(command, succeeded, leaders_of(self.sandbox), asked))
         if self.sandbox.machine(self.sandbox.folder) is None:  # `up` timed out
             return Verdict(STARTUP_TIMEOUT, ())
-        harm = self._find_violation()
+        harm = first_harm(self.sandbox, _TOLERATED_VERDICTS)
         if harm is not None and harm.kind == "stalled" and self._await_recovery():
             leaders = leaders_of(self.sandbox)
             played.append(TrialStep(_RETRY_WAIT, True, leaders, ()))  # noqa: FBT003
-            harm = self._find_violation()
+            harm = first_harm(self.sandbox, _TOLERATED_VERDICTS)
         return harm
 
     def _unfinished_step(self, command: str) -> TrialStep:
@@ -146,8 +139,7 @@ class _TrialRunner:
         if result.code == INTERRUPTED:
             raise KeyboardInterrupt
         if isinstance(result.error, EndlessSimulation):
-            sids = cast(tuple[int, ...], result.error.message.params["nodes"])
-            raise _OutOfWork(Verdict(UNSETTLED, sids))
+            raise result.error
         lab_is_missing = self.sandbox.machine(self.sandbox.folder) is None
         unexpected = result.code == BUG or (lab_is_missing and result.code != TIMED_OUT)
         if result.error is not None and unexpected:
@@ -159,7 +151,7 @@ class _TrialRunner:
 
         If a fault has come in the way meanwhile, the rest of the run has to decide.
         """
-        with suppress(_OutOfWork):  # the lab is gone then, and the stall stands
+        with suppress(EndlessSimulation):  # the lab is gone then, and the stall stands
             self._run(_RETRY_WAIT)
         machine = self.sandbox.machine(self.sandbox.folder)
         if machine is None or machine.monitor is None:
@@ -192,11 +184,12 @@ class _TrialRunner:
         absent = [sid for sid in range(1, len(ROLES) + 1) if sid not in sids]
         return dict(zip(ROLES, [*sids, *absent], strict=True))
 
-    def _find_violation(self) -> Verdict | None:
-        machine = self.sandbox.machine(self.sandbox.folder)
-        verdicts = machine.monitor.verdicts if machine and machine.monitor else {}
-        harms = (v for _, v in verdicts.values() if v.kind not in _TOLERATED_VERDICTS)
-        return next(harms, None)
+
+def first_harm(sandbox: Sandbox, tolerated: Container[str]) -> Verdict | None:
+    """Return the first guarantee to clients that a sandbox's lab has seen broken."""
+    machine = sandbox.machine(sandbox.folder)
+    verdicts = machine.monitor.verdicts if machine and machine.monitor else {}
+    return next((v for _, v in verdicts.values() if v.kind not in tolerated), None)
 
 
 def nodes_of(sandbox: Sandbox) -> dict[int, Any]:
