@@ -35,7 +35,7 @@ def write(lab: OpenLab, format_name: str, folder: Path) -> list[Path]:
     paths = {target / name: text for name, text in files.items()}
     try:
         for path, text in paths.items():
-            if path.exists() and path.read_text(encoding="utf-8") != text:
+            if path.exists() and path.read_text("utf-8", "replace") != text:
                 raise LabError.of("render.exists", CONFLICT, path=path)
         for path, text in paths.items():
             path.parent.mkdir(parents=True, exist_ok=True)

@@ -68,11 +68,12 @@ def test_each_server_gets_its_own_config_and_data_directory(
         assert "quorumlab.events" not in config.extra
 
 
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-16"])
 def test_render_refuses_to_overwrite_a_modified_file(
-    lab: OpenLab, tmp_path: Path
+    lab: OpenLab, tmp_path: Path, encoding: str
 ) -> None:
     assert write(lab, "procfile", tmp_path) == write(lab, "procfile", tmp_path)
-    (tmp_path / "Procfile").write_text("web: mine")
+    (tmp_path / "Procfile").write_text("web: mine", encoding)
     (tmp_path / "n1" / "zoo.cfg").unlink()
     with pytest.raises(LabError) as raised:
         write(lab, "procfile", tmp_path)
