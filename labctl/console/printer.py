@@ -56,7 +56,7 @@ class Printer:
         self.ascii = bare or not can_encode(_GLYPHS, self.pipe.encoding)
         self.is_mute = False  # a command may then skip finding out what to print
         self.muted_roles: frozenset[Role] = frozenset()
-        self.flush_summary: Callable[[], None] = lambda: None
+        self.flush_rows: Callable[[], None] = lambda: None  # those held for merging
         self._indent = INDENT
         self._has_printed = False
         self._owes_gap = False
@@ -234,10 +234,6 @@ class Printer:
             yield
         finally:
             self.muted_roles = before
-
-    def flush_rows(self) -> None:
-        """Print the rows of the summary that are held back for merging."""
-        self.flush_summary()
 
     @property
     def _width(self) -> float:
