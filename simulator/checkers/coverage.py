@@ -1,7 +1,7 @@
 """Protocol coverage: which packets arrived in which states, and how learners synced.
 
-These are measured counts: `tests/torture` prints the required pairs that a whole run
-never reached.
+These are measured counts: `tests/simulator` checks that its runs reach each required
+pair.
 """
 
 from collections import Counter
