@@ -9,10 +9,13 @@ result. There is no default selection.
 import difflib
 import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from labctl.errors import NO_MATCH, USAGE, BadTarget, LabError, UnknownNode
 from labctl.i18n.text import Text
+
+if TYPE_CHECKING:
+    from labctl.events.cluster_state import ClusterState
 
 
 class SelectableNode(NamedTuple):
@@ -22,6 +25,14 @@ class SelectableNode(NamedTuple):
     voter: bool
     up: bool
     state: str  # LOOKING | FOLLOWING | LEADING | OBSERVING, or "" if unknown
+
+
+def selectable_nodes(cluster: "ClusterState") -> list[SelectableNode]:
+    """Return a recorded cluster's nodes in the form that selectors match."""
+    return [
+        SelectableNode(peer.sid, peer.voter, peer.up, peer.state)
+        for peer in cluster.peers.values()
+    ]
 
 
 _ROLE_PREDICATES: Mapping[str, Callable[[SelectableNode], bool]] = {

@@ -5,7 +5,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from labctl.config.selectors import SelectableNode, select
+from labctl.config.selectors import select, selectable_nodes
 from labctl.console.console import Console
 from labctl.console.content import Content
 from labctl.console.line import STORY
@@ -189,14 +189,6 @@ def lab_remarks(
     unaffected = {view.node.sid for view in views if view.serving and not view.is_odd}
     if any(answer.sid not in unaffected for answer in answers):
         yield from config_remarks(lab, views)
-
-
-def selectable_nodes(cluster: ClusterState) -> list[SelectableNode]:
-    """Return a recorded cluster's nodes in the form that node selectors match."""
-    return [
-        SelectableNode(peer.sid, peer.voter, peer.up, peer.state)
-        for _, peer in sorted(cluster.peers.items())
-    ]
 
 
 @dataclass

@@ -23,7 +23,7 @@ from labctl.classroom.scoring.options import (
 )
 from labctl.classroom.scoring.states import NO_LAB, state_after
 from labctl.clients.grammar import WRITES, parse_command
-from labctl.config.selectors import SelectableNode
+from labctl.config.selectors import selectable_nodes
 from labctl.errors import LabError
 from labctl.events import lab_events as lab
 from labctl.events.cluster_state import ClusterState
@@ -324,14 +324,6 @@ def heal_options(names: Sequence[str], cluster: ClusterState) -> Options:
                 links = parse_links(part, selectable_nodes(cluster))
                 healed |= active & {f"{sender}>{to}" for sender, to in links}
     return {"healed": healed} if healed else {}
-
-
-def selectable_nodes(cluster: ClusterState) -> list[SelectableNode]:
-    """Return the servers with their roles, for `leader` and other selectors."""
-    return [
-        SelectableNode(peer.sid, peer.voter, peer.up, peer.state)
-        for peer in cluster.peers.values()
-    ]
 
 
 def _has_caused(given: lab.VerbGiven, change: Change) -> bool:

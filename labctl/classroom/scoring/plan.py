@@ -18,7 +18,7 @@ from labctl.classroom.scoring.changes import (
 )
 from labctl.classroom.scoring.options import options_of, request_options
 from labctl.clients import grammar as requests
-from labctl.config.selectors import SelectableNode, select
+from labctl.config.selectors import SelectableNode, select, selectable_nodes
 from labctl.errors import LabError
 from labctl.events.cluster_state import ClusterState
 from labctl.execution.declaration import Access
@@ -196,7 +196,7 @@ def server_command(name: str, sids: Sequence[int]) -> Command:
 
 def _resolve(task: Task, cluster: ClusterState) -> list[Change]:
     name, values = task.name, task.invocation.values
-    nodes = changes.selectable_nodes(cluster)
+    nodes = selectable_nodes(cluster)
     options = options_of(task.invocation)
     if task.request:
         options |= request_options(task.request)

@@ -9,8 +9,7 @@ from collections.abc import Iterator, Sequence
 
 from labctl.classroom.lint.careless.mutations import Line, Mutant
 from labctl.classroom.lint.careless.runs import Reference
-from labctl.classroom.scoring.changes import selectable_nodes
-from labctl.config.selectors import select
+from labctl.config.selectors import select, selectable_nodes
 from labctl.errors import LabError
 from labctl.events.cluster_state import ClusterState
 from labctl.execution.recorded import shell_invocation
