@@ -74,7 +74,9 @@ def _print_spare_voters(
     spare = len(status.in_contact) - status.need
     # Another leader uses other ports and timeouts, which nothing has tried yet.
     is_edited = any(v.up and v.config and not v.config.is_original for v in views)
-    if not spare:
+    if not spare and len(status.running) > status.need:  # another majority may form
+        lab.console.warning(Text("short.spare.cut-off"))
+    elif not spare:
         lab.console.warning(Text("short.spare.none"))
     elif status.faults:  # the next failure may strike a link that the others rely on
         return

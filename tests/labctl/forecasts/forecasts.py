@@ -33,8 +33,19 @@ def survives_any_failure(lab, said):
 
 @check("short.spare.none")
 def survives_no_failure(lab, _said):
-    for sid in sorted(lab.nodes(up=True, role="participant")):
-        assert not _serves_without(lab, [sid])
+    """A voter that does not serve has failed already."""
+    for sid in sorted(lab.nodes(serving=True, role="participant")):
+        assert not _serves_without(lab, [sid]), f"it survives the failure of {sid}"
+
+
+@check("short.spare.cut-off")
+def leader_needs_every_follower(lab, _said):
+    leader = lab.status()["leader"]
+    epoch = _epochs(lab)[leader]
+    for sid in sorted(lab.nodes(state="FOLLOWING", serving=True)):
+        with lab.trial():
+            lab.run(f"kill {sid}")
+            assert not lab.write(leader) or _epochs(lab)[leader] > epoch
 
 
 @check("verdict.yes")

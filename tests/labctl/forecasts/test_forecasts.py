@@ -46,6 +46,7 @@ WRONG_ELECTION_PORT = [partial(edits.move_election_port, sid=3, member=1), "rest
 # By the sentences that they bring about, the steps after `up`.
 SITUATIONS = {
     "verdict.yes short.spare short.spare.none outcome.same": ["kill 1", "start 1"],
+    "short.spare.cut-off": ["cut 1-2"],  # n1 and n3 could go on without the leader
     "why.repair.more": ["kill 1,2"],
     "why.repair.commands": ["partition 1 / 2 / 3"],
     "verdict.stalled waiting.SilentLeader": [

@@ -188,6 +188,14 @@ def test_own_clients_get_repairs_but_no_tour(lab_cli):
     assert next_steps(lab_cli.ok("kill", "1"))[0] == "labctl start 1"
 
 
-@pytest.mark.parametrize("fault", ["kill 1", "partition 1", "pause 1", "cut 1-2"])
-def test_every_way_to_lose_a_voter_warns_that_none_is_to_spare(sandbox, fault):
-    assert says(after(sandbox, f"up; {fault}"), "short.spare.none")
+@pytest.mark.parametrize(
+    ("fault", "warning"),
+    [
+        ("kill 1", "short.spare.none"),
+        ("pause 1", "short.spare.none"),
+        ("partition 1", "short.spare.cut-off"),
+        ("cut 1-2", "short.spare.cut-off"),
+    ],
+)
+def test_every_way_to_lose_a_voter_warns_that_none_is_to_spare(sandbox, fault, warning):
+    assert says(after(sandbox, f"up; {fault}"), warning)
