@@ -652,6 +652,12 @@ def in_sync(c, leader, epoch):
     return (leader, epoch) == (c.node.leader, c.node.accepted_epoch)
 
 
+@claim("It has accepted epoch <#>, and <N> leads the older epoch <#>")
+def refuses_an_older_epoch(c, accepted, leader, epoch):
+    is_leaders = leader == c.event.leader and epoch == c.facts.nodes[leader].epoch
+    return is_leaders and epoch < accepted == c.node.accepted_epoch
+
+
 @claim("the client has seen newer data than this server has")
 def client_is_ahead(c):
     return c.event.why == "saw-newer-zxid"

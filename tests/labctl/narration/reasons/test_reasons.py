@@ -31,6 +31,14 @@ EMPTY_LOG_COMMANDS = [
     "do --node 1 'create /a 1'",
     "heal --all",
 ]
+OLDER_EPOCH_COMMANDS = [
+    "up",
+    "restart 2",
+    "kill all",
+    "wipe 2,3 --yes --out-of-model",
+    "start 2,3",
+    "start 1",
+]
 
 
 def captions(sandbox, voters=(1, 2, 3)):
@@ -54,6 +62,7 @@ def captions(sandbox, voters=(1, 2, 3)):
         TWO_LEADERS_COMMANDS,
         EMPTY_LOG_COMMANDS,
         ONE_WAY_COMMANDS,
+        OLDER_EPOCH_COMMANDS,
     ],
 )
 def test_explanation_checker_covers_all_outputs_and_finds_no_errors(commands):
@@ -106,6 +115,12 @@ def test_explanation_checker_covers_all_outputs_and_finds_no_errors(commands):
             CUT_OFF_LEADER_COMMANDS,
             "LearnerLost.enough",
             "{have} of {voters} remain, need {need}: still a majority, it stays leader",
+        ),
+        (
+            OLDER_EPOCH_COMMANDS,
+            "caption.older-epoch.why",
+            "It has accepted epoch {epoch}, and n{leader} leads the older epoch"
+            " {accepted}.",
         ),
         (STEP_DOWN_COMMANDS, "lost.closed", "its connection closed: it exited"),
         (
