@@ -30,6 +30,12 @@ class Location(NamedTuple):
     sid: int | None  # None: on every server
 
 
+def locate(spec: str) -> Location:
+    """Return the location in the server's source; LabError if there is none."""
+    (location,) = locate_all(spec, ())
+    return location
+
+
 def locate_all(spec: str, student_files: Sequence[Source]) -> list[Location]:
     """Return the locations that `--break` or `b` names; LabError if there is none.
 

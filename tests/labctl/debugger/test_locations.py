@@ -6,18 +6,13 @@ import re
 import pytest
 
 from labctl.debugger.java_names import OUR_FUNCTIONS
-from labctl.debugger.locations import locate_all
+from labctl.debugger.locations import locate
 from labctl.errors import LabError
 from labctl.system.server_source import short_path
 from node import rules
 from tools.harness import pages
 
 DEF_LINE = rules.vote_beats.__code__.co_firstlineno
-
-
-def locate(spec):
-    (location,) = locate_all(spec, ())
-    return location
 
 
 @pytest.mark.parametrize(
