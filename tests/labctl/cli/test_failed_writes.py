@@ -12,8 +12,10 @@ from labctl.errors import ENVIRONMENT
 from labctl.execution.declaration import all_commands
 from tests.support.desk import Desk
 from tests.support.failing_disk import FailingDisk
+from tests.support.messages import wording
 from tests.support.next_lines import NEXT_BLOCK
 
+BLOCKED = "! " + wording("ex.blocked", cause="")
 START = ("ex start first-quorum",)
 UP = (*START, "ex predict 2", "up")
 UNSOLVED = (*UP, "ex next", "ex predict 3")
@@ -78,7 +80,8 @@ def visible_state(desk):
     assert (runs.code, runs.err) == (0, "")
     assert "cannot" not in runs.out
     status = desk.run("status")
-    screen = NEXT_BLOCK.sub("", status.out)  # that is about the attempt, not the lab
+    # An obstacle and `Next` are about the attempt, not the lab.
+    screen = NEXT_BLOCK.sub("", status.out).partition(BLOCKED)[0].rstrip()
     state["lab"] = status.error.message.key if status.error else screen
     current = desk.home / "classroom" / "current"
     if current.exists() and current.read_text().strip():  # `ex leave` empties it
