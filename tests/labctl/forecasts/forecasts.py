@@ -45,7 +45,8 @@ def leader_needs_every_follower(lab, _said):
     for sid in sorted(lab.nodes(state="FOLLOWING", serving=True)):
         with lab.trial():
             lab.run(f"kill {sid}")
-            assert not lab.write(leader) or _epochs(lab)[leader] > epoch
+            is_unaffected = lab.write(leader) and _epochs(lab)[leader] == epoch
+            assert not is_unaffected, f"{leader} leads on without {sid}"
 
 
 @check("verdict.yes")

@@ -264,6 +264,18 @@ def test_search_catches_a_promise_from_the_count_alone():
 
 
 @pytest.mark.slow
+def test_search_catches_a_warning_when_a_follower_is_to_spare():
+    def warn(lab, _views, _status):
+        lab.console.warning(Text("short.spare.cut-off"))
+
+    with (
+        patch("labctl.lab.conclusion._print_spare_voters", warn),
+        pytest.raises(AssertionError, match="leads on without"),
+    ):
+        search.carry_out(["up --nodes 5", "cut 1-3"])
+
+
+@pytest.mark.slow
 def test_search_catches_a_wait_that_does_not_end():
     with (
         patch.object(Ensemble, "misconfigured", return_value=Backoff((3,))),

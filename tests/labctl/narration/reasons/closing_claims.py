@@ -60,7 +60,10 @@ def has_spare_voters(c, spare):
     return spare == _largest_service(c) - c.facts.majority > 0
 
 
-@claim("No voter to spare: (?:one more failure stops the service|the leader needs .*)")
+@claim(
+    "No voter to spare: one more failure stops the service",
+    "No voter to spare: the leader needs every follower that it still has",
+)
 def has_no_spare_voter(c):
     return _largest_service(c) == c.facts.majority
 
