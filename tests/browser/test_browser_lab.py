@@ -300,7 +300,7 @@ def test_browser_storage_from_an_earlier_release_is_restored(still_reader, url):
     assert says(reader.texts("#card h2")[0], "tab.ex.step", score=6, most=12)
 
 
-@pytest.mark.full(in_system=["042d60e20"])
+@pytest.mark.full(in_system=["eb7b50e3a"])
 @pytest.mark.long(in_full=["f3567cf8"])
 @pytest.mark.parametrize("entry", STORAGE)
 def test_progress_stored_by_a_released_site_is_shown(entry, still_reader, url):

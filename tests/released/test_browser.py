@@ -55,6 +55,7 @@ def ask(tab, target, **request):
         ("61361131", 2, 6),
         ("b47ec624", 2, 6),
         ("042d60e20", 2, 6),
+        ("eb7b50e3a", 2, 6),
     ],
 )
 def test_a_saved_attempt_keeps_its_score_and_can_be_finished(
@@ -91,7 +92,7 @@ def test_saved_code_exercise_keeps_its_score(tab, entry):
     assert (step["score"], step["most"], len(step["hints"])) == (2.5, 15, 1)
 
 
-@pytest.mark.system(in_quick=["042d60e20"])
+@pytest.mark.system(in_quick=["eb7b50e3a"])
 @pytest.mark.parametrize("entry", STORAGE)
 def test_saved_lab_that_runs_differently_is_restarted_and_gives_no_link(tab, entry):
     lab = SAVED_LABS[entry]

@@ -24,8 +24,8 @@ def launcher_of(commit: str) -> Callable[[Path], list[str]]:
     return lambda config: program(commit, "node", str(config))
 
 
-@pytest.mark.full(in_system=["3-042d60e20", "3-3c1348b"])
-@pytest.mark.long(in_full=["3-0238ed93", "5-042d60e20"])
+@pytest.mark.full(in_system=["3-eb7b50e3a", "3-3c1348b"])
+@pytest.mark.long(in_full=["3-0238ed93", "5-eb7b50e3a"])
 @pytest.mark.parametrize("commit", RELEASED_COMMITS)
 @pytest.mark.parametrize("size", ENSEMBLE_SIZES)
 def test_rolling_upgrade_loses_no_acknowledged_write(

@@ -29,6 +29,7 @@ RELEASED_COMMITS = (
     "61361131",
     "b47ec624",
     "042d60e20",
+    "eb7b50e3a",
 )
 # No release runs on the newest Typer, so `make` installs an older one for them.
 # A release that needs another version has it in a subfolder, named by its commit.
