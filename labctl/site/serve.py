@@ -10,8 +10,8 @@ from labctl.console.console import Console
 from labctl.console.theme import Mark
 from labctl.i18n.text import Text
 from labctl.live.guard import split_target
-from labctl.live.http import HttpRequest, HttpServer, Response, text_response
-from labctl.live.serve import Address, listen
+from labctl.live.http import HttpRequest, Response, text_response
+from labctl.live.serve import Address, serving
 from labctl.live.served_site import announcing
 
 _CONTENT_TYPES = {
@@ -33,14 +33,10 @@ async def serve(files: Mapping[str, bytes], address: Address, console: Console) 
             return text_response(404, "not found")
         return Response(200, _CONTENT_TYPES[name.rpartition(".")[2]], files[name])
 
-    server = HttpServer(respond)
-    try:
-        address = address._replace(port=await listen(server, address))
-        with announcing(address.link(address.port) if address.exposed else ""):
-            print_url(address, console)
+    async with serving(respond, address) as port:
+        with announcing(address.link(port) if address.exposed else ""):
+            print_url(address._replace(port=port), console)
             await asyncio.Event().wait()
-    finally:
-        await server.close()
 
 
 def print_url(address: Address, console: Console) -> None:
