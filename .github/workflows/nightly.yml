@@ -19,7 +19,7 @@ jobs:
     with:
       args: test-full SHARD=${{ matrix.shard }}/${{ strategy.job-total }} ARGS=--long
 
-  # The newest release of every dependency, even one beyond a limit in pyproject.toml.
+  # The newest release of every dependency.
   newest:
     runs-on: ubuntu-latest
     timeout-minutes: 30
@@ -31,8 +31,6 @@ jobs:
       - uses: actions/setup-python@v6
         with:
           python-version: "3.13"
-      - run: make .venv/test-ready
-      - run: .venv/bin/python tools/make/newest.py
       - run: make test
       - run: make test-system ARGS="tests/systems/test_lab.py tests/labctl/api"
 

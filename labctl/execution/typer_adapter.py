@@ -25,8 +25,7 @@ from labctl.errors import ENVIRONMENT, USAGE, LabError
 from labctl.execution.params import ANY_COUNT, Param, Traits
 
 # As in pyproject.toml. An older Typer allows versions of Click that break its options.
-# A newer one than the limit is untested, but a project that has it can go on.
-TYPER_MIN, TYPER_LIMIT = "0.15.4", "0.37"
+TYPER_MIN = "0.15.4"
 
 
 def _release(version: str) -> list[int]:
@@ -37,7 +36,7 @@ if _release(typer.__version__) < _release(TYPER_MIN):
     from labctl.i18n.quoting import join_command  # every command loads this module
     from node.system.packages import install_command
 
-    _COMMAND = join_command(install_command(f"typer>={TYPER_MIN},<{TYPER_LIMIT}"))
+    _COMMAND = join_command(install_command(f"typer>={TYPER_MIN}"))
     raise LabError.of("typer", ENVIRONMENT, has=typer.__version__, command=_COMMAND)
 
 # In an annotation, Typer keeps the first flag in `default`.

@@ -8,8 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from labctl.execution.typer_adapter import TYPER_LIMIT, TYPER_MIN
-from tests.released import command_lines
+from labctl.execution.typer_adapter import TYPER_MIN
+from tests.e2e import command_lines
 from tests.support.messages import wording
 from tools.harness.ensemble import ROOT
 
@@ -48,7 +48,6 @@ def python(libraries: Path, folder: Path, *args: str) -> subprocess.CompletedPro
         [sys.executable, *args],
         cwd=folder,
         env=environment,
-        input="[]",  # for command_lines.py: no lines but its generated ones
         capture_output=True,
         text=True,
         check=False,
@@ -70,15 +69,9 @@ def test_oldest_typer_reads_command_lines_as_the_installed_one(tmp_path):
     assert [[args, command_lines.outcome(args)] for args, _ in cases] == cases
 
 
-def test_a_typer_beyond_the_limit_is_not_refused(tmp_path):
-    fake_version = f"import typer; typer.__version__ = '{TYPER_LIMIT}.0'"
-    (tmp_path / "sitecustomize.py").write_text(fake_version)
-    assert python(tmp_path, tmp_path, "-m", "labctl", "ex", "ls").returncode == 0
-
-
 def test_too_old_a_typer_gets_a_one_line_error(tmp_path):
     version = "0.15.3"
-    requirement = f'"typer>={TYPER_MIN},<{TYPER_LIMIT}"'
+    requirement = f'"typer>={TYPER_MIN}"'
     assert requirement in (ROOT / "pyproject.toml").read_text()
     fake_version = f"import typer; typer.__version__ = {version!r}"
     (tmp_path / "sitecustomize.py").write_text(fake_version)

@@ -1,7 +1,6 @@
 """Generates command lines, and describes how the importable labctl parses them.
 
-As a program it runs in a release's tree: it reads documented lines as JSON, adds
-generated ones for that release's commands, and prints each with its outcome.
+As a program it prints that many lines for each command, each with its outcome.
 """
 
 import json
@@ -65,8 +64,8 @@ def generate(command, rng):
 
 
 def mark(param, text):
-    """Show which parameter owns a word; releases noted no owner for a sentence."""
-    return text if text in SENTENCES else f"{param.name}<{text}>"
+    """Show which parameter owns a word."""
+    return f"{param.name}<{text}>"
 
 
 def outcome(args):
@@ -87,7 +86,7 @@ def outcome(args):
 if __name__ == "__main__":
     load()
     rng = random.Random(1)
-    lines = json.load(sys.stdin)
+    lines = []
     for name in sorted(all_commands()):
         lines += [generate(all_commands()[name], rng) for _ in range(int(sys.argv[1]))]
     json.dump([(args, outcome(args)) for args in lines], sys.stdout)
