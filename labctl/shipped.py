@@ -29,6 +29,11 @@ def our_environment() -> dict[str, str]:
     }
 
 
+def is_bundled(path: Path) -> bool:
+    """Return whether a file or folder, such as an exercise, came with labctl."""
+    return path.resolve().is_relative_to((SHIPPED / "conf").resolve())
+
+
 def resolve_conf_path(path: Path) -> Path:
     """Return the path, or the bundled copy if it names a missing `conf/` file."""
     shipped = SHIPPED / path

@@ -4,10 +4,9 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
-from labctl.config.lab_configs import config_bytes
+from labctl.config.lab_configs import config_text
 from labctl.config.server_files import settings_in
 from labctl.errors import LabError
-from labctl.i18n.decoding import decode_text
 from labctl.i18n.text import Text
 from node.config_keys import MEMBERSHIP_PREFIXES, hide_secret
 
@@ -57,5 +56,5 @@ def _texts_by_node(folder: Path) -> dict[str, str]:
     found = {}
     for path in sorted(folder.glob("n*/zoo.cfg")):
         with suppress(OSError, LabError):
-            found[path.parent.name] = decode_text(config_bytes(path))
+            found[path.parent.name] = config_text(path)
     return found

@@ -1,42 +1,42 @@
-"""Decodes text files that people edit: rosters, exercises, lab files and code."""
+"""Decodes the files that people save: rosters, exercises, lab files, code and logs."""
 
-import codecs
-import re
-from contextlib import suppress
+from collections.abc import Sequence
 
-# Western text often decodes as GBK too, but its accented letters stand in words.
-_GBK_TEXT = re.compile(
-    rb"[\x81-\xfe]{4}"  # two Chinese characters
-    rb"|(?<![A-Za-z\x81-\xfe])[\xa1-\xfe]{2}(?![A-Za-z])"  # one, outside any word
-)
-_SAMPLE_BYTES = 512
+_UNICODE = ("ascii", "utf-8", "utf-8-sig", "utf-16", "utf-16-le", "utf-16-be")
+# What Excel and Notepad save, by the language of Windows.
+_WINDOWS = (
+    "gb18030 big5 cp932 cp949 cp874"
+    " cp1250 cp1251 cp1252 cp1253 cp1254 cp1255 cp1256 cp1257 cp1258"
+).split()
+# For English text with a few Chinese words, which would pass for a Western code page.
+CHINESE_ONLY = ("gb18030",)
+
+
+def encoding_of(
+    data: bytes, code_pages: Sequence[str] = _WINDOWS, default: str = "utf-8"
+) -> str:
+    """Return the form of Unicode or the code page that fits best, or else `default`."""
+    import chardet  # slow to import, and most commands read only our own files
+
+    guess = chardet.detect(
+        data,
+        max_bytes=len(data) + 1,
+        include_encodings=(*_UNICODE, *code_pages),
+        no_match_encoding=None,
+        compat_names=False,
+    )
+    return guess["encoding"] or default
 
 
 def decode_text(data: bytes) -> str:
     """Return a file's text, without a byte order mark and with LF line endings."""
-    return _decode(data).replace("\r\n", "\n").replace("\r", "\n")
+    return _text(data, encoding_of(data))
 
 
-def _decode(data: bytes) -> str:
-    if encoding := _unicode_encoding(data):
-        return data.decode(encoding, "replace")
-    with suppress(UnicodeError):
-        return data.decode("utf-8")
-    if _GBK_TEXT.search(data):
-        with suppress(UnicodeError):
-            return data.decode("gb18030").removeprefix("\ufeff")
-    return data.decode("cp1252", "replace")
+def decode_code(data: bytes) -> str:
+    """Decode a student's program, of which only a few comments are not ASCII."""
+    return _text(data, encoding_of(data, CHINESE_ONLY, "cp1252"))
 
 
-def _unicode_encoding(data: bytes) -> str:
-    """Return the encoding that a byte order mark or zero bytes reveal, or ""."""
-    if data.startswith(codecs.BOM_UTF8):
-        return "utf-8-sig"
-    if data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
-        return "utf-16"  # Notepad, or `>` in PowerShell
-    sample = data[:_SAMPLE_BYTES]
-    if sample[1::2].count(0) > len(sample) // 8:
-        return "utf-16-le"
-    if sample[::2].count(0) > len(sample) // 8:
-        return "utf-16-be"
-    return ""
+def _text(data: bytes, encoding: str) -> str:
+    return data.decode(encoding, "replace").replace("\r\n", "\n").replace("\r", "\n")

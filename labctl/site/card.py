@@ -17,12 +17,12 @@ from labctl.console.console import Console
 from labctl.console.content import plain, resolve
 from labctl.console.spans import SpanStream
 from labctl.errors import LabError
-from labctl.i18n.decoding import decode_text
 from labctl.i18n.quoting import join_command
 from labctl.i18n.text import Text, text
 from labctl.lab.open_lab import open_lab
 from labctl.lab.runs import current_recording
 from labctl.site import terminal
+from labctl.system.inputs import read_text
 
 Json = dict[str, Any]
 _UNTRACED = ("labctl wait", "labctl doctor")  # they remain until a later one has run
@@ -167,7 +167,7 @@ def _exhibit(status: StepStatus, files: dict[str, Path], lang: str) -> object:
     elif files and not status.attempt.lab_is_up:
         for name, path in files.items():
             console.heading(name)
-            console.file(decode_text(path.read_bytes()))
+            console.file(read_text(path))
     else:
         return None
     return terminal.visible_spans(display, None)

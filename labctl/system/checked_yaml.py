@@ -12,8 +12,8 @@ import fastjsonschema
 from fastjsonschema import JsonSchemaValueException, JsonSchemaValuesException
 
 from labctl.errors import USAGE, InvalidFile, LabError
-from labctl.i18n.decoding import decode_text
 from labctl.i18n.text import CATALOG, Text
+from labctl.system.inputs import read_text
 from labctl.system.yaml_lines import BYTES_MAX, Lines, YamlError, read
 
 Field = tuple[str, ...]
@@ -54,17 +54,14 @@ class CheckedYaml:
         self.lines: Lines = {}
         self.errors: list[LabError] = []
         try:
-            if not text:
-                with path.open("rb") as file:
-                    text = decode_text(file.read(_READ_BYTES))
-            self.text = text
+            self.text = text = text or read_text(path, _READ_BYTES)
             self.data, self.lines = read(text)
         except YamlError as error:
             reason = Text("ex.yaml", {"why": error.why})
             lookalike = self._lookalike(text, range(error.line - 2, error.line + 1))
             raise lookalike or self._error_at(error.line, "", reason) from None
-        except OSError as error:
-            reason = Text("ex.yaml", {"why": error.strerror or error})
+        except (OSError, UnicodeDecodeError) as error:
+            reason = Text("ex.yaml", {"why": getattr(error, "strerror", None) or error})
             raise self._error_at(1, "", reason) from None
         try:
             _compile_schema(schema)(self.data)

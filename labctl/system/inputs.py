@@ -1,8 +1,10 @@
-"""Reads a user's file only if it is small enough to hold in memory."""
+"""Reads the files that a user names, within limits."""
 
 from pathlib import Path
 
 from labctl.errors import USAGE, LabError
+from labctl.i18n.decoding import decode_text
+from labctl.shipped import is_bundled
 
 _CHUNK_BYTES = 1 << 20
 
@@ -18,3 +20,11 @@ def read_limited(path: Path, limit: int, hint: str, code: int = USAGE) -> bytes:
                     return bytes(data)
                 data += chunk
     raise LabError.of("file.too-large", code, hint, path=path, limit=limit >> 20)
+
+
+def read_text(path: Path, limit: int = -1) -> str:
+    """Return a file's text, or its beginning. Our own files are UTF-8."""
+    if is_bundled(path):
+        return path.read_text(encoding="utf-8")
+    with path.open("rb") as file:
+        return decode_text(file.read(limit))

@@ -10,7 +10,7 @@ from textwrap import dedent
 from typing import NamedTuple
 
 from labctl.errors import USAGE, CodeTooLarge, LabError, root_cause_text
-from labctl.i18n.decoding import decode_text
+from labctl.i18n.decoding import decode_code
 from labctl.i18n.text import Text
 
 SIZE_MAX = 64 * 1024  # bytes
@@ -127,7 +127,7 @@ def read_source(path: Path, track: str = "rules") -> Source:
         raise CodeTooLarge.of(
             "code.too-large", USAGE, path=str(path), kb=SIZE_MAX // 1024
         )
-    return Source(decode_text(data), path.name)
+    return Source(decode_code(data), path.name)
 
 
 def _unreadable_file_error(path: Path, error: OSError, track: str) -> LabError:

@@ -44,11 +44,11 @@ from labctl.events.lab_events import (
     QuorumRuleChanged,
     VerbGiven,
 )
-from labctl.i18n.decoding import decode_text
 from labctl.i18n.quoting import requote
 from labctl.i18n.text import Text
 from labctl.lab import runs
 from labctl.narration.narrator.narrate import narrate
+from labctl.system.inputs import read_text
 from node.events import Record
 from simulator.lab import EPOCH_MS
 
@@ -69,7 +69,7 @@ def print_exhibit(status: StepStatus, console: Console) -> None:
     active, step, variables = status.attempt, status.step, status.marks.variables
     for path in log_files(active.exercise, step, variables):
         console.heading(path.name)
-        lines = decode_text(path.read_bytes()).splitlines()
+        lines = read_text(path).splitlines()
         rows: list[dict[str, Content]] = [
             {"number": Styled(f"{number:>2}", NOTE), "line": line}
             for number, line in enumerate(lines, start=1)

@@ -16,8 +16,8 @@ from labctl.classroom.exercises.folders import (
 )
 from labctl.console.glyphs import one_line
 from labctl.errors import CONFLICT, LabError
-from labctl.i18n.decoding import decode_text
 from labctl.system.atomic import write_new
+from labctl.system.inputs import read_text
 
 _ID_LENGTH = 16  # hex digits: too many to make a second copy with the same id
 
@@ -41,7 +41,7 @@ class UnknownCopy(NamedTuple):
 
     def difference(self, version: Path) -> list[str]:
         """Return the changes that lead from a file of the teacher's to the copy."""
-        ours = _text_of(version).split("\n")
+        ours = read_text(version).split("\n")
         lines = difflib.unified_diff(ours, self.text.split("\n"), n=1, lineterm="")
         # Control characters are spelled out, or a copy could hide a change with them.
         return [one_line(line) for line in list(lines)[2:]]  # without file names
@@ -63,8 +63,4 @@ def id_of(text: str) -> str:
 
 def known_ids(path: Path) -> set[str]:
     """Return the ids that copies of an exercise's files would have."""
-    return {id_of(_text_of(version)) for version in versions(path).values()}
-
-
-def _text_of(path: Path) -> str:
-    return decode_text(path.read_bytes())
+    return {id_of(read_text(version)) for version in versions(path).values()}

@@ -66,11 +66,6 @@ def next_archive_path(path: Path) -> Path:
     return path.parent / _ARCHIVE / f"v{version_of(path)}" / path.name
 
 
-def is_bundled(path: Path) -> bool:
-    """Return whether a file or folder of exercises came with labctl."""
-    return path.resolve().is_relative_to((SHIPPED / "conf").resolve())
-
-
 def _numbered(parent: Path, name: str) -> dict[int, Path]:
     """Return the files `parent`/vN/`name`, by N."""
     files = {}

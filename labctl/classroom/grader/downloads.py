@@ -9,7 +9,7 @@ import os
 import re
 import zipfile
 import zlib
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import AbstractContextManager, ExitStack, suppress
 from functools import partial
 from pathlib import Path, PurePosixPath
@@ -23,6 +23,7 @@ from labctl.classroom.attempts.submission import (
     read_limited,
 )
 from labctl.errors import NO_MATCH, USAGE, LabError
+from labctl.i18n.decoding import CHINESE_ONLY, encoding_of
 from labctl.i18n.text import Text
 from labctl.system.outputs import HEAD_BYTES, starts_submission
 
@@ -203,7 +204,7 @@ class Downloads(AbstractContextManager["Downloads"]):
             )
             return
         file_entries = [entry for entry in archive.infolist() if not entry.is_dir()]
-        members = [(_member_name(entry), entry) for entry in file_entries]
+        members = zip(_member_names(file_entries), file_entries, strict=True)
         for inner, member in sorted(members, key=lambda pair: pair[0]):
             display_name = prefix + inner
             parts = PurePosixPath(inner).parts or ("",)
@@ -263,15 +264,19 @@ def _printable_name(name: str) -> str:
     return "".join(char if char.isprintable() else "?" for char in name)
 
 
-def _member_name(member: zipfile.ZipInfo) -> str:
-    """Return a member's path; many tools write UTF-8 or GBK without saying so."""
-    name = member.filename
-    if not member.flag_bits & _UTF8_NAME_FLAG:
-        for encoding in ("utf-8", "gb18030"):
-            with suppress(UnicodeError):
-                name = member.filename.encode("cp437").decode(encoding)
-                break
-    return _printable_name(name.replace("\\", "/"))
+def _member_names(members: Sequence[zipfile.ZipInfo]) -> Iterator[str]:
+    """Yield the members' paths; many tools write UTF-8 or GBK without saying so."""
+    unmarked = {
+        member: member.orig_filename.encode("cp437")
+        for member in members
+        if not member.flag_bits & _UTF8_NAME_FLAG
+    }
+    encoding = encoding_of(b"\n".join(unmarked.values()), CHINESE_ONLY, "cp437")
+    for member in members:
+        name = member.filename
+        if member in unmarked:
+            name = unmarked[member].decode(encoding, "replace")
+        yield _printable_name(name.replace("\\", "/"))
 
 
 def _read_member(archive: zipfile.ZipFile, member: zipfile.ZipInfo) -> bytes:

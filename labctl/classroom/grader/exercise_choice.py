@@ -8,7 +8,7 @@ from labctl.classroom.exercises import library
 from labctl.classroom.exercises.copies import UnknownCopy
 from labctl.classroom.exercises.essence import changed_answers, marking_of
 from labctl.classroom.exercises.exercise import Exercise
-from labctl.classroom.exercises.folders import is_bundled, versions
+from labctl.classroom.exercises.folders import versions
 from labctl.classroom.exercises.versions import (
     Begun,
     corrected_version,
@@ -18,6 +18,7 @@ from labctl.classroom.exercises.versions import (
 from labctl.classroom.exercises.wording import changed_texts
 from labctl.errors import LabError
 from labctl.i18n.text import Text
+from labctl.shipped import is_bundled
 from labctl.system.yaml_lines import YamlError, check_depth
 from node import VERSION
 

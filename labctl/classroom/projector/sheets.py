@@ -12,8 +12,8 @@ from labctl.classroom.projector.film import Cue, Words
 from labctl.classroom.projector.talk import Talk
 from labctl.diagnosis.logs.keys import LineKey
 from labctl.diagnosis.logs.report import read_files
-from labctl.i18n.decoding import decode_text
 from labctl.i18n.text import LANGUAGES, Text, text, translations
+from labctl.system.inputs import read_text
 from node.events import Record
 
 SheetRow = tuple[str, str, Words]  # heading, marked or plain; its margin; its text
@@ -68,9 +68,9 @@ def _file_sheets(talk: Talk, step: Step) -> Iterator[Sheet]:
     patterns = re.findall(r'--config "?\{files\}/([^" ]+)', " ".join(step.solution))
     files = [x for pattern in patterns for x in root.rglob("*") if x.match(pattern)]
     for path in sorted(filter(Path.is_file, files)):
-        source = decode_text(path.read_bytes())
+        source = read_text(path)
         for folder in re.findall(r"dataDir=\{files\}/(\S+)", source):
             if (myid := root / folder / "myid").is_file():
-                source += f"\nmyid: {decode_text(myid.read_bytes())}"
+                source += f"\nmyid: {read_text(myid)}"
         lines = fill(source, talk.variables).splitlines()
         yield [("heading", "", [path.name]), *(("plain", "", [x]) for x in lines)]

@@ -12,8 +12,8 @@ import yaml
 
 from labctl.config.own_files import SIZE_MAX, TOO_LARGE
 from labctl.diagnosis.archives.in_memory import AnyPath
-from labctl.diagnosis.logs.sources import encoding_of
 from labctl.errors import NO_MATCH, LabError
+from labctl.i18n.decoding import encoding_of
 from labctl.i18n.text import Text
 from labctl.system.yaml_lines import YamlError
 
@@ -89,7 +89,7 @@ def read_file(path: AnyPath) -> Located:
         if len(data) <= SIZE_MAX:
             codec = encoding_of(data).removesuffix("-sig")
             text = data.decode(codec, "replace")
-            return Located(text, str(path), utf16=codec != "utf-8")
+            return Located(text, str(path), utf16=codec.startswith("utf-16"))
     except OSError as error:
         reason = error.strerror or str(error)
     raise LabError.of("doctor.unreadable", NO_MATCH, path=path, why=reason)

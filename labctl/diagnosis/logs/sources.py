@@ -13,7 +13,7 @@ import sys
 import zlib
 from collections import deque
 from collections.abc import Iterator, Sequence
-from itertools import islice
+from itertools import chain, islice
 from pathlib import Path
 from typing import IO, NamedTuple, cast
 
@@ -25,6 +25,7 @@ from labctl.diagnosis.archives.members import (
 )
 from labctl.diagnosis.logs import documents
 from labctl.errors import NO_MATCH, LabError
+from labctl.i18n.decoding import CHINESE_ONLY, encoding_of
 
 LINES_MAX = 200_000  # of one file that are kept: the newest
 CHARACTERS_MAX = 100_000_000  # of one file that are kept
@@ -124,32 +125,36 @@ def split(file: IO[bytes], max_bytes: int = 0, start: bytes = b"") -> Iterator[s
 
     `start` holds the bytes that were already read.
     """
-    block = start or file.read(_BLOCK_BYTES)
-    encoding = encoding_of(block)
-    decoder = io.IncrementalNewlineDecoder(
-        codecs.getincrementaldecoder(encoding)("replace"), translate=True
-    )
+    newlines = io.IncrementalNewlineDecoder(None, translate=True)
     line = ""
-    bytes_read = 0
-    while block:
-        bytes_read += len(block)
-        if max_bytes and bytes_read > max_bytes:
-            raise EOFError(f"unfolds to more than {max_bytes >> 20} MB")
-        first, *others = decoder.decode(block).split("\n")
+    for text in _decoded(_blocks(file, max_bytes, start)):
+        first, *others = newlines.decode(text).split("\n")
         line = (line + first)[:LINE_CHARS_MAX]
         for other in others:
             yield line
             line = other[:LINE_CHARS_MAX]
+    if line:
+        yield line
+
+
+def _blocks(file: IO[bytes], max_bytes: int, start: bytes) -> Iterator[bytes]:
+    """Yield blocks that end with a line, unless that line is too long."""
+    bytes_read = 0
+    block = start or file.read(_BLOCK_BYTES)
+    while block:
+        block += file.readline(LINE_CHARS_MAX)
+        bytes_read += len(block)
+        if max_bytes and bytes_read > max_bytes:
+            raise EOFError(f"unfolds to more than {max_bytes >> 20} MB")
+        yield block
         block = file.read(_BLOCK_BYTES)
-    if last_line := (line + decoder.decode(b"", final=True))[:LINE_CHARS_MAX]:
-        yield last_line
 
 
-def encoding_of(start: bytes) -> str:
-    """Return a file's codec; in UTF-16 without a BOM every second byte is 0."""
-    if start.startswith((b"\xff\xfe", b"\xfe\xff")):
-        return "utf-16"
-    head = start[:200]
-    if len(head) > 20 and head[1::2].count(0) > len(head) // 3:
-        return "utf-16-le"
-    return "utf-8-sig"
+def _decoded(blocks: Iterator[bytes]) -> Iterator[str]:
+    """Decode each block by itself, since a log's first Chinese line may come late."""
+    for block in blocks:
+        encoding = encoding_of(block, CHINESE_ONLY)
+        if encoding.startswith("utf-16"):  # its blocks end inside characters
+            yield from codecs.iterdecode(chain([block], blocks), encoding, "replace")
+        else:
+            yield block.decode(encoding, "replace")
