@@ -47,9 +47,9 @@ def _configured_home() -> Path:
     if sys.platform == "darwin":
         return Path.home() / "Library" / "Application Support" / "quorumlab"
     if sys.platform == "win32":
-        appdata = os.environ.get("LOCALAPPDATA", str(Path.home() / "AppData" / "Local"))
+        appdata = os.environ.get("LOCALAPPDATA") or Path.home() / "AppData" / "Local"
         return Path(appdata) / "quorumlab"
-    state = os.environ.get("XDG_STATE_HOME", str(Path.home() / ".local" / "state"))
+    state = os.environ.get("XDG_STATE_HOME") or Path.home() / ".local" / "state"
     return Path(state) / "quorumlab"
 
 
