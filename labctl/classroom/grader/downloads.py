@@ -22,6 +22,7 @@ from labctl.classroom.attempts.submission import (
     read_file,
     read_limited,
 )
+from labctl.diagnosis.archives.members import BOUNDED_ZIP_METHODS
 from labctl.errors import NO_MATCH, USAGE, LabError
 from labctl.i18n.decoding import CHINESE_ONLY, encoding_of
 from labctl.i18n.text import Text
@@ -34,8 +35,6 @@ _INNER_BYTES_MAX = 64 << 20  # of all inner archives together
 _UTF8_NAME_FLAG = 0x800  # a flag of a zip entry
 _READ_ERRORS = (zipfile.BadZipFile, zlib.error, OSError, EOFError, ValueError)
 _UNSUPPORTED = (RuntimeError, NotImplementedError)  # encrypted, or an unknown method
-# The other methods cannot be read up to a limit.
-_BOUNDED_METHODS = (zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED)
 _MOODLE_NAME = re.compile(r"(?P<name>.+?)_(?P<id>\d+)_assignsubmission_")
 # Canvas keeps a name's letters, digits, underscores and marks; `\w` lacks the marks.
 _CANVAS_STUDENT = r"[\w\x80-\U0010ffff]*?"
@@ -248,7 +247,7 @@ def _is_archive(path: Path) -> bool:
 
 
 def _is_submission(archive: zipfile.ZipFile, member: zipfile.ZipInfo) -> bool:
-    if member.compress_type in _BOUNDED_METHODS:
+    if member.compress_type in BOUNDED_ZIP_METHODS:
         with suppress(*_READ_ERRORS, *_UNSUPPORTED), archive.open(member) as file:
             return starts_submission(file.read(HEAD_BYTES))
     return False
@@ -280,7 +279,7 @@ def _member_names(members: Sequence[zipfile.ZipInfo]) -> Iterator[str]:
 
 
 def _read_member(archive: zipfile.ZipFile, member: zipfile.ZipInfo) -> bytes:
-    if member.compress_type not in _BOUNDED_METHODS:
+    if member.compress_type not in BOUNDED_ZIP_METHODS:
         raise Refused("zip")
     try:
         with archive.open(member) as file:

@@ -18,12 +18,13 @@ from contextlib import contextmanager
 from pathlib import Path, PurePosixPath
 from typing import IO, cast
 
-from labctl.diagnosis.archives.zip_member import open_member
 from labctl.errors import NO_MATCH, LabError
 from labctl.i18n.text import Text
 
 MEMBERS_MAX = 20_000
 UNPACKED_BYTES_MAX = 4 << 30  # decompressed bytes of one archive
+# With the others, zipfile unpacks all that it has fetched, which can be gigabytes.
+BOUNDED_ZIP_METHODS = (zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED)
 _HEADER_BYTES_MAX = 8 << 20  # bytes between two files of a tar, and of a zip's list
 _SUFFIXES = (".tar", ".tgz", ".tar.gz", ".tar.bz2", ".tar.xz", ".zip")
 _READ_ERRORS = (
@@ -144,7 +145,9 @@ def _zip_members(archive: Path) -> Iterator[Member]:
                 raise refused(archive, "archive.unfolds", mb=UNPACKED_BYTES_MAX >> 20)
             if info.is_dir():
                 continue
-            with open_member(zip_file, info) as file:
+            if info.compress_type not in BOUNDED_ZIP_METHODS:
+                raise refused(archive, "archive.method", name=str(path)[:200])
+            with zip_file.open(info) as file:
                 if stat.S_ISLNK(info.external_attr >> 16):
                     _check_link(archive, path, file.read(4096).decode(errors="replace"))
                 else:

@@ -267,13 +267,10 @@ def test_truncated_compressed_log_in_an_archive_is_refused(
 
 
 each_zip_method = pytest.mark.parametrize(
-    "method",
-    [zipfile.ZIP_DEFLATED, zipfile.ZIP_BZIP2, zipfile.ZIP_LZMA],
-    ids=["deflate", "bzip2", "lzma"],
+    "method", [zipfile.ZIP_DEFLATED, zipfile.ZIP_STORED], ids=["deflate", "stored"]
 )
 
 
-@pytest.mark.system(in_quick=["deflate"])
 @each_zip_method
 def test_zip_member_is_unpacked_only_as_far_as_it_is_read(method, tmp_path):
     size = 24 << 20
@@ -290,7 +287,7 @@ def test_zip_member_is_unpacked_only_as_far_as_it_is_read(method, tmp_path):
 
 
 @each_zip_method
-def test_zip_of_any_method_is_read_whole(method, tmp_path):
+def test_zip_is_read_whole(method, tmp_path):
     path = tmp_path / "bundle.zip"
     with zipfile.ZipFile(path, "w", method) as archive:
         for name, data in ALL_FILES.items():
@@ -307,3 +304,12 @@ def test_zip_member_that_contradicts_the_directory_is_refused(method, field, tmp
         setattr(archive.getinfo("zookeeper.log"), field, 3)
     with pytest.raises(LabError), archives.archive_errors(path):
         _ = [file.read() for _, file in members(path)]
+
+
+@pytest.mark.parametrize("method", [zipfile.ZIP_BZIP2, zipfile.ZIP_LZMA])
+def test_zip_that_cannot_be_read_up_to_a_limit_is_refused(method, tmp_path):
+    path = tmp_path / "bundle.zip"
+    with zipfile.ZipFile(path, "w", method) as archive:
+        archive.writestr("zookeeper.log", LOG)
+    with pytest.raises(LabError, match="zookeeper.log is compressed in an unusual way"):
+        next(members(path))
