@@ -1,6 +1,7 @@
 """A YAML file as plain data, with the line of every value for error messages."""
 
-from contextlib import suppress
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
 from typing import Any
 
 import yaml
@@ -21,6 +22,18 @@ class YamlError(Exception):
         self.line = line
 
 
+@contextmanager
+def yaml_errors() -> Iterator[None]:
+    """Turn PyYAML's errors into YamlError."""
+    try:
+        yield
+    except yaml.MarkedYAMLError as error:
+        mark = error.problem_mark or error.context_mark
+        raise YamlError(error.problem or "?", mark.line + 1 if mark else 1) from None
+    except (yaml.YAMLError, ValueError, RecursionError) as error:
+        raise YamlError(str(error).splitlines()[0], 1) from None
+
+
 def read(text: str) -> tuple[Any, Lines]:
     """Return the data and its lines; YamlError if it is not YAML that we accept.
 
@@ -28,18 +41,13 @@ def read(text: str) -> tuple[Any, Lines]:
     """
     if len(text) > BYTES_MAX:
         raise YamlError(f"more than {BYTES_MAX >> 10} KiB", 1)
-    try:
+    with yaml_errors():
         loader = _LOADER(text)
         node = loader.get_single_node()
         lines: Lines = {}
         if node is not None:
             _walk(node, (), lines, set())
         return (None if node is None else loader.construct_document(node)), lines
-    except yaml.MarkedYAMLError as error:
-        mark = error.problem_mark or error.context_mark
-        raise YamlError(str(error.problem), mark.line + 1 if mark else 1) from None
-    except (yaml.YAMLError, ValueError, RecursionError) as error:
-        raise YamlError(str(error).splitlines()[0], 1) from None
 
 
 def check_without_libyaml(text: str) -> None:
@@ -47,11 +55,8 @@ def check_without_libyaml(text: str) -> None:
 
     It is stricter: for one, a `?` ends an unquoted text inside braces.
     """
-    try:
+    with yaml_errors():
         yaml.compose(text, yaml.SafeLoader)
-    except yaml.MarkedYAMLError as error:
-        mark = error.problem_mark or error.context_mark
-        raise YamlError(str(error.problem), mark.line + 1 if mark else 1) from None
 
 
 def check_depth(text: str) -> None:

@@ -15,7 +15,7 @@ from labctl.diagnosis.archives.in_memory import AnyPath
 from labctl.errors import NO_MATCH, LabError
 from labctl.i18n.decoding import encoding_of
 from labctl.i18n.text import Text
-from labctl.system.yaml_lines import YamlError
+from labctl.system.yaml_lines import YamlError, yaml_errors
 
 _YAML_NODES_MAX = 20_000
 _DEPTH_MAX = 60
@@ -108,13 +108,8 @@ def first_file(*paths: AnyPath | None) -> Located:
 
 def documents(text: str, path: str = "-") -> list[Located]:
     """Return every document of the text; YamlError if it is not YAML."""
-    try:
+    with yaml_errors():
         nodes = list(yaml.compose_all(text, Loader=yaml.SafeLoader))
-    except yaml.MarkedYAMLError as error:
-        mark = error.problem_mark or error.context_mark
-        raise YamlError(error.problem or "?", mark.line + 1 if mark else 1) from None
-    except (yaml.YAMLError, RecursionError, ValueError) as error:
-        raise YamlError(type(error).__name__, 1) from None
     visits = iter(range(_YAML_NODES_MAX))
     return [_located(node, path, visits, 0) for node in nodes]
 
