@@ -10,6 +10,7 @@ from typing import NamedTuple
 
 from labctl.errors import NO_MATCH, USAGE, LabError
 from labctl.i18n.decoding import decode_text
+from labctl.system.inputs import read_limited
 
 BYTES_MAX = 8 << 20
 _TITLE_ROWS_MAX = 20
@@ -115,13 +116,10 @@ def read_roster(path: Path) -> Roster:
 
 def _read_text(path: Path) -> str:
     try:
-        with path.open("rb") as file:
-            content = file.read(BYTES_MAX + 1)
+        content = read_limited(path, BYTES_MAX, "roster.shorten")
     except OSError as error:
         cause = error.strerror or "?"
         raise LabError.of("roster.unreadable", NO_MATCH, path=path, why=cause) from None
-    if len(content) > BYTES_MAX:
-        raise LabError.of("roster.large", USAGE, path=path, limit=BYTES_MAX >> 20)
     if content.startswith((b"PK\x03\x04", b"\xd0\xcf\x11\xe0")):
         raise LabError.of("roster.workbook", USAGE, path=path)
     return decode_text(content)
