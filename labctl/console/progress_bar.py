@@ -3,13 +3,8 @@
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 
-from rich.cells import cell_len
-
 from labctl.console.console import Console
 from labctl.i18n.text import Text
-
-_BAR_WIDTH = 30
-_COUNTS_WIDTH = 16  # with the brackets and spaces
 
 
 @contextmanager
@@ -20,19 +15,18 @@ def progress_bar(
     if not console.shows_progress:
         yield lambda _done, _total: None
         return
+    from rich import progress
 
-    unit_name = console.text(unit) if unit else ""
-    line_width = _BAR_WIDTH + _COUNTS_WIDTH + cell_len(unit_name)
-
-    def draw(line: str) -> None:
-        console.pipe.write(f"\r{line:<{line_width}}\r")
-        console.pipe.flush()
-
-    def progress(done: int, total: int) -> None:
-        filled_bar = "#" * (_BAR_WIDTH * done // total)
-        draw(f" [{filled_bar:<{_BAR_WIDTH}}] {done}/{total} {unit_name}")
-
-    try:
-        yield progress
-    finally:
-        draw("")
+    with progress.Progress(
+        progress.BarColumn(),
+        progress.MofNCompleteColumn(),
+        console.text(unit) if unit else "",
+        progress.TimeRemainingColumn(),
+        console=console.out,
+        auto_refresh=False,  # its thread would prevent forking
+        redirect_stdout=False,
+        redirect_stderr=False,
+        transient=True,
+    ) as bar:
+        task = bar.add_task("", total=None)
+        yield lambda n, total: bar.update(task, completed=n, total=total, refresh=True)

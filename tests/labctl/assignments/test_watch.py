@@ -77,7 +77,7 @@ def test_progress_bar_is_drawn_only_on_a_terminal_and_then_erased(monkeypatch, s
     out = stream()
     with Sandbox() as box:
         box.run("code check rules.py", out=out)
-    *bar_frames, report = out.getvalue().split("\r")
-    bars = [line.strip() for line in bar_frames if line]
-    assert bars == ([f"[{'#' * 10:<30}] 1/3", ""] if stream is FakeTerminal else [])
+    bar, erased, report = out.getvalue().rpartition("\x1b[2K")
+    assert ("1/3" in bar and bool(erased)) == (stream is FakeTerminal)
+    assert "1/3" not in report
     assert "Nothing to check yet" in report

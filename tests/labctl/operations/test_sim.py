@@ -159,8 +159,8 @@ def test_search_shows_progress_and_says_how_to_resume_after_ctrl_c(monkeypatch):
         sandbox.run("sim --nodes 3 --seed 5 --schedules 9", out=terminal)
         result = sandbox.run("sim --nodes 3 --seed 5 --schedules 9 --json")
     assert result.code == INTERRUPTED
-    counts = [line.partition("] ")[2] for line in terminal.overwritten()[1:]]
-    assert counts == [*(f"{done}/9 {wording('sim.unit')}" for done in range(3)), ""]
+    counts = re.findall(rf"(\d)/9\S* {wording('sim.unit')}", terminal.getvalue())
+    assert list(dict.fromkeys(counts)) == ["0", "1", "2"]
     assert says(result.err, "sim.stopped", passed=2, total=9)
     assert result.err.endswith("\nlabctl sim --nodes 3 --seed 7 --schedules 7\n")
 
