@@ -3,13 +3,8 @@
 import posixpath
 import re
 import tarfile
-from contextlib import suppress
-from hashlib import sha256
-from io import BytesIO
 
 from labctl.site import npm
-from labctl.system.atomic import write_atomically
-from labctl.system.home import home
 
 NAME = "prism-code-editor"
 VERSION = "5.4.0"
@@ -30,10 +25,11 @@ _COMMENT = re.compile(r"^\s*/\*\*.*?\*/\n|^//#[^\n]*\n?", re.MULTILINE | re.DOTA
 
 def load_library() -> dict[str, object] | None:
     """Return the editor's modules, style and license; None if npm cannot supply it."""
-    archive = _fetch_archive()
-    if archive is None:
+    try:
+        archive = npm.archive(NAME, VERSION, SHA256, "--fetch-retries=0")
+    except (FileNotFoundError, npm.DownloadFailed):
         return None
-    with tarfile.open(fileobj=BytesIO(archive)) as package:
+    with tarfile.open(archive) as package:
         modules: dict[str, str] = {}
         for name in _ENTRY_POINTS:
             _add_module(package, name, modules)
@@ -42,27 +38,6 @@ def load_library() -> dict[str, object] | None:
             "style": _read(package, "dist/layout.css"),
             "license": _read(package, "LICENSE"),
         }
-
-
-def _fetch_archive() -> bytes | None:
-    """Return the pinned archive, which is downloaded only once."""
-    path = home() / f"{NAME}-{VERSION}.tgz"
-    with suppress(OSError):
-        if _is_pinned(archive := path.read_bytes()):
-            return archive
-    try:
-        archive = npm.download(NAME, VERSION, "--fetch-retries=0")
-    except (FileNotFoundError, npm.DownloadFailed):
-        return None
-    if not _is_pinned(archive):
-        return None
-    path.parent.mkdir(parents=True, exist_ok=True)
-    write_atomically(path, archive)
-    return archive
-
-
-def _is_pinned(archive: bytes) -> bool:
-    return sha256(archive).hexdigest() == SHA256
 
 
 def _add_module(package: tarfile.TarFile, name: str, modules: dict[str, str]) -> None:

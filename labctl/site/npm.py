@@ -1,17 +1,32 @@
-"""Downloads a package with npm, when a site is built."""
+"""Downloads a pinned package with npm when a site is built, and keeps it."""
 
 import shutil
 import subprocess
 import tempfile
+from hashlib import sha256
 from pathlib import Path
+
+from labctl.system.atomic import write_atomically
+from labctl.system.home import home
 
 
 class DownloadFailed(Exception):
-    """npm failed; the message is the first line of its error."""
+    """npm failed, or fetched another file; the message is one line."""
 
 
-def download(name: str, version: str, *options: str) -> bytes:
-    """Return a package's archive; FileNotFoundError if npm is not installed."""
+def archive(name: str, version: str, digest: str, *options: str) -> Path:
+    """Return a package's archive; FileNotFoundError if that needs a missing npm."""
+    path = home() / f"{name}-{version}.tgz"
+    if not path.is_file() or sha256(path.read_bytes()).hexdigest() != digest:
+        content = _download(name, version, *options)
+        if sha256(content).hexdigest() != digest:
+            raise DownloadFailed("wrong checksum")
+        path.parent.mkdir(parents=True, exist_ok=True)
+        write_atomically(path, content)
+    return path
+
+
+def _download(name: str, version: str, *options: str) -> bytes:
     npm = shutil.which("npm")
     if npm is None:
         raise FileNotFoundError("npm")

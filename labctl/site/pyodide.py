@@ -2,15 +2,14 @@
 
 import tarfile
 from hashlib import sha256
-from io import BytesIO
 from pathlib import Path
 
 from labctl.errors import ENVIRONMENT, LabError
 from labctl.i18n.text import Text
 from labctl.site import npm
-from labctl.system.home import home
 
 VERSION = "314.0.8"
+_ARCHIVE_SHA256 = "9a52704e0ae5b07aaacb8e4fed9f1658e8024694a078695ea45ac79dee4cefcb"
 SHA256 = {
     "pyodide.mjs": "1bb8cc14f9405aaa7cd4e00c12edd0a8539de9cc026618d6ee5a9663f367dc70",
     "pyodide.asm.mjs": (
@@ -32,35 +31,27 @@ _HINT = Text("site.pyodide.hint", {"version": VERSION})
 def files(folder: Path | None) -> dict[str, bytes]:
     """Return Pyodide's files from a folder, or else from a cached npm download."""
     if folder is None:
-        folder = home() / f"pyodide-{VERSION}"
-        if _first_invalid_file(folder):
-            _download(folder)
-    if path := _first_invalid_file(folder):
-        params = {"path": path, "version": VERSION}
-        raise LabError(Text("site.pyodide.other", params), _HINT, ENVIRONMENT)
-    return {name: (folder / name).read_bytes() for name in SHA256}
-
-
-def _first_invalid_file(folder: Path) -> Path | None:
-    """Return the first Pyodide file that is missing or has the wrong hash."""
+        return _files_from_npm()
     for name, digest in SHA256.items():
         path = folder / name
         if not path.is_file() or sha256(path.read_bytes()).hexdigest() != digest:
-            return path
-    return None
+            params = {"path": path, "version": VERSION}
+            raise LabError(Text("site.pyodide.other", params), _HINT, ENVIRONMENT)
+    return {name: (folder / name).read_bytes() for name in SHA256}
 
 
-def _download(folder: Path) -> None:
+def _files_from_npm() -> dict[str, bytes]:
     try:
-        archive = npm.download("pyodide", VERSION)
+        archive = npm.archive("pyodide", VERSION, _ARCHIVE_SHA256)
     except FileNotFoundError:
         raise LabError(Text("site.pyodide.npm"), _HINT, ENVIRONMENT) from None
     except npm.DownloadFailed as error:
         message = Text("site.pyodide.failed", {"why": str(error)})
         raise LabError(message, _HINT, ENVIRONMENT) from None
-    folder.mkdir(parents=True, exist_ok=True)
-    with tarfile.open(fileobj=BytesIO(archive)) as package:
+    found = {}
+    with tarfile.open(archive) as package:
         for member in package:
             name = member.name.removeprefix("package/")
             if name in SHA256 and (content := package.extractfile(member)):
-                (folder / name).write_bytes(content.read())
+                found[name] = content.read()
+    return found
