@@ -1,26 +1,27 @@
 // The lab in a browser. To add a screen, put it into the list below.
-import { LANGUAGES, language, onLanguageChange, setLanguage } from "../core/i18n.js";
+import { language, onLanguageChange, setLanguage } from "../core/i18n.js";
 import { App } from "../site/app.js";
 import { CodeScreen } from "../site/code.js";
 import { CourseScreen } from "../site/course-screen.js";
 import { LabScreen } from "../site/lab-screen.js";
 import { LevelsScreen } from "../site/levels.js";
+import { migrateSettings } from "../site/migration.js";
 import { Python } from "../site/python.js";
 import { Session } from "../site/session.js";
-import { readSetting, savedLabs, writeSetting } from "../site/storage.js";
+import { readSetting, writeSetting } from "../site/storage.js";
 import { StoriesScreen } from "../site/stories.js";
 import { Stage } from "../stage/stage.js";
 import { PACE_NAMES } from "../stage/transport.js";
 import { expose, startPage } from "./shell.js";
 
 const data = startPage();
+migrateSettings();
 const stage = new Stage();
 const python = new Python(data.bundle, data.worker);
 const session = new Session(python, stage);
 const app = new App(data, stage, session);
 const labScreen = new LabScreen(app);
 const courseScreen = new CourseScreen(app, labScreen);
-const firstVisit = !location.hash && !readSetting("place");
 
 setLanguage(readSetting("language") ?? (navigator.language.startsWith("zh") ? "zh" : data.lang));
 onLanguageChange(() => writeSetting("language", language()));
@@ -31,17 +32,6 @@ app.start([new StoriesScreen(app), courseScreen, new LevelsScreen(app), new Code
 const chapterLoaded = courseScreen.opened.then(() => courseScreen.recordings.idle);
 const started = chapterLoaded.then(() => session.queue(() => {}));
 
-/** A released site kept no `place`; its visitors return to their last lab. */
-async function resumeReleasedLab() {
-  const address = location.hash;
-  const [saved] = await savedLabs();
-  if (!saved || location.hash !== address) return;
-  setLanguage(LANGUAGES[saved.lang]);
-  app.navigate(saved.exercise ? "exercises" : "lab");
-}
-
-const opened = firstVisit ? resumeReleasedLab() : chapterLoaded;
-
 async function prepare() {
   await started;
   python.keepOffline().catch(console.info); // without it the site still works, only not offline
@@ -49,7 +39,7 @@ async function prepare() {
 }
 
 expose({
-  app, stage, player: stage.player, session, recordings: courseScreen.recordings, opened, prepared: prepare().catch(console.info),
+  app, stage, player: stage.player, session, recordings: courseScreen.recordings, opened: chapterLoaded, prepared: prepare().catch(console.info),
   get lab() {
     return courseScreen.lab.isOnStage ? courseScreen.lab : labScreen.lab;
   },

@@ -1,6 +1,5 @@
 // What the reader has done in the course. It only ever grows, so that two tabs can share it.
 /** @import {Block, Chapter} from "./chapter-types.js" */
-import { releasedPredictions, releasedSteps } from "./course-released.js";
 import { readSetting, writeSetting } from "./storage.js";
 
 export class CourseProgress {
@@ -11,7 +10,7 @@ export class CourseProgress {
   /** @type {Set<string>} The predictions at which a chapter no longer stops. */
   skipped = new Set();
   /** @type {Set<string>} The steps that have been played. */
-  played = new Set(releasedSteps(readSetting("explained") ?? []));
+  played = new Set();
 
   constructor() {
     this.load();
@@ -19,8 +18,7 @@ export class CourseProgress {
 
   /** Take in what any tab has saved. The first answer to a prediction stands. */
   load() {
-    const predictions = readSetting("predictions") ?? {};
-    this.predictions = { ...this.predictions, ...releasedPredictions(predictions), ...predictions };
+    this.predictions = { ...this.predictions, ...readSetting("predictions") };
     for (const [name, keys] of this.#sets) {
       for (const key of readSetting(name) ?? []) keys.add(key);
     }

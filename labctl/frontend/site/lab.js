@@ -4,7 +4,7 @@
 /** @import {Job, Span} from "./session.js" */
 /** @import {SavedLab} from "./storage.js" */
 import { button, closeDialog, el, openDialog } from "../core/dom.js";
-import { LANGUAGES, language, t } from "../core/i18n.js";
+import { t } from "../core/i18n.js";
 import { STORY } from "../core/timeline.js";
 import { base64Of, download } from "./files.js";
 import { Playback } from "./playback.js";
@@ -213,7 +213,6 @@ export class Lab extends EventTarget {
       state: await job.request("save"),
       screen: this.terminal.outputs,
       history: this.terminal.history.slice(-HISTORY_MAX),
-      lang: LANGUAGES.indexOf(language()),
       preview,
       exercise: this.exercise,
     };

@@ -5,7 +5,7 @@ import { el } from "../core/dom.js";
 import { t } from "../core/i18n.js";
 
 /**
- * A stored format. The first released site wrote the fields up to `lang`; releases also wrote some that are not read.
+ * A stored format. The first released site wrote the fields up to `chapter`; releases also wrote some that are not read.
  * @typedef {object} SavedLab
  * @property {number} id When it was saved.
  * @property {string} link
@@ -13,7 +13,6 @@ import { t } from "../core/i18n.js";
  * @property {Span[][]} screen The terminal's last outputs.
  * @property {string[]} history
  * @property {string | number} [chapter] The reader's place in the course, with `card`; only releases wrote these.
- * @property {number} lang
  * @property {number} [card]
  * @property {number} [key] The same in every save of one lab.
  * @property {string} [exercise] The title of the exercise that is under way.

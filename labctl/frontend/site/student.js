@@ -6,8 +6,8 @@ import { readSetting, writeSetting } from "./storage.js";
 
 const NAME_SEPARATOR = /[;；、，&+]| and | 和 /; // as in labctl/classroom/attempts/prompts.py
 
-/** @returns {string} Releases kept the name on the Code screen separately. */
-export const studentName = () => readSetting("student") ?? readSetting("code student") ?? "";
+/** @returns {string} */
+export const studentName = () => readSetting("student") ?? "";
 
 /** @param {string} name */
 export const rememberStudent = (name) => writeSetting("student", name);
