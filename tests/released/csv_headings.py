@@ -35,16 +35,13 @@ COMMANDS = (
 )
 
 
-def headings_of(run: RunCommand, home: Path, entry: str) -> dict[str, str]:
-    """Run the commands that the release had; return each file's first row."""
-    surface = (HERE / entry / "surface.txt").read_text(encoding="utf-8").splitlines()
+def headings_of(run: RunCommand, home: Path) -> dict[str, str]:
+    """Run the commands; return each file's first row."""
     for name, content in ROSTERS.items():
         (home / name).write_text(content, encoding="utf-8")
     headings = {}
     for command in COMMANDS:
         args = [arg.format(home=home) for arg in command.split()]
-        if f"option labctl {args[0]} {args[2]}" not in surface:
-            continue
         for lang in ("en", "zh"):
             output = run(*args, "--lang", lang).removeprefix(_BYTE_ORDER_MARK)
             headings[f"{command} --lang {lang}"] = output.splitlines()[0]
@@ -61,6 +58,6 @@ def record_headings(commit: str) -> None:
     """Store the headings that the commit's own code writes for its stored data."""
     with TemporaryDirectory() as folder:
         home = unpack_lab(commit, Path(folder))
-        headings = headings_of(OldCli(commit, home).ok, home, commit)
+        headings = headings_of(OldCli(commit, home).ok, home)
     content = "".join(f"{command}: {row}\n" for command, row in headings.items())
     (HERE / commit / "headings.txt").write_text(content, encoding="utf-8")

@@ -12,6 +12,7 @@ from tests.released.classwork import record_classwork
 from tests.released.csv_headings import record_headings
 from tests.released.documents import COMMANDS_AFTER_DOWN, LIVE_COMMANDS, fields
 from tests.released.json_types import record_types
+from tests.released.manual import documented
 from tests.released.old_labs import DIFFERING, make_lab
 from tests.released.trees import OldCli
 from tools.harness.kazoos import connected
@@ -67,7 +68,7 @@ def make_entry(commit: str) -> Path:
         cli.run("kill", "all")
         shutil.rmtree(home)
     names |= set(_run_python(cli, str(HERE / "surface.py")).splitlines())
-    content = "".join(f"{name}\n" for name in sorted(names))
+    content = "".join(f"{name}\n" for name in sorted(documented(names, cli.tree)))
     (entry / "surface.txt").write_text(content, encoding="utf-8")
     record_types(commit, _base_port(commit))
     record_headings(commit)

@@ -1,17 +1,14 @@
 """Prints the public surface of the imported source tree, one name per line.
 
-It runs against the code of any release, so it tries each release's module names.
+It also runs in a release's tree, to record that release's names.
 """
 
-import ast
-import contextlib
 import inspect
 import re
 import sys
 from collections.abc import Iterable, Iterator
 from importlib import import_module
 from pathlib import Path
-from typing import Any
 
 # Set by labctl for the node that it starts: both are always of one version.
 _INTERNAL_NAMES = {
@@ -23,29 +20,10 @@ _INTERNAL_NAMES = {
 _ENV_VARIABLE_PATTERN = re.compile(
     r"\b(?:LABCTL|QUORUMLAB|ZOO|BASE)_[A-Z0-9_]*[A-Z0-9]\b"
 )
-_CONFIG_READ_METHODS = ("number", "_number", "_text", "_port", "_limit", "_flag", "get")
-
-
-def first(*names: str) -> Any:
-    """Return the first of these modules that exists, or None."""
-    for name in names:
-        with contextlib.suppress(ImportError):
-            return import_module(name)
-    return None
 
 
 def commands() -> Iterator[str]:
     """Yield the commands and options; shared options are listed once."""
-    if first("labctl.commands") is not None:
-        yield from _declared_commands()
-        return
-    root = first("labctl.cli.app", "labctl.app").root()
-    shared_options = {option for param in root.params for option in _options(param)}
-    yield from (f"option {option}" for option in shared_options)
-    yield from _subcommands(root, "labctl", shared_options)
-
-
-def _declared_commands() -> Iterator[str]:
     program = import_module("labctl.cli.run")
     program.load()
     shared_options = import_module("labctl.execution.shared_options").SHARED_PARAMS
@@ -59,23 +37,6 @@ def _declared_commands() -> Iterator[str]:
             for flag in (*param.flags, *param.negated_flags):
                 yield f"option labctl {name} {flag}"
                 yield from (f"option labctl {name} {flag} {c}" for c in param.choices)
-
-
-def _subcommands(command: Any, path: str, shared: set[str]) -> Iterator[str]:
-    for name, command_name in getattr(command, "commands", {}).items():
-        yield f"verb {path} {name}"
-        for param in command_name.params:
-            kind = param if hasattr(param, "choices") else param.type
-            for option in set(_options(param)) - shared:
-                yield f"option {path} {name} {option}"
-                for choice in getattr(kind, "choices", None) or ():
-                    yield f"option {path} {name} {option} {choice}"
-        yield from _subcommands(command_name, f"{path} {name}", shared)
-
-
-def _options(param: Any) -> list[str]:
-    is_option = param.param_type_name == "option"
-    return [*param.opts, *param.secondary_opts] if is_option else []
 
 
 def words() -> Iterator[str]:
@@ -93,28 +54,12 @@ def exit_codes() -> Iterator[str]:
             yield f"exit {value} {name}"
 
 
-def settings(root: Path) -> Iterable[str]:
-    """Return the keys of zoo.cfg that the node obeys."""
-    if (known := first("node.config_keys")) is not None:
-        keys = [
-            key for key, key_info in known.KEYS.items() if key_info.fate == known.OBEYED
-        ]
-    else:
-        keys = [key for path in (root / "node").rglob("*.py") for key in _read(path)]
-    return (f"zoo.cfg {key}" for key in keys)
-
-
-def _read(path: Path) -> Iterator[str]:
-    """Yield the config keys that a source file of the node reads."""
-    for call in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
-        if not isinstance(call, ast.Call) or not isinstance(call.func, ast.Attribute):
-            continue
-        owner = ast.unparse(call.func.value)
-        is_read = call.func.attr in _CONFIG_READ_METHODS and (
-            call.func.attr != "get" or "extra" in owner
-        )
-        if is_read and call.args and isinstance(call.args[0], ast.Constant):
-            yield str(call.args[0].value)
+def settings() -> Iterator[str]:
+    """Yield the keys of zoo.cfg that the node obeys."""
+    known = import_module("node.config_keys")
+    for key, key_info in known.KEYS.items():
+        if key_info.fate == known.OBEYED:
+            yield f"zoo.cfg {key}"
 
 
 def variables(root: Path) -> Iterable[str]:
@@ -134,7 +79,7 @@ def variables(root: Path) -> Iterable[str]:
 
 
 def targets(root: Path) -> Iterable[str]:
-    """Return the Makefile's targets, with the aliases that have no help text."""
+    """Return the Makefile's targets."""
     text = (root / "Makefile").read_text(encoding="utf-8")
     for name in " ".join(re.findall(r"(?m)^include (.*)", text)).split():
         text += (root / name).read_text(encoding="utf-8")
@@ -144,8 +89,7 @@ def targets(root: Path) -> Iterable[str]:
 
 def testing_api_names() -> Iterator[str]:
     """Yield the public pytest fixtures and the members of `ZooKeeperLab`."""
-    if (lab := first("labctl.testing.lab")) is None:
-        return
+    lab = import_module("labctl.testing.lab")
     plugin_source = (Path(lab.__file__).parent / "plugin.py").read_text(
         encoding="utf-8"
     )
@@ -171,7 +115,7 @@ def surface() -> set[str]:
     """Return all names of the tree that is imported."""
     root = Path(import_module("node").__file__ or "").parents[1]
     return {
-        *commands(), *words(), *exit_codes(), *settings(root), *variables(root),
+        *commands(), *words(), *exit_codes(), *settings(), *variables(root),
         *targets(root), *testing_api_names(), *events(),
     }  # fmt: skip
 

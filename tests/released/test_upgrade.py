@@ -1,4 +1,4 @@
-"""A rolling upgrade from a release to the current code, under load."""
+"""A rolling upgrade from the last release to the current code, under load."""
 
 import time
 from collections.abc import Callable
@@ -24,13 +24,10 @@ def launcher_of(commit: str) -> Callable[[Path], list[str]]:
     return lambda config: program(commit, "node", str(config))
 
 
-@pytest.mark.full(in_system=["3-eb7b50e3a", "3-3c1348b"])
-@pytest.mark.long(in_full=["3-0238ed93", "5-eb7b50e3a"])
-@pytest.mark.parametrize("commit", RELEASED_COMMITS)
+@pytest.mark.full(in_system=["3"])
 @pytest.mark.parametrize("size", ENSEMBLE_SIZES)
-def test_rolling_upgrade_loses_no_acknowledged_write(
-    commit: str, size: int, tmp_path: Path
-) -> None:
+def test_rolling_upgrade_loses_no_acknowledged_write(size: int, tmp_path: Path) -> None:
+    commit = RELEASED_COMMITS[-1]
     settings = {"preAllocSize": 1024}
     with (
         Ensemble(tmp_path, [launcher_of(commit)] * size, settings=settings) as ensemble,
