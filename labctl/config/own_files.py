@@ -9,7 +9,6 @@ from typing import NamedTuple
 
 from labctl.errors import USAGE, LabError
 from labctl.i18n.text import Text
-from labctl.system.inputs import read_limited
 from node.members import ServerSpec, parse_server
 from node.properties import (
     FILE_BYTES_MAX,
@@ -19,6 +18,7 @@ from node.properties import (
 )
 
 SIZE_MAX = FILE_BYTES_MAX
+TOO_LARGE = Text("config.too-large", {"mb": SIZE_MAX >> 20})
 # A line, and the lines that a backslash at its end continues it onto.
 _LOGICAL_LINE = re.compile(r"[ \t\f]*[#!].*|(?:[^\\\n]|\\[\s\S]?)+|^$", re.MULTILINE)
 
@@ -71,7 +71,10 @@ def read_properties(path: Path) -> ConfigFile:
     lines = []
     settings: dict[str, str] = {}
     try:
-        data = read_limited(path, SIZE_MAX, "config.bad.hint")
+        with path.open("rb") as file:
+            data = file.read(SIZE_MAX + 1)
+        if len(data) > SIZE_MAX:
+            raise config_error(path, TOO_LARGE)
         text = decode_settings(data.removeprefix(b"\xef\xbb\xbf"))
         text = re.sub("\r\n?", "\n", text).rstrip("\n")
         for line in _LOGICAL_LINE.findall(text):

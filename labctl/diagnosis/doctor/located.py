@@ -10,7 +10,7 @@ from dataclasses import dataclass
 
 import yaml
 
-from labctl.config.own_files import SIZE_MAX
+from labctl.config.own_files import SIZE_MAX, TOO_LARGE
 from labctl.diagnosis.archives.in_memory import AnyPath
 from labctl.errors import NO_MATCH, LabError
 from labctl.i18n.decoding import encoding_of
@@ -79,7 +79,7 @@ ABSENT = Located()
 
 def read_file(path: AnyPath) -> Located:
     """Return a file's text; - is standard input.  LabError if it cannot be read."""
-    reason: Text | str = Text("config.too-large", {"mb": SIZE_MAX >> 20})
+    reason: Text | str = TOO_LARGE
     try:
         if str(path) == "-":
             data = sys.stdin.buffer.read(SIZE_MAX + 1)

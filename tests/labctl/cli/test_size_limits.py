@@ -83,7 +83,7 @@ def fill_pipe(descriptor):
     ("line", "message"),
     [
         ("up -f", "256 KiB"),
-        ("up --config", "larger than 4 MiB"),
+        ("up --config", "larger than 4 MB"),
         ("up --rules", "64 KB"),
         ("code check", "64 KB"),
         ("doctor", "larger than 4 MB"),
