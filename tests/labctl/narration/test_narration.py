@@ -175,9 +175,7 @@ def narrated_keys() -> set[str]:
 
 def test_every_catalog_text_is_used() -> None:
     root = Path(labctl.__file__).parent
-    sources = [
-        p for p in root.rglob("*.py") if "words" not in p.relative_to(root).parts
-    ]
+    sources = [*root.rglob("*.py"), *root.rglob("templates/*.html")]
     code = "\n".join(path.read_text() for path in sources)
     staged_check = (root / "assignments/staged/search.py").read_text()
     for part in ("election", "replication"):  # its keys begin with the part
