@@ -1,22 +1,26 @@
-"""An aiohttp server with limits on size, time and the number of connections."""
+"""Tornado's HTTP server, with limits on size, time and the number of connections."""
 
 import asyncio
 import logging
-from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager
+from collections.abc import AsyncIterator, Callable
+from contextlib import aclosing, asynccontextmanager
+from http import HTTPStatus
+from typing import Any, cast
 
-from aiohttp import web
-from aiohttp.http import HttpProcessingError
+from tornado.http1connection import HTTP1Connection
+from tornado.httpserver import HTTPServer
+from tornado.httputil import HTTPHeaders, HTTPServerRequest, ResponseStartLine
+from tornado.iostream import IOStream, StreamClosedError
+from tornado.netutil import bind_sockets
 
 from labctl.live.http import Handler, HttpRequest, Response, Stream
 
-HEADER_BYTES_MAX = 1 << 17  # a cookie header includes other local applications' cookies
+HEADERS_MAX = 1 << 17  # bytes; they include other local applications' cookies
 BODY_MAX = 1 << 12
 REQUEST_TIMEOUT_S = 10.0  # to send a request's headers, and again for its body
 DRAIN_TIMEOUT_S = 30.0  # for the client to read one part of a response
 CONNECTIONS_MAX = 300
 _PART_BYTES = 1 << 16
-_SHUTDOWN_S = 0.01  # an event stream need not end by itself
 
 _COMMON_HEADERS = {
     "Cache-Control": "no-store",
@@ -25,107 +29,96 @@ _COMMON_HEADERS = {
     "Content-Security-Policy": "frame-ancestors 'none'",
     "Cross-Origin-Resource-Policy": "same-origin",
 }
-_CLIENT_ERRORS = (HttpProcessingError, web.RequestPayloadError, ConnectionError)
 
-
-def _is_our_error(record: logging.LogRecord) -> bool:
-    """Return False for a malformed request or a lost connection."""
-    return not (record.exc_info and isinstance(record.exc_info[1], _CLIENT_ERRORS))
-
-
-_log = logging.getLogger(__name__)
-_log.addFilter(_is_our_error)
+logger = logging.getLogger(__name__)
+# It logs a traceback for some malformed requests, which anyone on the network can send.
+logging.getLogger("tornado").setLevel(logging.CRITICAL)
 
 
 @asynccontextmanager
 async def listening(respond: Handler, host: str, port: int) -> AsyncIterator[int]:
     """Serve during the block, and yield the port; OSError if it is taken."""
-    runner = web.ServerRunner(_Server(respond), shutdown_timeout=_SHUTDOWN_S)
-    await runner.setup()
+    sockets = bind_sockets(port, host)
+    server = _Server(respond)
+    server.add_sockets(sockets)
     try:
-        await web.TCPSite(runner, host, port).start()
-        yield runner.addresses[0][1]
+        yield sockets[0].getsockname()[1]
     finally:
-        await runner.cleanup()
+        server.stop()
+        await server.close_all_connections()
 
 
-class _Server(web.Server):
+class _Server(HTTPServer):
     """Passes complete requests to `respond`."""
 
-    def __init__(self, respond: Handler) -> None:
-        super().__init__(
-            self._handle,
-            handler_cancellation=True,
-            keepalive_timeout=REQUEST_TIMEOUT_S,
-            max_field_size=HEADER_BYTES_MAX,
-            auto_decompress=False,
-            lingering_time=0,
-            logger=_log,
+    def initialize(self, respond: Handler) -> None:  # type: ignore[override]  # Tornado's __init__
+        super().initialize(
+            self._on_request,
+            max_header_size=HEADERS_MAX,
+            max_body_size=BODY_MAX,
+            max_buffer_size=2 * HEADERS_MAX,
+            idle_connection_timeout=REQUEST_TIMEOUT_S,
+            body_timeout=REQUEST_TIMEOUT_S,
         )
         self._respond = respond
-        self._busy: set[web.RequestHandler] = set()
+        self._streams: list[IOStream] = []  # the oldest first
+        self._answering: dict[asyncio.Task[None], IOStream] = {}
 
-    def connection_made(
-        self, handler: web.RequestHandler, transport: asyncio.Transport
-    ) -> None:
+    def handle_stream(self, stream: IOStream, address: tuple[Any, ...]) -> None:
         """Past the limit, close the oldest idle connection; it may be the new one."""
-        super().connection_made(handler, transport)
-        connections = [other for other in self.connections if other.connected]
-        if len(connections) > CONNECTIONS_MAX:
-            _abort(next(other for other in connections if other not in self._busy))
+        super().handle_stream(stream, address)
+        self._streams = [x for x in (*self._streams, stream) if not x.closed()]
+        if len(self._streams) > CONNECTIONS_MAX:
+            busy = set(self._answering.values())
+            next(x for x in self._streams if x not in busy).close()
 
-    async def _handle(self, request: web.BaseRequest) -> web.StreamResponse:
+    def _on_request(self, request: HTTPServerRequest) -> None:
+        connection = cast(HTTP1Connection, request.connection)
+        headers = {name.lower(): value for name, value in request.headers.items()}
+        method, target = request.method or "", request.uri or ""
+        received = HttpRequest(method, target, headers, request.body)
+        task = asyncio.create_task(self._answer(received, connection))
+        self._answering[task] = connection.stream
+        task.add_done_callback(self._answering.pop)
+
+    async def _answer(self, request: HttpRequest, connection: HTTP1Connection) -> None:
         try:
-            received = await _receive(request)
-            self._busy.add(request.protocol)
-            return await _send(request, await self._respond(received))
-        except TimeoutError:
-            _abort(request.protocol)
-            return web.Response(status=408)
-        finally:
-            self._busy.discard(request.protocol)
-
-
-def _abort(connection: web.RequestHandler) -> None:
-    """Close a connection without waiting for its client to read what is buffered."""
-    if connection.transport:
-        connection.transport.abort()
-    connection.force_close()
-
-
-async def _receive(request: web.BaseRequest) -> HttpRequest:
-    async with asyncio.timeout(REQUEST_TIMEOUT_S):
-        body = await request.clone(client_max_size=BODY_MAX).read()
-    headers = {
-        name.decode().lower(): value.decode("latin-1")
-        for name, value in request.raw_headers
-    }
-    return HttpRequest(request.method, request.raw_path, headers, body)
+            answer = await self._respond(request)  # a command outlives its client
+            sending = _send(connection, answer, has_body=request.method != "HEAD")
+            task = asyncio.create_task(sending)
+            connection.set_close_callback(cast(Callable[[], None], task.cancel))
+            await task
+        except (StreamClosedError, TimeoutError):
+            connection.close()
+        except Exception:
+            logger.exception("cannot answer a request")
+            connection.close()
 
 
 async def _send(
-    request: web.BaseRequest, answer: Response | Stream
-) -> web.StreamResponse:
-    response = web.StreamResponse(headers=_COMMON_HEADERS)
+    connection: HTTP1Connection, answer: Response | Stream, *, has_body: bool
+) -> None:
+    headers = HTTPHeaders(_COMMON_HEADERS)
     if isinstance(answer, Response):
-        response.set_status(answer.status)
-        response.headers["Content-Type"] = answer.content_type
-        response.headers.extend(answer.headers)
-        response.content_length = len(answer.body)
+        status = HTTPStatus(answer.status)
+        headers["Content-Type"] = answer.content_type
+        headers["Content-Length"] = str(len(answer.body))
+        headers.update(answer.headers)
         parts = _in_parts(answer.body)
     else:
-        response.content_type = "text/event-stream"
-        response.force_close()
+        status = HTTPStatus.OK
+        headers["Content-Type"] = "text/event-stream"
         parts = answer
-    await response.prepare(request)
-    if request.method != "HEAD":
-        async for part in parts:
-            async with asyncio.timeout(DRAIN_TIMEOUT_S):
-                await response.write(part)
-    return response
+    connection.write_headers(ResponseStartLine("", status, status.phrase), headers)
+    if has_body:
+        async with aclosing(parts):
+            async for part in parts:
+                async with asyncio.timeout(DRAIN_TIMEOUT_S):
+                    await connection.write(part)
+    connection.finish()
 
 
 async def _in_parts(body: bytes) -> Stream:
-    """Yield a body in parts, so that no copy of it waits for a slow reader."""
+    """Yield a body in parts, each with its own timeout."""
     for offset in range(0, len(body), _PART_BYTES):
         yield body[offset : offset + _PART_BYTES]

@@ -165,7 +165,30 @@ def test_head_request_gets_no_body():
 
 def test_bug_in_a_handler_is_logged(caplog):
     async def scene(server):
-        await server.connect(request("/bug"), until=b"HTTP/1.1 500")
+        assert await rest_of(await server.connect(request("/bug"))) == b""
 
     play(scene)
     assert "ValueError: a bug" in caplog.text
+
+
+def test_command_is_finished_although_its_client_leaves():
+    async def run():
+        began, may_end, ended = asyncio.Event(), asyncio.Event(), asyncio.Event()
+
+        async def respond(_request):
+            began.set()
+            await may_end.wait()
+            ended.set()
+            return text_response(200, "done")
+
+        async with http_server.listening(respond, HOST, 0) as port:
+            reader, writer = await asyncio.open_connection(HOST, port)
+            writer.write(request("/do", "POST"))
+            await began.wait()
+            writer.write_eof()
+            await rest_of(reader)  # the server has noticed
+            writer.close()
+            may_end.set()
+            await ended.wait()
+
+    asyncio.run(run())

@@ -68,7 +68,7 @@ def test_viewer_with_a_stale_position_is_told_to_reload() -> None:
             reader, writer = await asyncio.open_connection("127.0.0.1", web.port)
             line = f"GET /events?after={position} HTTP/1.1"
             writer.write("\r\n".join((line, web.host, web.cookie, "", "")).encode())
-            assert b"event: reload" in await reader.read()
+            assert b"event: reload" in await reader.readuntil(b"\r\n0\r\n\r\n")
             writer.close()
 
     play(scene)
