@@ -64,12 +64,19 @@ def test_one_comment_in_a_long_program_is_decoded(comment, encoding):
 
 
 @pytest.mark.parametrize("encoding", [*UNICODE, "gbk"])
-@pytest.mark.parametrize("lines_before", [0, 20, 1260, 20_000])  # 1260 fill a block
+@pytest.mark.parametrize("lines_before", [0, 20, 20_000])
 def test_log_is_read_wherever_its_chinese_line_is(encoding, lines_before):
     lines = ["2027-01-05 10:00:00,123 [myid:1] - INFO  - Snapshot"] * lines_before
     lines += ["java.net.BindException: 地址已在使用", "the last line"]
     log = io.BytesIO("\r\n".join(lines).encode(encoding))
     assert list(sources.split(log)) == lines
+
+
+@pytest.mark.parametrize("encoding", [*UNICODE, "gbk"])
+def test_no_character_of_a_log_is_cut_between_blocks(encoding):
+    lines = ["BindException: 地址已在使用，无法指定被请求的地址"] * 20_000
+    log = io.BytesIO("\n".join(lines).encode(encoding))
+    assert set(sources.split(log)) == set(lines)
 
 
 def test_damaged_bytes_in_a_log_leave_its_other_lines_whole():
