@@ -28,5 +28,6 @@ def progress_bar(
         redirect_stderr=False,
         transient=True,
     ) as bar:
+        console.out.show_cursor()  # rich would leave it hidden after Ctrl-Z
         task = bar.add_task("", total=None)
         yield lambda n, total: bar.update(task, completed=n, total=total, refresh=True)

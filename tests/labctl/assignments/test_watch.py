@@ -80,4 +80,6 @@ def test_progress_bar_is_drawn_only_on_a_terminal_and_then_erased(monkeypatch, s
     bar, erased, report = out.getvalue().rpartition("\x1b[2K")
     assert ("1/3" in bar and bool(erased)) == (stream is FakeTerminal)
     assert "1/3" not in report
+    before_bar = bar.partition("1/3")[0]
+    assert before_bar.count("\x1b[?25l") == before_bar.count("\x1b[?25h")  # the cursor
     assert "Nothing to check yet" in report
