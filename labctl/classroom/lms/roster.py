@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from labctl.errors import NO_MATCH, USAGE, LabError
-from labctl.i18n.decoding import decode_text
+from labctl.i18n.decoding import decode_text, encoding_of
 from labctl.system.inputs import read_limited
 
 BYTES_MAX = 8 << 20
@@ -67,6 +67,7 @@ class Roster(NamedTuple):
     students: Sequence[Student]
     header: Sequence[str] = ()  # all headings
     maxima: Sequence[str] = ()  # Canvas's "Points Possible" row
+    encoding: str = "utf-8"
 
     @property
     def from_canvas(self) -> bool:
@@ -83,7 +84,8 @@ def plain(text: str) -> str:
 
 def read_roster(path: Path) -> Roster:
     """Return the roster in this file; LabError says what is wrong with it."""
-    text = _read_text(path)
+    content = _read_bytes(path)
+    text = decode_text(content)
     tables = [_parse_table(text, delimiter) for delimiter in ",;\t|"]
     columns, headings, rows = max(tables, key=lambda table: len(table[0]))
     if not {*_NAME_COLUMNS, *IDS} & set(columns):
@@ -111,10 +113,10 @@ def read_roster(path: Path) -> Roster:
     if not students:
         raise LabError.of("roster.empty", USAGE, path=path)
     known = {kind: headings[index].strip() for kind, index in columns.items()}
-    return Roster(known, students, headings, maxima)
+    return Roster(known, students, headings, maxima, encoding_of(content))
 
 
-def _read_text(path: Path) -> str:
+def _read_bytes(path: Path) -> bytes:
     try:
         content = read_limited(path, BYTES_MAX, "roster.shorten")
     except OSError as error:
@@ -122,7 +124,7 @@ def _read_text(path: Path) -> str:
         raise LabError.of("roster.unreadable", NO_MATCH, path=path, why=cause) from None
     if content.startswith((b"PK\x03\x04", b"\xd0\xcf\x11\xe0")):
         raise LabError.of("roster.workbook", USAGE, path=path)
-    return decode_text(content)
+    return content
 
 
 _Rows = list[tuple[int, list[str]]]  # each with its line number
