@@ -108,6 +108,7 @@ async def _send(
     else:
         status = HTTPStatus.OK
         headers["Content-Type"] = "text/event-stream"
+        connection.stream.set_nodelay(True)
         parts = answer
     connection.write_headers(ResponseStartLine("", status, status.phrase), headers)
     if has_body:
