@@ -18,13 +18,18 @@ from zipfile import ZipFile
 
 _PYC_HEADER = MAGIC_NUMBER + (1).to_bytes(12, "little")  # a .pyc's header: PEP 552
 _NO_DOCSTRINGS_OR_ASSERTS = 2  # as `python -OO`
+# Standard modules for networks, processes and consoles, which a browser's Python lacks.
+_UNUSABLE = (
+    "_pyrepl ftplib http imaplib mailbox multiprocessing poplib smtplib socketserver"
+    " wsgiref xmlrpc"
+).split()
 
 
 def precompile(app: Path, libraries: list[str]) -> None:
     """Compile our code, its libraries, and the standard modules that it imports.
 
     The page reads the source of the server and the simulator; the bytecode of the rest
-    replaces its source.
+    replaces its source. Unusable modules that nothing has imported are left out.
     """
     gc.disable()  # the imports make many objects and hardly any garbage
     mode = PycInvalidationMode.UNCHECKED_HASH
@@ -52,7 +57,7 @@ def precompile(app: Path, libraries: list[str]) -> None:
                 archive.writestr(
                     f"{name}c", _bytecode(source, name, _NO_DOCSTRINGS_OR_ASSERTS)
                 )
-            else:
+            elif Path(name).parts[0].removesuffix(".py") not in _UNUSABLE:
                 archive.writestr(name, source)
 
 
