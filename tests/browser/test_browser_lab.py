@@ -396,11 +396,10 @@ def test_shared_links_have_a_preview_image(site):
 
 @pytest.mark.full
 def test_site_is_not_written_if_its_commands_fail_to_run(tmp_path, monkeypatch):
-    broken = tmp_path / "cloudpickle"
-    broken.mkdir()
-    (broken / "__init__.py").write_text("raise ImportError('too old for this Python')")
-    folders = build._bundled_paths(None) | {"cloudpickle": broken}
-    monkeypatch.setattr(build, "_bundled_paths", lambda _: folders)
+    broken = tmp_path / "broken.py"
+    broken.write_text("raise ImportError('too old for this Python')")
+    files = build.portable.files() | {"cloudpickle/__init__.py": broken}
+    monkeypatch.setattr(build.portable, "files", lambda: files)
     monkeypatch.setattr(build, "chapters", lambda _: [])  # slow to record
     with Sandbox() as box:
         result = box.run(["site", str(tmp_path / "lab")])

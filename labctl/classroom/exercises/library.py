@@ -4,10 +4,11 @@ import difflib
 import re
 from collections.abc import Iterator
 from functools import lru_cache
+from itertools import product
 from pathlib import Path
 
 from labctl.classroom.exercises.course import CHAPTER_OF
-from labctl.classroom.exercises.exercise import FILE_SCALE, Exercise, case_of
+from labctl.classroom.exercises.exercise import FILE_SCALE, Exercise, case_of, fill
 from labctl.classroom.exercises.folders import (
     by_id,
     current_versions,
@@ -16,7 +17,7 @@ from labctl.classroom.exercises.folders import (
     version_of,
     versions,
 )
-from labctl.classroom.exercises.load import load, load_summary
+from labctl.classroom.exercises.load import load, load_cases, load_summary
 from labctl.classroom.exercises.names import id_of, public_name
 from labctl.classroom.exercises.origin import Origin
 from labctl.classroom.exercises.scale import on_current_scale
@@ -85,15 +86,31 @@ def with_rules_of(origin: Origin, exercise: Exercise) -> Exercise:
 
 def source_files(exercise: Exercise) -> Iterator[Path]:
     """Yield the files that using this exercise may read, other exercises' too."""
-    folder = exercise.folder
-    for path in (*by_id().values(), *folder.glob("*")):
+    for path in (*by_id().values(), *exercise.folder.glob("*")):
         if is_file_name(path.name):
             yield from versions(path).values()
+    yield from _named_files(exercise)
+
+
+def files_for_students(path: Path) -> set[Path]:
+    """Return every version of an exercise's file, and the files that those name."""
+    found = set(versions(path).values())
+    for version in found.copy():
+        for variant in ("", *(x.id for x in load_cached(version).variants)):
+            for exercise in load_cases(version, variant):
+                found.update(_named_files(exercise))
+    return found
+
+
+def _named_files(exercise: Exercise) -> Iterator[Path]:
+    """Yield the contents of an exercise's `files`, and the logs of any student."""
     if exercise.files:
-        yield from (folder / exercise.files).rglob("*")
-    for step in exercise.steps:
-        for name in step.logs:
-            path = folder / re.sub(r"\{\w+\}", "*", name)  # any student's variable
+        yield from (exercise.folder / exercise.files).rglob("*")
+    for name in (name for step in exercise.steps for name in step.logs):
+        choices = {k: v for k, v in exercise.choices.items() if f"{{{k}}}" in name}
+        for values in product(*choices.values()):
+            drawn = fill(name, dict(zip(choices, values, strict=True)))
+            path = exercise.folder / re.sub(r"\{\w+\}", "*", drawn)  # a captured value
             yield from path.parent.glob(path.name)
 
 
