@@ -25,7 +25,7 @@ from labctl.execution.context import Caller
 from labctl.execution.execute import as_lab_error, run_command_line
 from labctl.execution.language import usable_language
 from labctl.shipped import our_environment, python
-from labctl.system.home import home, lab_folder
+from labctl.system.home import home, lab_folder, make_home_private
 from labctl.system.lock import locked, locked_in_turn
 
 LAB = "ide"
@@ -45,6 +45,7 @@ def main(args: Sequence[str]) -> int:
         match = _REAL_ARGS.fullmatch(" ".join(args))
         if match is None:
             raise LabError.of("ide.usage", USAGE)
+        make_home_private()
         turn = locked_in_turn(home() / f".{LAB}.lock", "up", _LOCK_WAIT_S)
         with turn, ignoring_breakpoints():
             _create_lab(int(match["port"]) if match["port"] else None, console)

@@ -1,13 +1,12 @@
 """Build a lab from a user's own `zoo.cfg` files, one for each server.
 
-The lab plays all their machines. A server keeps its data folder if that can be used
-here, and otherwise gets one inside the lab; it gets another port where two servers
-would now want the same one. `adopted_files.py` writes the copies of the files that the
-servers run on; the user's own are only read.
+The lab plays all their machines. A server gets a data folder inside the lab, and
+another port where two servers would now want the same one. `adopted_files.py` writes
+the copies of the files and the data that the servers run on; the user's own are only
+read.
 """
 
 import glob
-import os
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import chain
 from pathlib import Path
@@ -19,7 +18,7 @@ from labctl.config.own_files import (
     read_config_file,
     standalone_error,
 )
-from labctl.config.server_ids import WILDCARD_HOSTS, read_my_id, server_ids
+from labctl.config.server_ids import WILDCARD_HOSTS, server_ids
 from labctl.config.starts import read_starts
 from labctl.config.topology import OBSERVER, LabSpec, Node, Topology
 from labctl.errors import ENVIRONMENT, NO_MATCH, USAGE, LabError
@@ -85,7 +84,7 @@ def new_members(topology: Topology, pattern: str) -> tuple[int, ...]:
 def with_former_nodes(
     topology: Topology, sids: Sequence[int], folder: Path
 ) -> Topology:
-    """Give a lab of own files back its removed nodes, with their first ports."""
+    """Give a lab of own files back its removed nodes, as they first were."""
     if not topology.files:
         return topology
     nodes = list(topology.nodes)
@@ -94,6 +93,9 @@ def with_former_nodes(
         if not starts or starts[0].config is None:
             raise LabError.of("add.no-file", USAGE, sid=sid)
         node = _node(sid, files_of(topology)[sid], folder, topology.runtime)
+        data_dir = starts[0].files.settings.get("dataDir", node.data_dir)
+        if not Path(data_dir).is_relative_to(folder):  # in a lab of 0.9.0 or earlier
+            node = node._replace(data_dir=data_dir, owns_data=False)
         nodes.append(starts[0].config.with_ports(node))
     return topology._replace(nodes=tuple(nodes))
 
@@ -181,10 +183,6 @@ def _node(sid: int, file: ConfigFile, folder: Path, runtime: str) -> Node:
     admin = admin_port(file)
     if has(runtime, VirtualTime):  # the lab has no other way to reach such a server
         admin = admin or DEFAULT_ADMIN_PORT
-    owns_data = has(runtime, VirtualTime) or not _can_keep_data_dir(sid, file)
-    data_dir = file.settings["dataDir"]
-    if owns_data:
-        data_dir = str(folder / f"n{sid}" / "data")
     return Node(
         sid=sid,
         role=server.role,
@@ -192,34 +190,8 @@ def _node(sid: int, file: ConfigFile, folder: Path, runtime: str) -> Node:
         quorum=server.quorum_port,
         election=server.election_port,
         admin=admin,
-        data_dir=data_dir,
-        owns_data=owns_data,
+        data_dir=str(folder / f"n{sid}" / "data"),
     )
-
-
-def _can_keep_data_dir(sid: int, file: ConfigFile) -> bool:
-    """Return whether a server can use the folders that its file names.
-
-    Those of a set for several hosts are meant for other machines.
-    """
-    if any(is_remote(server.host) for server in file.members().values()):
-        return False
-    data_dir = Path(file.settings["dataDir"])
-    log_dir = Path(file.settings.get("dataLogDir") or data_dir)
-    if not (_is_writable(data_dir) and _is_writable(log_dir)):
-        return False
-    myid = data_dir / "myid"
-    return not os.path.exists(myid) or read_my_id(myid) == sid  # noqa: PTH110  (never raises)
-
-
-def _is_writable(folder: Path) -> bool:
-    """Return whether an absolute folder can be written to, or else created."""
-    if not folder.is_absolute() or "\0" in str(folder):
-        return False
-    for path in (folder, *folder.parents):
-        if os.path.exists(path):  # noqa: PTH110  (never raises)
-            return path.is_dir() and os.access(path, os.W_OK | os.X_OK)
-    return False  # its drive is missing
 
 
 def _with_own_ports(

@@ -51,7 +51,7 @@ def write_adopted_node(topology: Topology, node: Node, folder: Path) -> None:
         # The log stays where it is: older releases left it in the user's dataLogDir.
         log_dir = read_properties(folder / "zoo.cfg").settings.get("dataLogDir", "")
     else:
-        for source in _data_folders(topology, node.sid, files_of(topology)[node.sid]):
+        for source in copied_folders(topology, node.sid, files_of(topology)[node.sid]):
             _copy_files(source / "version-2", Path(node.data_dir, "version-2"))
     events = str(folder / "events.jsonl")
     write_node(folder, node, adopted_cfg(topology, node, events, log_dir))
@@ -159,7 +159,7 @@ def _moved(listed: ServerSpec, node: Node) -> ServerSpec:
     return moved
 
 
-def _data_folders(topology: Topology, sid: int, file: ConfigFile) -> list[Path]:
+def copied_folders(topology: Topology, sid: int, file: ConfigFile) -> list[Path]:
     """Return the user's dataDir and dataLogDir, if the node starts from their data."""
     data_dir = file.settings["dataDir"]
     folder = working_folder(file.path, data_dir)
@@ -201,7 +201,7 @@ def adoption_notes(topology: Topology) -> Iterator[Text]:
     if len(topology.voters) == 2:
         yield Text("plan.two-voters")
     folders = [
-        p for sid in topology.sids for p in _data_folders(topology, sid, files[sid])
+        p for sid in topology.sids for p in copied_folders(topology, sid, files[sid])
     ]
     if folders:
         yield Text("plan.copied", {"folders": ", ".join(map(str, folders))})

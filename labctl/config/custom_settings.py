@@ -4,6 +4,8 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 from labctl.config import topology as plans
+from labctl.config.adopt import files_of
+from labctl.config.adopted_files import copied_folders
 from labctl.config.capabilities import VirtualTime, has
 from labctl.config.config_files import (
     OPTIONAL_ADDRESS_KEYS,
@@ -46,10 +48,19 @@ def custom_settings(topology: Topology, folder: Path) -> tuple[str, ...]:
     for usual_sid, sid in enumerate(topology.voters + topology.observers, start=1):
         if sid != usual_sid:
             keys.add(f"server.{sid}")
-    for node in topology.nodes:
-        if not node.owns_data and any(Path(node.data_dir).glob("version-2/*")):
-            keys.add("dataDir")
+    if topology.files and _has_earlier_data(topology):
+        keys.add("dataDir")
     return tuple(sorted(keys))
+
+
+def _has_earlier_data(topology: Topology) -> bool:
+    if has(topology.runtime, VirtualTime):  # a replay has not the user's files
+        return False
+    return any(
+        any(folder.glob("version-2/*"))
+        for sid, file in files_of(topology).items()
+        for folder in copied_folders(topology, sid, file)
+    )
 
 
 def _settings(topology: Topology, folder: Path) -> Iterator[Mapping[str, str]]:

@@ -49,7 +49,7 @@ class Node(NamedTuple):
     election: int
     admin: int  # 0: none
     data_dir: str
-    owns_data: bool = True  # False: a user's folder, which outlives the lab
+    owns_data: bool = True  # False: a user's folder, in a lab of 0.9.0 or earlier
     host: str = LOOPBACK  # where its ports are published; the engine may be remote
     impl: str = PYTHON
     distribution: str = ""  # of Java, a folder or an image; kept for a swap back

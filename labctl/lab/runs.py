@@ -2,12 +2,13 @@
 
 LABCTL_HOME/runs/ID.jsonl.gz holds the records in order of time, one JSON object
 per line; `load` puts causes before their effects. ID is the time of `down` and the
-lab's name. The newest twenty are kept.
+lab's name. The oldest go when all of them together outgrow a limit.
 """
 
 import gzip
 import json
 import re
+import sys
 import time
 import zlib
 from collections.abc import Iterable, Iterator, Sequence
@@ -43,7 +44,8 @@ from node.events import SCHEMA_VERSION, Record, encode
 if TYPE_CHECKING:
     from labctl.lab.monitor import EventMonitor, Hooks
 
-RECORDINGS_KEPT = 20
+# A browser stores all of a tab's files again after each command.
+RECORDINGS_MB_MAX = 5 if sys.platform == "emscripten" else 1000
 _MAX_ID_SHIFT_S = 1000
 _UNPACKED_BYTES_ALLOWED = 128 << 20  # however small the file is
 _PLAIN_BYTES_MAX = 512 << 20  # of a file that is not compressed
@@ -83,7 +85,7 @@ def archive_lab(lab: OpenLab) -> Path | None:
     if not current_recording(lab, parse_condensed).records:  # which also completes it
         return None
     earlier_path = _earlier_archive(lab)
-    path = archive(lab.topology.lab, in_time_order(*_streams(lab)))
+    path = archive(lab.topology.lab, in_time_order(*_streams(lab)), lab.console)
     if not has(lab.topology.runtime, VirtualTime):  # there, a failure is undone
         with suppress(OSError):  # on a full disk, `down` must go on
             write_atomically(lab.folder / _ARCHIVED_FILE, path.name.encode())
@@ -114,7 +116,7 @@ def _is_own_archive(path: Path) -> bool:
     return f'"lab":"{name["lab"]}","node":'.encode() in head
 
 
-def archive(name: str, lines: Iterable[str]) -> Path:
+def archive(name: str, lines: Iterable[str], console: Console) -> Path:
     """Save a recording; if its timestamp id is taken, use the next free second."""
     moments = (time.localtime(time.time() + ahead) for ahead in range(_MAX_ID_SHIFT_S))
     ids = [f"{time.strftime('%Y%m%d-%H%M%S', at)}-{name}" for at in moments]
@@ -122,10 +124,23 @@ def archive(name: str, lines: Iterable[str]) -> Path:
     path = folder() / f"{ids[ids.index(newest) + 1 if newest else 0]}{_SUFFIXES[0]}"
     path.parent.mkdir(parents=True, exist_ok=True)
     _write_lines(path, lines)
-    own_paths = list(filter(_is_own_archive, saved_paths()))
-    for old in own_paths[:-RECORDINGS_KEPT]:
-        old.unlink(missing_ok=True)
+    _make_room(path, console)
     return path
+
+
+def _make_room(newest: Path, console: Console) -> None:
+    """Delete the oldest recordings while they exceed the limit, and say which."""
+    sizes = {path: path.lstat().st_size for path in saved_paths()}
+    if sum(sizes.values()) <= RECORDINGS_MB_MAX * 1e6:
+        return
+    own_paths = list(filter(_is_own_archive, sizes))
+    excess = sum(sizes[path] for path in own_paths) - RECORDINGS_MB_MAX * 1e6
+    for path in own_paths:
+        if excess > 0 and path != newest:
+            path.unlink(missing_ok=True)
+            excess -= sizes[path]
+            params = {"id": run_id(path), "mb": RECORDINGS_MB_MAX}
+            console.remark(Text("runs.deleted", params))
 
 
 def write(path: Path, records: tuple[Record, ...]) -> None:

@@ -2,6 +2,7 @@
 
 from collections.abc import Sequence
 
+from labctl.console.theme import Mark
 from labctl.events.fault_kinds import NodeFault, TornTail
 from labctl.faults import node_faults
 from labctl.faults.outcome import (
@@ -15,18 +16,25 @@ from labctl.i18n.text import Text
 from labctl.lab.conclusion import conclude
 from labctl.lab.open_lab import OpenLab
 from labctl.operations.kill_start import stop_nodes
+from labctl.operations.prune import confirmed
 from labctl.runtimes.base import PAUSED, UP
+from labctl.runtimes.local import LocalFiles
 from labctl.runtimes.servers import check_command
 
 _FAULT_DELAY_S = 1.0  # a fault has reached its node by then
 
 
 def wipe(
-    lab: OpenLab, targets: Sequence[str], kind: str, *, out_of_model: bool
+    lab: OpenLab, targets: Sequence[str], kind: str, *, out_of_model: bool, sure: bool
 ) -> None:
     """Empty the disks of nodes; running nodes are killed first."""
     views = lab.look()
     sids = lab.select(targets, views)
+    if folders := _users_folders(lab, sids):
+        question = Text("wipe.sure", {"folders": folders})
+        if not confirmed(lab.console, "wipe", question, sure=sure):
+            lab.console.result(Mark.NONE, Text("wipe.kept"))
+            return
     options = [] if kind == "all" else [f"--what {kind}"]
     if out_of_model:
         options.append("--out-of-model")
@@ -43,6 +51,19 @@ def wipe(
     if warning is not None:
         lab.console.warning(warning)
     conclude(lab)
+
+
+def _users_folders(lab: OpenLab, sids: Sequence[int]) -> tuple[str, ...]:
+    """Return the nodes' data folders outside the lab, as after an edit of zoo.cfg."""
+    if not isinstance(lab.runtime, LocalFiles):
+        return ()
+    folders = {
+        (lab.runtime.node_folder(sid) / folder).resolve()
+        for sid in sids
+        for folder in lab.runtime.data_folders(sid)
+    }
+    own = lab.folder.resolve()
+    return tuple(sorted(str(x) for x in folders if not x.is_relative_to(own)))
 
 
 def inject(lab: OpenLab, targets: Sequence[str], fault: NodeFault, for_ms: int) -> None:

@@ -126,8 +126,7 @@ def _print_adopted_files(lab: OpenLab) -> None:
     for node in lab.topology.nodes:
         file = _relative_path(lab.topology.files[node.sid])
         params = {"sid": node.sid, "file": file, "data": node.data_dir}
-        key = "plan.mapped" if node.owns_data else "plan.kept"
-        lab.console.print(Text(key, params))
+        lab.console.print(Text("plan.mapped", params))
 
 
 def _relative_path(path: str) -> str:

@@ -22,6 +22,7 @@ from labctl.operations.runtime_choice import choose_runtime
 from labctl.runtimes.java.choice import apply_choices, runtime_for
 from labctl.runtimes.registry import place
 from labctl.system.home import lab_folder
+from labctl.system.ports import LOOPBACK
 
 
 def check_node_count(spec: LabSpec, console: Console, *, sure: bool) -> None:
@@ -36,6 +37,16 @@ def check_node_count(spec: LabSpec, console: Console, *, sure: bool) -> None:
         return
     if not console.confirm(Text("up.many.sure", {"n": count})):
         raise LabError.of("up.many", USAGE, n=count)
+
+
+def confirm_open_ports(topology: Topology, console: Console, *, sure: bool) -> None:
+    """Ask before publishing ports on every address, as Swarm and remote engines do."""
+    host = topology.nodes[0].host
+    if sure or (topology.runtime != "swarm" and host == LOOPBACK):
+        return
+    place = Text("up.open.swarm") if topology.runtime == "swarm" else host
+    if not console.confirm(Text("up.open.sure", {"place": place})):
+        raise LabError.of("up.open", USAGE, place=place)
 
 
 def plan_lab(name: str, spec: LabSpec, console: Console) -> OpenLab:

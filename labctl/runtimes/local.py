@@ -62,7 +62,7 @@ class LocalFiles(Runtime):
 
     def wipe(self, sid: int, patterns: Sequence[str]) -> int:
         """Delete matching files from version-2 in the node's dataDir and dataLogDir."""
-        folders = [folder / "version-2" for folder in self._data_folders(sid)]
+        folders = [folder / "version-2" for folder in self.data_folders(sid)]
         check_unlocked(folders)
         paths = {
             path
@@ -92,7 +92,7 @@ class LocalFiles(Runtime):
     def open_txn_logs(self, sid: int) -> Iterable[IO[bytes]]:
         """Open the log files below the folder that zoo.cfg names."""
         try:
-            _, logs = self._data_folders(sid)
+            _, logs = self.data_folders(sid)
         except LabError:
             return []
         return log_files(logs / "version-2")
@@ -129,7 +129,7 @@ class LocalFiles(Runtime):
         remove_lab_folder(self.folder)
         return [str(self.folder)]
 
-    def _data_folders(self, sid: int) -> tuple[Path, Path]:
+    def data_folders(self, sid: int) -> tuple[Path, Path]:
         """Return dataDir and dataLogDir, as the node's own zoo.cfg names them."""
         from labctl.config import adopt  # `status` does not need it
 

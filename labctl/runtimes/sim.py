@@ -115,7 +115,8 @@ class SimRuntime(LocalFiles, SimCapabilities):
         server = self._clock.machine.servers.get(sid)
         return server if server and server.exit_code is None else None
 
-    def _data_folders(self, sid: int) -> tuple[Path, Path]:
+    def data_folders(self, sid: int) -> tuple[Path, Path]:
+        """Return the node's own folder, whatever its zoo.cfg says."""
         data = self.node_folder(sid) / "data"
         return data, data
 

@@ -82,8 +82,8 @@ def write_output(path: Path, data: bytes) -> None:
         target = Path(os.path.realpath(path))
         if not path.exists():
             write_atomically(target, data, durable=True)
-        elif not path.is_file() or path.parent in (Path("/dev"), Path("/dev/fd")):
-            path.write_bytes(data)  # a pipe or a device, such as /dev/stdout
+        elif not path.is_file() or is_stream(path):
+            path.write_bytes(data)  # a pipe or a device
         elif not os.access(target, os.W_OK):
             raise OSError(errno.EACCES, os.strerror(errno.EACCES))
         else:
@@ -94,6 +94,11 @@ def write_output(path: Path, data: bytes) -> None:
                 if error.errno not in _NOT_REPLACEABLE:
                     raise
                 target.write_bytes(data)
+
+
+def is_stream(path: Path) -> bool:
+    """Return whether a path is like /dev/stdout, which may be redirected to a file."""
+    return path.parent in (Path("/dev"), Path("/dev/fd"))
 
 
 def write_new(path: Path, data: bytes, *, durable: bool = False) -> None:

@@ -25,7 +25,7 @@ import os
 import re
 import sys
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from pathlib import Path
 
 from labctl.errors import USAGE, LabError
@@ -51,6 +51,18 @@ def _configured_home() -> Path:
         return Path(appdata) / "quorumlab"
     state = os.environ.get("XDG_STATE_HOME") or Path.home() / ".local" / "state"
     return Path(state) / "quorumlab"
+
+
+def make_home_private() -> None:
+    """Create the state folder for its owner alone: it holds answers and tokens.
+
+    A LABCTL_HOME that exists may be any folder of the user's, and keeps its mode.
+    """
+    folder = _configured_home()
+    with suppress(OSError):  # many commands need no state; the others will say so
+        folder.mkdir(0o700, parents=True, exist_ok=True)
+        if not os.environ.get("LABCTL_HOME") and folder.stat().st_mode & 0o077:
+            folder.chmod(0o700)
 
 
 def default_runtime() -> str:

@@ -1,4 +1,4 @@
-"""Keeps a command's output from replacing a submission, or one of its inputs."""
+"""Lets a command's output replace only an earlier output of labctl."""
 
 import os
 import re
@@ -8,7 +8,8 @@ from contextlib import suppress
 from itertools import chain
 from pathlib import Path
 
-from labctl.errors import USAGE, LabError
+from labctl.errors import CONFLICT, USAGE, LabError
+from labctl.system.atomic import is_stream
 from labctl.system.home import home
 
 # The files of labs, recordings and attempts, which commands read without being told to.
@@ -25,16 +26,49 @@ _STATE_GLOBS = (
     "classroom/*/partners",
 )
 _SUBMISSION_START = re.compile(rb'(\xef\xbb\xbf)?\{\s*"submission"\s*:\s*\d')
+# What the beginning of each report, picture and page holds, in this release or another.
+_OUTPUT_MARKS = (
+    r"content=\"default-src 'none'; script-src 'unsafe-inline' data:",  # a page
+    r"</title>\s*<style>body\{font:1\dpx/1\.5 system-ui",  # class page, feedback
+    r"\A<svg [^>]* class=\"spacetime",
+    r"\AsequenceDiagram\s+participant ",
+    r"\A(event,seconds,node|file,student,exercise),",
+    r"\A\ufeff.*(Total,.*Remarks|总分,.*备注)",  # a gradebook
+    r"\A\{\"v\":\d+,\"id\":",
+    r"\A\{\"version\": 2, \"width\": 100, \"height\": 30,",  # asciinema
+    r"\A\{\s*(\"v\": \d+,\s*\"submissions\"|\"score\":|\"tests\": \[)",
+    r"<testsuites>\s+<testsuite name=",
+    r"\A\|.*\n(\| --- ){5}\|\n",
+    r"\A.*\bn\d+ .*\n(t\+|\Z)",  # a diagram as text
+    r"\A.* · .*\n+  \S",  # grades as text
+    r"(?m:^[\d.]+/[\d.]+ \S+/\S+: )",  # nbgrader
+)
 HEAD_BYTES = 4096
 GZIP_MAGIC = b"\x1f\x8b"
 
 
 def refuse_overwrite(output: Path | None, inputs: Iterable[Path] = ()) -> None:
-    """Raise LabError if the output is a submission, an input or labctl's state."""
+    """Raise LabError unless the output is new, or is an earlier one of labctl."""
     refuse_overwriting_input(output, inputs)
-    if output is not None and holds_submission(output):
+    if output is None:
+        return
+    if holds_submission(output):
         hint = "output.is-input.hint"
         raise LabError.of("output.is-submission", USAGE, hint, output=output)
+    if has_content(output) and not _is_earlier_output(output):
+        raise LabError.of("output.is-foreign", CONFLICT, output=output)
+
+
+def has_content(output: Path) -> bool:
+    """Return whether writing to this path would destroy something."""
+    target = Path(os.path.realpath(output))
+    return not is_stream(output) and target.is_file() and target.stat().st_size > 0
+
+
+def _is_earlier_output(path: Path) -> bool:
+    with Path(os.path.realpath(path)).open(encoding="utf-8", errors="replace") as file:
+        head = file.read(HEAD_BYTES)
+    return any(re.search(mark, head) for mark in _OUTPUT_MARKS)
 
 
 def refuse_overwriting_input(output: Path | None, inputs: Iterable[Path]) -> None:

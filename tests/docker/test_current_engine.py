@@ -84,7 +84,7 @@ def test_advised_copy_of_the_image_works_between_image_stores(
         manager.load(image)
         cli.runtime = "swarm"
         cli.environment |= {"DOCKER_HOST": manager.url, "LABCTL_IMAGE": image}
-        hint = cli.run("up", "--runtime", "swarm").stderr
+        hint = cli.run("up", "--runtime", "swarm", "--yes").stderr
         assert says(hint, "swarm.no-image.hint", host="host2")
         save = re.search(r"docker (save -o node\.tar \S+)", hint)[1]
         load = re.search(r"docker (load -i node\.tar)", hint)[1]

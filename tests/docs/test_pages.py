@@ -4,8 +4,8 @@ import re
 
 import pytest
 
-from labctl.i18n.text import CATALOG
-from labctl.lab.runs import RECORDINGS_KEPT
+from labctl.lab.runs import RECORDINGS_MB_MAX
+from labctl.shipped import SHIPPED
 from tests.docs.excerpts import GAP_MARKER, masked
 from tests.docs.running import TERMINAL_PAGES
 from tools.harness import pages
@@ -279,7 +279,7 @@ def test_index_lists_every_page(index: str) -> None:
     }
 
 
-def test_help_says_how_many_recordings_are_kept() -> None:
-    english, chinese = CATALOG["help.runs"]
-    assert f"newest {RECORDINGS_KEPT} " in english
-    assert f" {RECORDINGS_KEPT} 份" in chinese
+def test_manual_gives_the_limit_on_recordings() -> None:
+    for page in ("inspecting.md", "inspecting.zh.md"):
+        text = (SHIPPED / "docs" / "guides" / page).read_text("utf-8")
+        assert f" {RECORDINGS_MB_MAX} MB" in text

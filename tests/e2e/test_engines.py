@@ -46,14 +46,22 @@ def remote_cli(cli: Cli, engine: DisposableEngine) -> Cli:
 def test_lab_handles_a_remote_engine_that_restarts_fills_up_and_disappears(
     remote_cli: Cli, engine: DisposableEngine
 ) -> None:
-    assert says(remote_cli.up("--brief"), "docker.remote", host=engine.host)
+    refused = remote_cli.run("up", "--runtime", "docker")
+    assert (refused.returncode, list(remote_cli.home.glob("labs/*/lab.json"))) == (
+        2,
+        [],
+    )
+    assert says(refused.stderr, "up.open", place=engine.host)
+    assert says(remote_cli.up("--brief", "--yes"), "docker.remote", host=engine.host)
     connection = str(remote_cli.status()["connection"])
     assert connection.startswith(f"{engine.host}:")
     with connected(connection) as client:
         client.create("/kept", b"through a restart")
 
     # Another lab: the engine has no subnet left for its network.
-    result = remote_cli.run("up", "--runtime", "docker", "--lab", "second", "--brief")
+    result = remote_cli.run(
+        "up", "--runtime", "docker", "--lab", "second", "--brief", "--yes"
+    )
     assert (result.returncode, len(result.stderr.splitlines())) == (3, 2)
     assert says(result.stderr, "docker.no-subnet")
 
@@ -77,7 +85,7 @@ def test_lab_handles_a_remote_engine_that_restarts_fills_up_and_disappears(
 
     filler_file = engine.fill()
     remote_cli.environment["DOCKER_HOST"] = engine.url
-    result = remote_cli.run("up", "--runtime", "docker", "--brief")
+    result = remote_cli.run("up", "--runtime", "docker", "--brief", "--yes")
     filler_file.unlink()
     assert (result.returncode, len(result.stderr.splitlines())) == (3, 2)
     assert says(result.stderr, "docker.no-space")
@@ -88,7 +96,13 @@ def test_engine_crash_during_up_is_reported_and_down_recovers(
     remote_cli: Cli, engine: DisposableEngine
 ) -> None:
     command = remote_cli.popen(
-        "up", "--runtime", "docker", "--brief", "--base-port", str(remote_cli.base_port)
+        "up",
+        "--runtime",
+        "docker",
+        "--brief",
+        "--yes",
+        "--base-port",
+        str(remote_cli.base_port),
     )
     lab_json = (
         remote_cli.home / "labs" / remote_cli.environment["LABCTL_LAB"] / "lab.json"

@@ -128,7 +128,9 @@ def assert_new_lab_does_not_inherit_a_left_volume(cli: Cli, hosts: TwoHosts) -> 
 
 def assert_missing_image_is_named(cli: Cli, hosts: TwoHosts) -> None:
     hosts.docker_on_host2("rmi", "--force", engine.IMAGE)
-    result = cli.run("up", "--runtime", "swarm", "--base-port", str(cli.base_port))
+    result = cli.run(
+        "up", "--runtime", "swarm", "--yes", "--base-port", str(cli.base_port)
+    )
     assert (result.returncode, "docker load" in result.stderr) == (3, True), result
     assert not says(result.stdout, "short.NodeEnded.killed")
     assert not says(result.stdout, "outside.killed")

@@ -60,7 +60,7 @@ def test_swarm_lab_lifecycle_leaves_no_resources(cli: Cli, tmp_path: Path) -> No
     lab = cli.environment["LABCTL_LAB"]
     cli.runtime = "swarm"
     up_args, restart_args = (words(line)[1:] for line in documented_lines("swarm"))
-    story = cli.ok(*up_args, "--base-port", str(cli.base_port))
+    story = cli.ok(*up_args, "--yes", "--base-port", str(cli.base_port))
     assert says(story, "verdict.yes", leader=2, epoch=1)
     assert_config_is_that_of_the_service(cli, lab)
     connection = str(cli.status()["connection"])
@@ -112,7 +112,9 @@ def test_up_does_not_take_over_a_service_of_the_user(cli):
     try:
         spec = ("service", "inspect", "-f", "{{json .Spec}}", name)
         before = docker(*spec)
-        result = cli.run("up", "--runtime", "swarm", "--base-port", str(cli.base_port))
+        result = cli.run(
+            "up", "--runtime", "swarm", "--yes", "--base-port", str(cli.base_port)
+        )
         assert (result.returncode, docker(*spec)) == (5, before)
         assert swarm_resources(lab) == []
     finally:

@@ -99,7 +99,8 @@ class Cli:
         if self.files:
             return self.ok("up", "--config", self.files, *args)
         options = ("--runtime", self.runtime, "--base-port", str(self.base_port))
-        return self.ok("up", *options, *args)
+        consent = ["--yes"] if self.runtime == "swarm" else []  # its ports are open
+        return self.ok("up", *options, *consent, *args)
 
     def status(self) -> dict[str, Any]:
         document: dict[str, Any] = json.loads(self.ok("status", "-o", "json"))

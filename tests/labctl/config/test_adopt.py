@@ -10,6 +10,7 @@ import pytest
 from labctl.config.adopt import adopt
 from labctl.config.adopted_files import adopted_cfg, adoption_notes, write_adopted_node
 from labctl.config.config_files import write_node, zoo_cfg
+from labctl.config.custom_settings import custom_settings
 from labctl.config.topology import LabSpec, check_ports, plan
 from labctl.console.console import Console
 from labctl.errors import USAGE, LabError
@@ -212,8 +213,6 @@ def test_config_from_another_lab_gets_the_new_lab_name_and_event_path(
         "mine",
         "/mine.jsonl",
     )
-    assert adopted_lab.node(1).data_dir == lab.node(1).data_dir
-    assert not adopted_lab.node(1).owns_data
 
 
 def write_set(root: Path, name: str, *changes) -> list[Path]:
@@ -225,23 +224,11 @@ def write_set(root: Path, name: str, *changes) -> list[Path]:
     return slips.write(files, root, 21000)
 
 
-@pytest.mark.parametrize("exists", [True, False])
-def test_absolute_data_dir_is_used_and_outlives_the_lab(tmp_path: Path, exists) -> None:
-    write_set(tmp_path, "log-each")
-    if not exists:
-        shutil.rmtree(tmp_path / "data2")
-    lab = adopt(LabSpec(config=str(tmp_path / "zoo?.cfg")), "x", tmp_path / "lab")
-    write_adopted_node(lab, lab.node(2), tmp_path / "lab" / "n2")
-    config = load_config(str(tmp_path / "lab" / "n2" / "zoo.cfg"))
-    assert Path(config.data_dir) == tmp_path / "data2"
-    assert Path(config.data_log_dir) == tmp_path / "log2"
-    assert (config.my_id, lab.node(2).owns_data) == (2, False)
-    assert "plan.copied" not in [note.key for note in adoption_notes(lab)]
-
-
-def test_node_starts_from_a_copy_of_a_relative_data_dir(tmp_path: Path) -> None:
+@pytest.mark.parametrize("is_relative", [True, False])
+def test_node_starts_from_a_copy_of_its_data_dir(tmp_path: Path, is_relative) -> None:
     for path in write_set(tmp_path, "log-each"):
-        path.write_text(path.read_text().replace(f"{tmp_path.as_posix()}/", ""))
+        if is_relative:
+            path.write_text(path.read_text().replace(f"{tmp_path.as_posix()}/", ""))
     originals = {"data2/version-2/snapshot.0": b"s", "log2/version-2/log.1": b"l"}
     for name, content in originals.items():
         (tmp_path / name).parent.mkdir(parents=True)
@@ -257,6 +244,7 @@ def test_node_starts_from_a_copy_of_a_relative_data_dir(tmp_path: Path) -> None:
         "log.1": b"l",
     }
     assert "plan.copied" in [note.key for note in adoption_notes(lab)]
+    assert "dataDir" in custom_settings(lab, tmp_path / "lab")
 
     (copies / "log.1").write_bytes(b"newer")
     write_adopted_node(lab, lab.node(2), folder)  # as a second `up` does
@@ -269,8 +257,8 @@ def test_lab_of_an_older_release_keeps_its_folders(tmp_path: Path, owns_data) ->
     paths = write_set(tmp_path, "log-each")
     lab = adopt(LabSpec(config=str(tmp_path / "zoo?.cfg")), "x", tmp_path / "lab")
     node = lab.node(2)
-    if owns_data:
-        node = node._replace(data_dir=str(tmp_path / "lab/n2/data"), owns_data=True)
+    if not owns_data:
+        node = node._replace(data_dir=str(tmp_path / "data2"), owns_data=False)
     folder = tmp_path / "lab" / "n2"
     write_node(folder, node, paths[1].read_text())
     write_adopted_node(lab, node, folder)

@@ -5,6 +5,7 @@ from functools import partial
 import pytest
 
 from labctl.diagnosis.doctor import machine
+from labctl.errors import USAGE
 from tests.labctl.forecasts import search, steps
 from tests.labctl.forecasts.labs import RealLab
 from tests.labctl.forecasts.repairs import follow_advice, set_line
@@ -206,6 +207,18 @@ def test_new_data_folder_is_announced_with_the_place_of_the_old_writes(cli, tmp_
         str(tmp_path)
     )
     assert any(tmp_path.glob("version-2/*"))
+
+
+@pytest.mark.system
+def test_wipe_asks_before_it_deletes_outside_the_lab(cli, tmp_path):
+    cli.up()
+    (tmp_path / "myid").write_text("1")
+    set_line(RealLab(cli).folder / "n1/zoo.cfg", "dataDir", tmp_path.as_posix())
+    cli.ok("restart", "1")
+    assert cli.run("wipe", "1").returncode == USAGE
+    assert (tmp_path / "version-2/currentEpoch").exists()
+    cli.ok("wipe", "1", "--yes")
+    assert not (tmp_path / "version-2/currentEpoch").exists()
 
 
 @pytest.mark.parametrize("standalone", ["true", "false"])

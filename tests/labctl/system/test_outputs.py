@@ -11,7 +11,9 @@ from unittest.mock import patch
 
 import pytest
 
-from labctl.errors import ENVIRONMENT, USAGE, os_error
+from labctl.classroom.teacher import FORMATS
+from labctl.commands.inspecting import _EXPORT_FORMATS
+from labctl.errors import CONFLICT, ENVIRONMENT, USAGE, os_error
 from labctl.execution.declaration import all_commands
 from labctl.system.atomic import write_output
 from tests.support.desk import Desk
@@ -116,7 +118,7 @@ def test_an_input_is_recognized_under_any_name(desk, tmp_path):
 
 
 def test_an_earlier_report_in_the_graded_folder_is_replaced(desk):
-    (desk.folder / "in" / "report.csv").write_text("old")
+    desk.ok("export latest -o in/report.csv")
     desk.ok("grade in -o in/report.csv")
     assert "Ada" in (desk.folder / "in" / "report.csv").read_text("utf-8")
 
@@ -170,3 +172,42 @@ def test_no_output_replaces_a_submission(desk, tmp_path, line):
     for variant in (content, content[:900], download):
         path.write_bytes(variant)
         assert_refused(desk, line, path.as_posix(), path)
+
+
+OWN_FILES = {
+    "counter.py": "def increment(zk, name):\n    return 1\n",
+    "grades.csv": "\ufeffName,Lab 1,Total\nAda,7,7\n",
+    "index.html": '<!doctype html>\n<html lang="en">\n<title>My course</title>\n',
+    "notes.md": "# Week 1 · notes\n\n| a | b |\n| --- | --- |\n",
+}
+
+
+@pytest.mark.parametrize("line", [*LINES, "sim --export html -o", "site --out"])
+def test_no_output_replaces_a_file_of_the_users(desk, tmp_path, line):
+    for name, content in OWN_FILES.items():
+        path = tmp_path / name
+        path.write_text(content, encoding="utf-8")
+        result = desk.run(f"{line} {path.as_posix()}")
+        assert (result.code, path.read_text("utf-8")) == (CONFLICT, content)
+
+
+@pytest.mark.parametrize("lang", ["en", "zh"])
+@pytest.mark.parametrize(
+    "line",
+    [
+        *(f"export latest -f {name}" for name in _EXPORT_FORMATS),
+        *(f"grade w.sub.gz -f {name}" for name in ("text", *FORMATS)),
+        "grade w.sub.gz in",
+        "grade roster.csv",  # which is refused
+        "grade w.sub.gz --roster roster.csv",
+        "grade w.sub.gz --roster roster.csv -f canvas",
+    ],
+)
+def test_every_output_replaces_its_earlier_self(desk, tmp_path, line, lang):
+    path = tmp_path / "out"
+    path.touch()  # as `mktemp` leaves it
+    first, second = (
+        desk.run(f"{line} --lang {lang} -o {path.as_posix()}") for _ in range(2)
+    )
+    assert path.read_bytes()
+    assert (second.code, second.error) == (first.code, None)

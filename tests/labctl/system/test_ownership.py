@@ -27,7 +27,7 @@ def ok(box, line):
 
 
 def test_planted_files_survive_every_command_that_deletes(box, monkeypatch):
-    monkeypatch.setattr(runs, "RECORDINGS_KEPT", 1)
+    monkeypatch.setattr(runs, "RECORDINGS_MB_MAX", 0)
     planted = plant(box.home, IN_A_HOME)
     ok(box, "up")
     in_lab = plant(box.folder, (*IN_A_LAB, "n2/zoo.cfg.bak"))
@@ -99,7 +99,7 @@ def test_empty_folders_of_the_user_stay(box):
 
 
 def test_renamed_recording_is_not_rotated_out(box, monkeypatch):
-    monkeypatch.setattr(runs, "RECORDINGS_KEPT", 1)
+    monkeypatch.setattr(runs, "RECORDINGS_MB_MAX", 0)
     ok(box, "up")
     ok(box, "down --yes")
     (first,) = box.home.glob("runs/*")
@@ -107,6 +107,23 @@ def test_renamed_recording_is_not_rotated_out(box, monkeypatch):
     ok(box, "up")
     ok(box, "down --yes")
     assert (first.exists(), copy.exists()) == (False, True)
+
+
+def test_recordings_go_only_past_the_size_limit_and_never_silently(box, monkeypatch):
+    ok(box, "up")
+    ok(box, "down --yes")
+    (first,) = box.home.glob("runs/*")
+    names = [f"20200101-0000{second:02}-default" for second in range(30)]
+    for name in names:
+        shutil.copy(first, first.with_name(f"{name}.jsonl.gz"))
+    ok(box, "up")
+    ok(box, "down --yes")
+    assert len(list(box.home.glob("runs/*"))) == 32
+    monkeypatch.setattr(runs, "RECORDINGS_MB_MAX", 31.5 * first.stat().st_size / 1e6)
+    ok(box, "up")
+    result = box.run("down --yes")
+    gone = [name for name in names if not first.with_name(f"{name}.jsonl.gz").exists()]
+    assert gone == names[:2] == [name for name in names if name in result.err]
 
 
 def test_starting_an_exercise_over_resets_its_files_and_keeps_the_students(box):
