@@ -1,10 +1,9 @@
 """The partners that `ex submit --partner` named last in an attempt.
 
-They are kept so that handing in again does not drop them. A pair that has given both
-names to the guide stays a pair in each attempt that names no other partners.
+They are kept so that handing in again does not drop them. Each is stored as it was
+typed, and may be several names: the grader splits those.
 """
 
-import re
 from collections.abc import Sequence
 from contextlib import suppress
 
@@ -12,18 +11,15 @@ from labctl.classroom.attempts.attempt import Attempt, classroom
 from labctl.classroom.attempts.submission import NAME_LENGTH_MAX, PARTNERS_MAX
 from labctl.errors import USAGE, LabError
 from labctl.system.atomic import write_atomically
-from labctl.system.ownership import may_replace
 
 _FILE = "partners"
-_PAIR_FILE = "student-and-partners"
-_PAIR_CONTENT = r"names:(\n.*)+"
-_SEPARATOR = re.compile("[;；、\n]")  # not a comma, which "Lee, Ada" has
+_PAIR_FILE = "student-and-partners"  # of all attempts, as 0.9.0 stored a pair
 
 
 def parse_partners(values: Sequence[str], student: str) -> tuple[str, ...]:
     """Return the distinct names in these option values, without the student's own."""
     names: dict[str, str] = {}
-    for part in _SEPARATOR.split("\n".join(values)):
+    for part in values:
         printable = "".join(char if char.isprintable() else " " for char in part)
         name = " ".join(printable.split())[:NAME_LENGTH_MAX]
         if name and name.casefold() != student.casefold():
@@ -38,18 +34,11 @@ def remember_partners(active: Attempt, names: Sequence[str]) -> None:
     write_atomically(active.folder / _FILE, "\n".join(names).encode(), durable=True)
 
 
-def remember_pair(student: str, names: Sequence[str]) -> None:
-    """Store the partners with whom a student works from now on."""
-    path = classroom() / _PAIR_FILE
-    if may_replace(path, _PAIR_CONTENT):
-        write_atomically(path, "\n".join(("names:", student, *names)).encode())
-
-
 def partners_of(active: Attempt) -> tuple[str, ...]:
     """Return the attempt's partners."""
     with suppress(FileNotFoundError):
         stored = (active.folder / _FILE).read_text("utf-8", "replace")
-        return parse_partners([stored], active.student)
+        return parse_partners(stored.splitlines(), active.student)
     with suppress(OSError):
         lines = (classroom() / _PAIR_FILE).read_text("utf-8", "replace").splitlines()
         if lines[:2] == ["names:", active.student]:

@@ -102,9 +102,10 @@ def read_roster(path: Path) -> Roster:
         student = Student(line, cells, row)
         if plain(student.name) == "pointspossible":
             maxima = row
-        if plain(student.name) in ("", "pointspossible") or row == headings:
-            continue
         ids = tuple(map(student.get, IDS))
+        is_blank = not any(map(plain, (student.name, *ids)))  # Excel saves 张伟 as "??"
+        if is_blank or row in (maxima, headings):
+            continue
         if not any(ids) and plain(student.name) in _SUMMARY_ROWS:
             continue
         if not (any(ids) and (student.name, ids) in seen):  # listed twice

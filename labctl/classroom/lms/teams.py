@@ -1,13 +1,13 @@
 """Finds the students of a joint submission on the roster."""
 
-import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
 from labctl.classroom.attempts.submission import PARTNERS_MAX
 from labctl.classroom.grader.grading import Graded
 from labctl.classroom.lms.identify import RosterIndex
-from labctl.classroom.lms.roster import Student, plain
+from labctl.classroom.lms.name_lists import split_names
+from labctl.classroom.lms.roster import Roster, Student
 from labctl.i18n.text import Text
 
 
@@ -19,11 +19,26 @@ class Team(NamedTuple):
     near_names: Mapping[int, str] = {}  # by roster line: the name that is not as listed
 
 
+def with_names_split(graded: Sequence[Graded], roster: Roster | None) -> list[Graded]:
+    """Return the results with one person as the student, and one as each partner."""
+    index = RosterIndex(roster or Roster({}, []))
+    results = []
+    for result in graded:
+        fields = (result.student, *result.partners)
+        student, *partners = (name for x in fields for name in split_names(x, index))
+        split = result._replace(student=student, partners=tuple(partners))
+        results.append(result if result.rival_names else split)
+    return results
+
+
 def team_of(result: Graded, owner: Student | None, index: RosterIndex) -> Team:
     """Match a file's names to the roster; `owner` is its uploader, if known."""
-    if not result.partners:
+    if len(result.partners) > PARTNERS_MAX:
+        counts = {"file": result.file, "limit": PARTNERS_MAX}
+        return Team([owner] if owner else [], [Text("book.partner.many", counts)])
+    if not (result.partners or (owner and index.is_contradictory(result.student))):
         return Team([], [])
-    names = [result.student, *_partner_names(result, index)]
+    names = [result.student, *result.partners]
     matches = {name: index.signers(name) for name in names}
     members: list[Student] = []
     problems = []
@@ -33,6 +48,10 @@ def team_of(result: Graded, owner: Student | None, index: RosterIndex) -> Team:
         students = matches[name]
         is_nickname = name == result.student and not students
         if owner and owner not in members and (is_nickname or owner in students):
+            if index.is_contradictory(name):
+                others = tuple(x.label for x in students if x != owner)
+                found = {"file": result.file, "name": name, "students": others}
+                problems.append(Text("book.partner.contradiction", found))
             students = [owner]
         if len(students) != 1:
             params: dict[str, object] = {"file": result.file, "name": name}
@@ -44,14 +63,3 @@ def team_of(result: Graded, owner: Student | None, index: RosterIndex) -> Team:
             if not index.exact_candidates(None, name):
                 near_names[students[0].line] = name
     return Team(members, problems, near_names)
-
-
-def _partner_names(result: Graded, index: RosterIndex) -> Iterator[str]:
-    """Split "Bo Wu, Cy Li" into two names, but not "Wu, Bo"."""
-    for name in result.partners:
-        parts = [part.strip() for part in re.split("[,，]", name) if part.strip()]
-        is_list = len(parts) <= PARTNERS_MAX and any(map(index.signers, parts))
-        if is_list and plain(name) not in index.by_name:
-            yield from parts
-        else:
-            yield name

@@ -4,8 +4,6 @@ import { t } from "../core/i18n.js";
 import { setPartners } from "./partners.js";
 import { readSetting, writeSetting } from "./storage.js";
 
-const NAME_SEPARATOR = /[;；、，&+]| and | 和 /; // as in labctl/classroom/attempts/prompts.py
-
 /** @returns {string} */
 export const studentName = () => readSetting("student") ?? "";
 
@@ -13,7 +11,7 @@ export const studentName = () => readSetting("student") ?? "";
 export const rememberStudent = (name) => writeSetting("student", name);
 
 /**
- * The form that starts an exercise. It offers the last one's names. A second name in the first field is a partner's.
+ * The form that starts an exercise. It offers the last one's names.
  * @param {{field: string, button: string, why: string}} form The first two are ids.
  * @param {(student: string) => unknown} start
  * @param {() => string} exercise Its id.
@@ -25,12 +23,11 @@ export function nameForm({ field, button, why }, start, exercise) {
   /** @param {Event} event */
   const onsubmit = (event) => {
     event.preventDefault();
-    const names = [...name.value.split(NAME_SEPARATOR), partners.value];
-    const [student, ...others] = names.map((one) => one.trim()).filter(Boolean);
+    const [student, others] = [name.value.trim(), partners.value.trim()];
     if (!student) return;
     rememberStudent(student);
-    writeSetting("last partners", others.join("; "));
-    if (others.length) setPartners(exercise(), others.join("; "));
+    writeSetting("last partners", others);
+    if (others) setPartners(exercise(), others);
     start(student);
   };
   return el("form", { onsubmit }, el("p", {}, why), el("label", {}, t("code.student"), name),

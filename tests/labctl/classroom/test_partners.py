@@ -11,6 +11,7 @@ from labctl.classroom.attempts import submission
 from labctl.classroom.exercises.origin import Origin
 from tests.labctl.classroom.handing_in import solved, with_valid_hash_chain
 from tests.support.desk import Desk
+from tests.support.messages import says
 
 NAME = "first-quorum"
 ANSWERS = {10: ("", "", ""), 8: ("in-order", "leader", "3")}  # by their score
@@ -54,12 +55,14 @@ def test_partners_are_kept_until_they_are_named_anew(desk):
         return work.partners
 
     desk.ok("ex start write-rules --student Ada")
-    named = submitted("--partner 'Wu, Bo' --partner ' 张伟；ada; 张伟'")
-    assert named == ("Wu, Bo", "张伟")
-    assert desk.run("ex submit --partner 'a;b;c;d;e;f'").code == 2
+    named = submitted("--partner 'Wu, Bo' --partner ' 张伟；007' --partner ada")
+    assert named == ("Wu, Bo", "张伟；007")
+    assert (
+        desk.run("ex submit" + "".join(f" --partner {x}" for x in "abcdef")).code == 2
+    )
     assert submitted() == named
     (report,) = json.loads(desk.ok("grade w.sub.gz --json"))["submissions"]
-    assert report["partners"] == ["Wu, Bo", "张伟"]
+    assert report["partners"] == ["Wu, Bo", "张伟", "007"]
     assert "joint work of Ada, Wu, Bo, 张伟" in desk.ok("grade w.sub.gz")
     assert submitted("--partner ''") == ()
 
@@ -82,6 +85,39 @@ def test_every_partner_is_credited(desk, partners, expected):
         )
         assert ("missing" in remark) == (cell == "-")
     assert f" {cells.count('10') - 1} score" in result.out
+
+
+@pytest.mark.parametrize("folder", ["Ada Lee_1", "Bo Wu_2", "Pair A_7"])
+@pytest.mark.parametrize(
+    "signed", ["Ada Lee, Bo Wu", "Lee, Ada and Wu, Bo", "Bo Wu Ada Lee", "000 001"]
+)
+def test_two_names_in_the_signature_are_a_team(desk, folder, signed):
+    upload(desk, folder, signed)
+    result, cells, _ = gradebook(desk)
+    assert (result.code, cells) == (0, ["10", "10", "-", "-", "-"])
+
+
+@pytest.mark.parametrize(
+    ("signed", "key"),
+    [
+        ("Ada Lee, Bo Woo", "book.partner.nobody"),
+        ("Ada, Bo", "book.partner.nobody"),
+        ("Ada Lee, 001", "book.partner.contradiction"),
+        ("Ada Lee; Bo Wu; Cy Li; 003; 004; Di; Ed", "book.partner.many"),
+    ],
+)
+def test_a_second_signer_is_never_dropped_silently(desk, signed, key):
+    upload(desk, "Ada Lee_1", signed)
+    result, cells, _ = gradebook(desk)
+    assert (result.code, cells) == (9, ["10", "-", "-", "-", "-"])
+    assert says(result.out, key)
+
+
+def test_a_pair_that_an_earlier_release_stored_stays_a_pair(desk):
+    desk.ok("ex start write-rules --student Ada")
+    (desk.home / "classroom/student-and-partners").write_text("names:\nAda\nBo Wu")
+    desk.ok("ex submit -o w.sub.gz")
+    assert submission.read(desk.folder / "w.sub.gz").partners == ("Bo Wu",)
 
 
 @pytest.mark.parametrize(
@@ -125,9 +161,10 @@ def test_being_named_replaces_no_better_grade_or_excusal(desk, exported, cell):
     assert "named as a partner" in remarks[1]
 
 
-def test_partners_may_both_upload_their_file(desk):
-    upload(desk, "Ada Lee_1", "Ada Lee", "Bo Wu")
-    upload(desk, "Bo Wu_2", "Ada Lee", "Bo Wu")
+@pytest.mark.parametrize("names", [("Ada Lee", "Bo Wu"), ("Ada Lee, Bo Wu",)])
+def test_partners_may_both_upload_their_file(desk, names):
+    upload(desk, "Ada Lee_1", *names)
+    upload(desk, "Bo Wu_2", *names)
     result, cells, remarks = gradebook(desk)
     assert (result.code, cells[:2]) == (0, ["10", "10"])
     assert remarks[:2] == [f"{NAME}: joint work of Ada Lee, Bo Wu"] * 2
