@@ -5,7 +5,7 @@ from pathlib import Path
 from labctl import commands
 from labctl.classroom.exercises.names import id_of
 from labctl.classroom.grader.grading import grade
-from labctl.classroom.teacher import print_result
+from labctl.classroom.reports.terminal import print_result
 from labctl.console.console import Console
 
 
