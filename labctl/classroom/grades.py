@@ -7,6 +7,8 @@ from labctl.classroom.exercises.names import id_of
 from labctl.classroom.grader.grading import grade
 from labctl.classroom.reports.terminal import print_result
 from labctl.console.console import Console
+from labctl.i18n.quoting import join_command
+from labctl.i18n.text import Text
 
 
 def points(
@@ -15,8 +17,8 @@ def points(
     """Print a submission's results; return its score, scaled to `out_of` if given.
 
     nbgrader takes a cell's result as its score, so end the cell with this call.  A
-    file that is missing, damaged or of another exercise raises ValueError, which
-    nbgrader scores as zero.
+    file that is missing, damaged, of another exercise or with code that is not
+    confirmed raises ValueError, which nbgrader scores as zero.
     """
     commands.load()  # grading a code exercise runs commands
     console = Console(lang)
@@ -25,6 +27,10 @@ def points(
         raise ValueError(f"{file}: {console.text(result.why)}")
     if result.exercise not in (exercise, id_of(exercise)):
         raise ValueError(f"{file} is a submission of {result.exercise}, not {exercise}")
+    if result.unconfirmed_stages:
+        command = join_command(("labctl", "grade", str(file), "--run-code"))
+        params = {"files": (str(file),), "command": command}
+        raise ValueError(console.text(Text("grade.code.unconfirmed.warning", params)))
     print_result(result, Path(file), console)
     if out_of is None or not result.max_score:
         return float(result.score)

@@ -23,6 +23,7 @@ _TOTAL = re.compile(r"(\btotal|总分|总计)$", re.IGNORECASE)
 _NUMBER = re.compile(r"-?[0-9]+(\.[0-9]+)?")
 _DECIMAL_COMMA = re.compile(r"-?[0-9.]+,[0-9]{1,2}")
 _THOUSANDS_COMMA = re.compile(r"-?[0-9]{1,3}(,[0-9]{3})+(\.[0-9]+)?")
+_TIME = re.compile(r"[12][0-9]{9}")  # in seconds since 1970
 _WORKSHEET_GRADE = ("grade", "成绩")
 _WORKSHEET_MAXIMUM = ("maximumgrade", "最高分", "最高成绩")
 _WORKSHEET_SCALE = ("scale", "等级", "量表")
@@ -175,6 +176,18 @@ def worksheet_column(roster: Roster) -> Column | None:
             maximum = number_in(_cell(roster.students[0].row, position))
     has_scale = any(plain(heading) in _WORKSHEET_SCALE for heading in roster.header)
     return column._replace(maximum=maximum, has_scale=has_scale) if column else None
+
+
+def export_time_position(roster: Roster) -> int | None:
+    """Return where Moodle's column "Last downloaded from this course" is, if anywhere.
+
+    With it, Moodle refuses to replace a grade that was given after the export. It is
+    the last one, and its heading is in the teacher's language.
+    """
+    position = max(i for i, heading in enumerate(roster.header) if heading.strip())
+    is_identity = roster.header[position].strip() in roster.headings.values()
+    cells = (_cell(student.row, position) for student in roster.students)
+    return position if not is_identity and all(map(_TIME.fullmatch, cells)) else None
 
 
 def _cell(row: Sequence[str], position: int) -> str:

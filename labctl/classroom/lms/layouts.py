@@ -3,8 +3,8 @@
 import csv
 import io
 
-from labctl.classroom.lms.columns import number_in, unused_heading
-from labctl.classroom.lms.gradebook import Gradebook
+from labctl.classroom.lms.columns import export_time_position, number_in, unused_heading
+from labctl.classroom.lms.gradebook import Gradebook, Sheet
 from labctl.classroom.lms.roster import Roster, Student
 from labctl.classroom.reports.formats import safe_cell
 from labctl.i18n.text import Text, text
@@ -14,8 +14,8 @@ _BYTE_ORDER_MARK = "\ufeff"  # Excel needs it to read UTF-8
 _READ_ONLY = "(read only)"  # Canvas does not import a column with this maximum
 
 
-def render(book: Gradebook, lang: str) -> str:
-    """Return the gradebook as CSV in its LMS's layout."""
+def render(book: Gradebook, sheet: Sheet, lang: str) -> str:
+    """Return one file of the gradebook, as CSV in its LMS's layout."""
     is_canvas = book.layout == "canvas"
     headings = [
         unused_heading(book.roster, text(Text(key), lang))
@@ -23,8 +23,8 @@ def render(book: Gradebook, lang: str) -> str:
     ]
     columns = [kind for kind in book.roster.headings if kind != "status"]
     if is_canvas:
-        titles = [_canvas_heading(book, name) for name in book.exercises]
-        max_scores = [_points_possible(book, name) for name in book.exercises]
+        titles = [_canvas_heading(book, name) for name in sheet.exercises]
+        max_scores = [_points_possible(book, name) for name in sheet.exercises]
         identity = ["Student", "ID", "SIS User ID", "SIS Login ID", "Section"]
         table = [
             [*identity, *titles, *headings],
@@ -32,18 +32,21 @@ def render(book: Gradebook, lang: str) -> str:
         ]
     else:
         identity = [safe_cell(book.roster.headings[kind]) for kind in columns]
-        table = [[*identity, *book.exercises, *headings]]
-    for row in book.rows:
-        if book.would_erase(row):
-            continue
+        table = [[*identity, *sheet.exercises, *headings]]
+    for row in sheet.rows:
         if is_canvas:
             identity = _canvas_identity(row.student, book.roster)
         else:
             identity = [row.student.get(kind) for kind in columns]
-        cells = [book.cell(row, name) for name in book.exercises]
+        cells = [book.cell(row, name) for name in sheet.exercises]
         total = f"{sum(number_in(cell) or 0 for cell in cells):g}"
         remarks = safe_cell("; ".join(text(remark, lang) for remark in row.remarks))
         table.append([*map(safe_cell, identity), *cells, total, remarks])
+    position = export_time_position(book.roster)
+    if position and book.layout == "moodle":
+        times = [book.roster.header, *(row.student.row for row in sheet.rows)]
+        for line, exported in zip(table, times, strict=True):
+            line.append(safe_cell(exported[position]))
     out = io.StringIO()
     csv.writer(out, lineterminator="\n").writerows(table)
     return _BYTE_ORDER_MARK + out.getvalue()

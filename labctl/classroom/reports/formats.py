@@ -26,7 +26,7 @@ def as_junit(graded: Sequence[Graded], lang: str) -> str:
     """Return JUnit XML: a suite per submission, a test case per scored item."""
     root = ET.Element("testsuites")
     for result in graded:
-        _add_suite(root, result, lang)
+        _add_suite(root, result.exported, lang)
     ET.indent(root)
     return ET.tostring(root, encoding="unicode", xml_declaration=True) + "\n"
 
@@ -79,6 +79,8 @@ def as_csv(graded: Sequence[Graded], lang: str) -> str:
         events = [result.moments[name].name for name in failed_ids]
         names = map(safe_cell, (result.file, result.student, result.exercise))
         numbers = [f"{result.score:g}", f"{result.max_score:g}", f"{result.percent:g}"]
+        if result.unconfirmed_stages:
+            numbers = ["", numbers[1], ""]
         id_list_cells = [" ".join(failed_ids), " ".join(events)]
         writer.writerow([*names, *numbers, safe_cell(reason), *id_list_cells])
     return out.getvalue()
@@ -115,7 +117,7 @@ def _escape_markdown(cell: str) -> str:
 
 def as_gradescope(graded: Sequence[Graded], lang: str) -> str:
     """Return Gradescope's results.json for a single submission."""
-    (result,) = graded
+    (result,) = (each.exported for each in graded)
     report: dict[str, Any] = {
         "score": result.score,
         "output": "\n".join(result.notes(lang)),
@@ -187,7 +189,7 @@ def _only_command(result: Graded, line: Mark) -> str:
 
 def as_nbgrader(graded: Sequence[Graded], lang: str) -> str:
     """Return nbgrader output: explanations, then the score alone on the last line."""
-    (result,) = graded
+    (result,) = (each.exported for each in graded)
     lines = result.notes(lang)
     for line in result.lines:
         title = line.title.render(lang, result.variables)

@@ -6,9 +6,7 @@ from pathlib import Path
 
 from labctl.classroom.attempts.checklist import show_marks
 from labctl.classroom.exercises.names import public_name
-from labctl.classroom.grader.downloads import (
-    Skipped,
-)
+from labctl.classroom.grader.downloads import Skipped
 from labctl.classroom.grader.grading import Graded
 from labctl.console.console import Console
 from labctl.console.content import Content, Styled
