@@ -73,5 +73,6 @@ def graded(box: Sandbox, *args: object) -> Any:
     """Return the report's entry for a single submission."""
     result = box.run(["grade", "--json", *map(str, args)])
     (entry,) = json.loads(result.out)["submissions"]
-    assert result.code == (9 if entry["refused"] else 0), result
+    is_in_doubt = entry["refused"] or "with_regrade" in entry
+    assert result.code == (9 if is_in_doubt else 0), result
     return entry

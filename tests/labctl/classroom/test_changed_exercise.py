@@ -261,7 +261,7 @@ def test_newer_version_is_named_only_if_it_changes_the_score(box, folder):
     save(folder, EXERCISE.replace("op: create, ", ""))
     assert "regrade" not in ok(box, "grade", WORK)
     save(folder, EXERCISE.replace("answer: It is", "answer: lost"))
-    assert "--regrade would give 3.5 of 5" in ok(box, "grade", WORK)
+    assert "--regrade would give 3.5 of 5" in box.run(["grade", WORK]).out
     assert graded(box, WORK)["with_regrade"]["score"] == 3.5
 
 

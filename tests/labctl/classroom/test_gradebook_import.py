@@ -1,4 +1,4 @@
-"""Importing the gradebook erases no grade, and full marks stay full marks."""
+"""Importing the gradebook undoes no grade, and full marks stay full marks."""
 
 import csv
 
@@ -9,6 +9,7 @@ from labctl.classroom.lms.columns import named_columns
 from labctl.classroom.lms.roster import read_roster
 from tests.labctl.classroom.handing_in import hand_in, idle_records, solved
 from tests.support.desk import Desk
+from tests.support.messages import says
 
 NAME = "first-quorum"
 WRONG_ANSWER = ("in-order", "leader", "3")  # 8 of 10
@@ -61,13 +62,13 @@ def test_canvas_scores_are_scaled_to_the_assignment(desk, maximum, expected):
     assert (notice in output) == (expected[1] != "8")
 
 
-def test_canvas_keeps_grades_and_excusals_of_students_without_work(desk):
+def test_class_table_shows_the_grades_that_stay(desk):
     export = canvas(f"{NAME} (77)", "100", "90", "EX", "61,5", "")
-    _, cells, remarks = gradebook(desk, export)
-    assert cells[2:] == ["80", "EX", "61.5", ""]
-    assert remarks[2:] == [
+    _, cells, remarks = gradebook(desk, export, "-f csv")
+    assert cells[1:] == ["90", "EX", "61.5", "-"]
+    assert remarks[1:] == [
         f"{NAME}: marked on the old scale; 66.7 % on the current one; "
-        f"{NAME}: the grade changes, 90 → 80",
+        f"{NAME}: the gradebook's 90 is kept, although the work scores 80",
         f"{NAME}: the gradebook's EX is kept",
         f"missing: {NAME}; {NAME}: the gradebook's 61.5 is kept",
         f"missing: {NAME}",
@@ -80,21 +81,22 @@ def test_a_canvas_assignment_with_a_longer_title_is_named_by_its_id(desk):
 
 
 def test_another_assignment_is_left_alone_with_a_warning(desk):
-    output, cells, _ = gradebook(desk, canvas(f"{NAME} quiz (77)", "20", "1", "2"))
-    assert cells == [NAME, "10", "8", ""]
-    assert "no column for it, so 1 student without graded work will get" in output
+    export = canvas(f"{NAME} quiz (77)", "20", "1", "2")
+    output, cells, _ = gradebook(desk, export, code=9)
+    assert cells == [NAME, "10", "8"]
+    assert f"no column of the export matches {NAME}" in output
 
 
 def test_the_advice_on_naming_an_assignment_gives_no_answer_away(tmp_path):
     desk, name = Desk(tmp_path / "desk"), "trunc-uncommitted"
     hand_in(desk.folder / "in", name, "Ada", idle_records(name))
-    output, _, _ = gradebook(desk, canvas("Lab 3 (77)", "20", "", "", "5"))
-    assert output.count("name the assignment lone-write ") == 2
+    output, _, _ = gradebook(desk, canvas("Lab 3 (77)", "20", "", "", "5"), code=9)
+    assert 'title with ": lone-write"' in output
 
 
 def test_canvas_grades_are_not_copied_into_a_file_for_moodle(desk):
     export = canvas(f"{NAME} (77)", "100", "", "EX")
-    assert gradebook(desk, export, "-f moodle")[1] == [NAME, "8", "-"]
+    assert gradebook(desk, export, "-f moodle")[1] == [NAME, "8"]
 
 
 @pytest.mark.parametrize(
@@ -104,6 +106,8 @@ def test_moodle_keeps_the_grades_of_students_without_work(desk, heading):
     export = f"Name,Assignment: {NAME} (Percentage),{heading}\n"
     export += "Ada,-,-\nBo,70 %,7.00\nCy,-,\nDi,,-1.00\nEd,,=1+1\n"
     output, cells, _ = gradebook(desk, export, code=9)
+    assert cells == [NAME, "8"]
+    _, cells, _ = gradebook(desk, export, "-f csv", code=9)
     assert cells == [NAME, "8", "7.00", "-", "-1.00", "'=1+1"]
     assert "no column" not in output
 
@@ -111,7 +115,7 @@ def test_moodle_keeps_the_grades_of_students_without_work(desk, heading):
 def test_moodle_worksheet_gives_the_grades_and_the_maximum(desk):
     export = "Identifier,Full name,Status,Grade,Maximum Grade\n"
     export += "Participant 1,Ada,,,50.00\nParticipant 2,Bo,,35.00,50.00\n"
-    assert gradebook(desk, export)[1] == [NAME, "40", "35.00"]
+    assert gradebook(desk, export, code=9)[1] == [NAME, "40"]
 
 
 def moodle(*cells):
@@ -154,21 +158,30 @@ def test_scores_that_do_not_fit_the_column_come_with_a_warning(desk, export, rem
 def test_a_grade_known_only_as_a_percentage_is_not_erased(desk):
     export = f"Name,Assignment: {NAME} (Percentage)\nAda,-\nBo,70 %\nCy,-\n"
     output, cells, _ = gradebook(desk, export, code=9)
-    assert cells == [NAME, "8", "-"]
-    assert "Bo: left out of the file" in output
+    assert cells == [NAME, "8"]
+    assert "but not as points" in output
 
 
 @pytest.mark.parametrize(
-    ("cell", "counts"),
+    ("cell", "options", "written", "lowered", "kept"),
     [
-        ("EX", "1 excusal and 0 higher grades"),
-        ("90", "0 excusals and 1 higher grade"),
-        ("80", "0 excusals and 0 higher grades"),
+        ("EX", "", [], 0, 1),
+        ("90", "", [], 0, 1),
+        ("80", "", [], 0, 0),
+        ("70", "", ["80"], 0, 0),
+        ("EX", "--regrade", [], 0, 1),
+        ("90", "--regrade", ["80"], 1, 0),
     ],
 )
-def test_the_summary_counts_replaced_grades(desk, cell, counts):
-    output, _, _ = gradebook(desk, canvas(f"{NAME} (77)", "100", cell, "EX", "99"))
-    assert output.endswith(f"scores replace {counts}\n")
+def test_only_a_regrade_lowers_a_grade(  # noqa: PLR0917
+    desk, cell, options, written, lowered, kept
+):
+    export = canvas(f"{NAME} (77)", "100", cell, "EX", "99")
+    output, cells, _ = gradebook(desk, export, options)
+    assert cells[2:] == written
+    assert says(
+        output, "book.sum.compared", new=len(written), lowered=lowered, kept=kept
+    )
 
 
 def test_a_stray_file_changes_no_grade_in_a_worksheet(desk):
@@ -177,8 +190,8 @@ def test_a_stray_file_changes_no_grade_in_a_worksheet(desk):
     stray = hand_in(folder, "kill-leader", "Cy", idle_records("kill-leader"))
     export = "Identifier,Full name,Grade,Maximum Grade\n"
     export += "Participant 1,Ada,,50\nParticipant 2,Bo,,50\nParticipant 3,Cy,35,50\n"
-    output, cells, _ = gradebook(desk, export, "more")
-    assert cells == [NAME, "40", "0", "35"]
+    output, cells, _ = gradebook(desk, export, "more", code=9)
+    assert cells == [NAME, "40", "0"]
     assert f"{stray.name} is for kill-leader" in output
 
 
@@ -191,19 +204,8 @@ def test_an_assignment_with_another_name_keeps_its_grades(desk, own_cell, is_can
             "Name,Quiz: Intro (Real),Assignment: Lab 1 (Real),Course total (Real)\n"
         )
         export += f"Ada,1,{own_cell},-\nBo,1,7,8\nCy,1,-,1\n"
-    output, cells, _ = gradebook(desk, export)
-    assert cells[-2:] == ["8", "" if is_canvas else "-"]  # Ada and Cy
-    assert "Bo" not in (desk.folder / "grades.csv").read_text("utf-8")
-    assert 'could erase the 7 in "' in output
-    assert "1 student whose grade an import might erase" in output
-
-
-def test_a_row_that_is_left_out_with_a_score_changes_the_exit_code(desk):
-    hand_in(desk.folder / "other", "kill-leader", "Bo", idle_records("kill-leader"))
-    export = "Name,Lab 1 (Real),kill-leader (Real)\nAda,-,-\nBo,7,-\n"
-    (desk.folder / "export.csv").write_text(export)
-    result = desk.run("grade in other --roster export.csv -o grades.csv")
-    assert (result.code, "Bo: left out of the file" in result.out) == (9, True)
+    _, cells, _ = gradebook(desk, export, code=9)
+    assert cells[1 + is_canvas :] == ["8"]  # only Ada
 
 
 WORKSHEET = """Identifier,Full name,Status,Grade,Maximum Grade
@@ -214,7 +216,7 @@ Participant 2,Bo,,35,50
 
 def worksheet_table(desk, paths):
     (desk.folder / "export.csv").write_text(WORKSHEET)
-    desk.ok(f"grade {paths} --roster export.csv -o grades.csv")
+    desk.ok(f"grade {paths} --roster export.csv -f csv -o grades.csv")
     lines = (desk.folder / "grades.csv").read_text("utf-8-sig").splitlines()
     return list(csv.DictReader(lines))
 
@@ -251,25 +253,39 @@ def test_no_heading_equals_a_notes_column_of_canvas(desk, lang, assignment):
         f"Student,ID,Section,{','.join(notes)},{assignment}\n"
         f"Points Possible,,{blanks},10\nAda,1,A{blanks},\n"
     )
-    _, cells, _ = gradebook(desk, export, f"--lang {lang}")
+    _, cells, _ = gradebook(
+        desk, export, f"--lang {lang}", 0 if NAME in assignment else 9
+    )
     heading = assignment if NAME in assignment else f"labctl: {NAME}"
     assert cells == [heading, "10", "8"]
     header = (desk.folder / "grades.csv").read_text("utf-8-sig").splitlines()[0]
     assert not set(header.split(",")) & set(notes)
 
 
-@pytest.mark.parametrize("cell", ["90", "70", "0", "EX", "80.00", ""])
+@pytest.mark.parametrize("cell", ["90", "70", "0", "80.00", ""])
 def test_every_change_of_a_filled_cell_is_listed(desk, cell):
-    output, _, _ = gradebook(desk, canvas(f"{NAME} (77)", "100", cell, "5"))
+    output, _, _ = gradebook(
+        desk, canvas(f"{NAME} (77)", "100", cell, "5"), "--regrade"
+    )
     after_routine_remarks = output.rpartition("Bo")[2]
     assert (f"{cell} → 80" in after_routine_remarks) == (cell not in ("80.00", ""))
 
 
-def test_a_change_in_a_guessed_column_is_listed(desk):
+@pytest.mark.parametrize(
+    ("cell", "key", "written"),
+    [
+        ("7", "book.replaced.likely", ["8", "0", "0"]),
+        ("9", "book.left-out", ["0", "0"]),
+        ("EX", "book.left-out", ["0", "0"]),
+    ],
+)
+def test_a_guessed_column_is_protected_too(desk, cell, key, written):
     for student in ("Bo", "Cy"):
         hand_in(desk.folder / "idle", NAME, student, idle_records(NAME))
-    output, _, _ = gradebook(desk, canvas("Lab 1 (77)", "10", "9", "", ""), "idle")
-    assert 'into "Lab 1 (77)", the grade changes, 9 → 8' in output
+    export = canvas("Lab 1 (77)", "10", cell, "", "")
+    output, cells, _ = gradebook(desk, export, "idle", code=9)
+    assert cells[2:] == written
+    assert says(output, key, column="Lab 1 (77)", cell=cell, score=8)
 
 
 @pytest.mark.parametrize(
@@ -285,15 +301,25 @@ def test_a_file_in_another_weeks_download_replaces_no_grade(tmp_path, form):
     export = canvas(f"{NAME} (77)", "10", "10", "10", "10", "10")
     (desk.folder / "export.csv").write_text(export)
 
-    def cells(paths, code):
-        result = desk.run(f"grade {paths} --roster export.csv")
-        assert (result.code, "grade that file alone" in result.err) == (code, code == 9)
-        return [row[f"{NAME} (77)"] for row in csv.DictReader(result.out.splitlines())][
-            1:
-        ]
+    def lowered(paths):
+        result = desk.run(f"grade {paths} --roster export.csv --regrade -f csv")
+        rows = csv.DictReader(result.out.lstrip("\ufeff").splitlines())
+        return [row["Student"] for row in rows if row[NAME] != "10"]
 
-    assert cells("one two", 9) == ["10", "10", "10", "0"]
-    assert cells(f"two/{form.format('Ada', 0)}", 0) == ["0", "10", "10", "10"]
+    assert lowered("one two") == ["Di"]
+    assert lowered(f"two/{form.format('Ada', 0)}") == ["Ada"]
+
+
+def test_a_stray_file_that_would_raise_a_grade_is_reported(tmp_path):
+    desk, other = Desk(tmp_path / "desk"), "kill-leader"
+    hand_in(desk.folder / "in", NAME, "Ada", solved(NAME, "Ada"))
+    for student in ("Bo", "Cy"):
+        hand_in(desk.folder / "in", other, student, idle_records(other))
+    output, cells, _ = gradebook(
+        desk, f"Name,{NAME},{other}\nAda,3,\nBo,,\nCy,,", code=9
+    )
+    assert cells == [other, "0", "0"]
+    assert says(output, "book.misplaced", score=10)
 
 
 @pytest.mark.parametrize("lang", ["en", "zh"])
@@ -319,9 +345,9 @@ def test_a_title_matches_only_without_doubt(tmp_path, headings, titles, matched)
 
 
 def test_grades_that_were_not_compared_are_not_reported_as_unchanged(desk):
-    output, _, _ = gradebook(desk, "Name,Homework 1 (Real)\nAda,10\n")
+    output, _, _ = gradebook(desk, "Name,Homework 1 (Real)\nAda,10\n", code=9)
     assert f"no column of the export matches {NAME}" in output
-    assert "scores replace" not in output
+    assert "new score" not in output
     assert "warning" not in gradebook(desk, "Name\nAda\n")[0]
 
 
@@ -332,9 +358,17 @@ def test_an_optional_exercise_without_a_column_gets_a_new_one(tmp_path):
         hand_in(desk.folder / "in", main, student, idle_records(main))
     (desk.folder / "export.csv").write_text(canvas(f"{main} (77)", "6", "", ""))
     result = desk.run("grade in --roster export.csv")
-    _, *rows = csv.DictReader(result.out.splitlines())
-    cells = [(row[f"{main} (77)"], row[NAME]) for row in rows]
-    assert (result.code, cells) == (0, [("0", "8"), ("0", "")])
+    assert (result.code, NAME in result.out.splitlines()[0]) == (9, False)
+    assert says(result.err, "book.sheets.unwritten", ids=NAME)
+    desk.ok("grade in --roster export.csv -o out.csv")
+    tables = {
+        path.name: [row[5] for row in csv.reader(path.read_text("utf-8").splitlines())]
+        for path in desk.folder.glob("out*")
+    }
+    assert tables == {
+        "out.csv": [f"{main} (77)", "6", "0", "0"],
+        f"out-{NAME}.csv": [NAME, "10", "8"],
+    }
 
 
 def test_scores_for_a_column_without_a_maximum_are_called_unscaled(desk):
@@ -343,6 +377,6 @@ def test_scores_for_a_column_without_a_maximum_are_called_unscaled(desk):
 
 
 def test_a_worksheet_with_few_files_names_the_exercise_that_it_assumes(desk):
-    assert f"taken to be for {NAME}" in gradebook(desk, WORKSHEET)[0]
+    assert f"taken to be for {NAME}" in gradebook(desk, WORKSHEET, code=9)[0]
     only_ada = WORKSHEET.partition("Participant 2")[0]
     assert "warning" not in gradebook(desk, only_ada)[0]

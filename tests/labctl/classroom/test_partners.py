@@ -40,7 +40,7 @@ def gradebook(desk, *exported):
     rows = [f"{name},00{n},{cells[n]}" for n, name in enumerate(STUDENTS)]
     export = "\n".join([f"Name,ID number,Assignment: {NAME} (Real)", *rows])
     (desk.folder / "export.csv").write_text(export, encoding="utf-8")
-    result = desk.run("grade in --roster export.csv -o grades.csv")
+    result = desk.run("grade in --roster export.csv -f csv -o grades.csv")
     lines = (desk.folder / "grades.csv").read_text("utf-8-sig").splitlines()
     table = list(csv.reader(lines))[1:]
     return result, [row[2] for row in table], [row[-1] for row in table]
