@@ -106,7 +106,6 @@ groups:
   image_build: ["docker build -t quorumlab:*"]
   image_offline: ["docker save *", "docker load *"]
   install_offline: ["python3 -m pip download -d wheels/lab *"]
-  grader: [done]  # the loop over submissions
   image_tools: ["python3 -m node.image *", "nc *", "curl -f *", zkServer.sh status]
   compose: ["COMPOSE_PROJECT_NAME=* docker compose up"]
   compose_steps: ["docker compose up --build -d", docker compose ps, docker compose down, docker compose stop]

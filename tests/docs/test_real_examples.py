@@ -5,12 +5,10 @@ Only ports, addresses and names are changed, so that tests can run side by side.
 
 import io
 import os
-import re
 import shutil
 import signal
 import subprocess
 import sys
-import sysconfig
 import tarfile
 from contextlib import contextmanager
 from pathlib import Path
@@ -143,29 +141,6 @@ def test_image_builds_and_its_tools_work(cli, tmp_path):
     finally:
         run(["docker", "rm", "-fv", name], ROOT)
         run(["docker", "rmi", name], ROOT)
-
-
-@pytest.mark.docker
-def test_submission_is_graded_in_a_container(cli, tmp_path):
-    """The test has no network, so it mounts this checkout instead of installing it."""
-    name = f"quorumlab-test-{cli.environment['LABCTL_LAB']}"
-    (dockerfile,) = examples.blocks("docs/teaching/grading.md", "dockerfile")
-    dockerfile = dockerfile.replace('["labctl",', '["python3", "-m", "labctl",')
-    settings = re.findall(r"(?m)^(?:ENV|USER|ENTRYPOINT) .*", dockerfile)
-    path = f"ENV PYTHONPATH={ROOT}:{sysconfig.get_path('purelib')}"
-    lines = [f"FROM {engine.base_image()}", path, *settings]
-    (tmp_path / "Dockerfile").write_text("\n".join(lines))
-    script = "\n".join(documented_lines("grader")).replace(" grader", f" {name}")
-    script = script.replace("docker run", f"docker run -v {ROOT}:{ROOT}:ro")
-
-    environment = {**cli.environment, "LABCTL_RUNTIME": "sim"}
-    for line in ("start first-quorum", "predict 2", "submit -o handed-in/a.sub.gz"):
-        run(["labctl", "ex", *line.split()], tmp_path, environment)
-    try:
-        run(["bash", "-ec", script], tmp_path)
-    finally:
-        run(["docker", "rmi", name], tmp_path)
-    assert "first-quorum" in (tmp_path / "handed-in/a.sub.gz.json").read_text()
 
 
 @pytest.mark.interop

@@ -11,8 +11,8 @@ LABCTL_LANG:
   en: The language of the output, `en` or `zh`, when `--lang` is not given.
   zh: 未指定 `--lang` 时的输出语言：`en` 或 `zh`。
 LABCTL_HOME:
-  en: The folder for labs, recordings and exercise attempts.
-  zh: 保存实验环境、运行记录和练习进度的目录。
+  en: The folder for labs, recordings and exercise attempts. One that `labctl` creates is closed to other accounts.
+  zh: 保存实验环境、运行记录和练习进度的目录。由 `labctl` 创建时，其他账户无法访问。
 LABCTL_EXERCISES:
   en: A folder of your own exercises, searched before the bundled ones.
   zh: 存放自编练习的目录，优先于自带的练习。
