@@ -32,8 +32,9 @@ _OUTPUT_MARKS = (
     r"</title>\s*<style>body\{font:1\dpx/1\.5 system-ui",  # class page, feedback
     r"\A<svg [^>]* class=\"spacetime",
     r"\AsequenceDiagram\s+participant ",
-    r"\A(event,seconds,node|file,student,exercise),",
-    r"\A\ufeff.*(Total,.*Remarks|总分,.*备注)",  # a gradebook
+    r"\Aevent,seconds,node,.*,src\n",
+    r"\Afile,student,exercise,.*,events\n",
+    r"\A\ufeff.*(Total,[^,]*Remarks|总分,[^,]*备注)(\n|,.*\n.*,\d{10}\n|,.*\n\Z)",
     r"\A\{\"v\":\d+,\"id\":",
     r"\A\{\"version\": 2, \"width\": 100, \"height\": 30,",  # asciinema
     r"\A\{\s*(\"v\": \d+,\s*\"submissions\"|\"score\":|\"tests\": \[)",

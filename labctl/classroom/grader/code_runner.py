@@ -1,5 +1,6 @@
 """`grade --run-code`: runs students' files in containers wherever an engine answers."""
 
+import sys
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
 from functools import lru_cache
@@ -46,9 +47,8 @@ def code_runner(console: Console, *, sure: bool) -> Iterator[RunCheck]:
 
 def _confirm_without_container(console: Console, *, sure: bool) -> None:
     console.warning(Text("grade.code.no-engine"))
-    if console.is_interactive and not (
-        sure or console.confirm(Text("grade.code.sure"))
-    ):
+    # With its output redirected, a terminal cannot be asked, and that is no consent.
+    if sys.stdin.isatty() and not (sure or console.confirm(Text("grade.code.sure"))):
         raise LabError.of("grade.code.declined", USAGE)
 
 

@@ -26,6 +26,7 @@ _THOUSANDS_COMMA = re.compile(r"-?[0-9]{1,3}(,[0-9]{3})+(\.[0-9]+)?")
 _TIME = re.compile(r"[12][0-9]{9}")  # in seconds since 1970
 _WORKSHEET_GRADE = ("grade", "成绩")
 _WORKSHEET_MAXIMUM = ("maximumgrade", "最高分", "最高成绩")
+_WORKSHEET_CHANGEABLE = re.compile(r"gradecanbechanged|可.*[改变]")
 _WORKSHEET_SCALE = ("scale", "等级", "量表")
 
 
@@ -176,6 +177,14 @@ def worksheet_column(roster: Roster) -> Column | None:
             maximum = number_in(_cell(roster.students[0].row, position))
     has_scale = any(plain(heading) in _WORKSHEET_SCALE for heading in roster.header)
     return column._replace(maximum=maximum, has_scale=has_scale) if column else None
+
+
+def is_overridden(roster: Roster, student: Student) -> bool:
+    """Return whether a worksheet says that the gradebook has a grade of its own."""
+    return any(
+        _WORKSHEET_CHANGEABLE.search(plain(heading)) and plain(cell) in ("no", "否")
+        for heading, cell in zip(roster.header, student.row, strict=False)
+    )
 
 
 def export_time_position(roster: Roster) -> int | None:

@@ -3,7 +3,7 @@
 Students' files hold the text as it was typed, because only the roster can tell
 "Lee, Ada" from "Ana, Bo". A semicolon or "and" always separates two people. So does a
 comma, unless it is within a listed name or beside an id. A space separates two listed
-names, or two ids. An id stays with the name beside it, even if it is another's.
+names, given names or ids. An id stays with the name beside it, even if it is another's.
 """
 
 import re
@@ -24,6 +24,7 @@ _NEAR_COST, _UNKNOWN_COST = 1.5, 2
 
 class _Kind(Enum):
     NAME = auto()  # of a listed student
+    GIVEN_NAME = auto()  # perhaps before a misspelt family name
     ID = auto()
     COMMA = auto()
     AND = auto()
@@ -68,10 +69,11 @@ def _begins_another(
     """Return whether a piece belongs to another person than the pieces before it."""
     kinds = [earlier.kind for earlier in person]
     follows_comma = kinds[-1:] == [_Kind.COMMA] and bool(index.roster.students)
-    has_words = _Kind.NAME in kinds or _Kind.UNKNOWN in kinds
+    has_name = _Kind.NAME in kinds or _Kind.GIVEN_NAME in kinds
+    has_words = has_name or _Kind.UNKNOWN in kinds
     match piece.kind:
-        case _Kind.NAME:
-            return _Kind.NAME in kinds or (follows_comma and has_words)
+        case _Kind.NAME | _Kind.GIVEN_NAME:
+            return has_name or (follows_comma and has_words)
         case _Kind.UNKNOWN:
             return follows_comma and has_words
         case _Kind.ID if _Kind.ID in kinds and index.roster.students:
@@ -85,7 +87,7 @@ def _pieces(text: str, index: RosterIndex) -> list[_Piece]:
     best: list[tuple[float, list[_Piece]]] = [(0, [])]  # for the first N words
     for end in range(1, len(words) + 1):
         readings = []
-        for start in range(max(0, end - _NAME_WORDS_MAX), end):
+        for start in reversed(range(end)[-_NAME_WORDS_MAX:]):  # ties: the earlier name
             cost_before, before = best[start]
             for cost, kind in _meanings(words[start:end], index):
                 piece = _Piece(kind, words[start].start(), words[end - 1].end())
@@ -109,5 +111,8 @@ def _meanings(
     is_listed_id = index.has_id(text) and not text.isalpha()
     if is_listed_id or (len(words) == 1 and _UNLISTED_ID.fullmatch(text)):
         yield 1, _Kind.ID
+    elif len(words) == 1 and marks[0]:
+        yield 1, marks[0]
     elif len(words) == 1:
-        yield (1, marks[0]) if marks[0] else (_UNKNOWN_COST, _Kind.UNKNOWN)
+        is_given_name = index.has_given_name(text)
+        yield _UNKNOWN_COST, _Kind.GIVEN_NAME if is_given_name else _Kind.UNKNOWN

@@ -1,5 +1,6 @@
 """`grade --run-code` keeps a student's file in a container, or asks first."""
 
+import io
 import json
 import socket
 from contextlib import closing
@@ -124,14 +125,16 @@ def test_a_failure_of_the_engine_is_no_students_zero(desk, monkeypatch):
 
 @pytest.mark.parametrize(
     ("options", "typed", "code"),
-    [("", "\n", USAGE), ("", "y\n", DONE), ("--yes", "", DONE)],
+    [("", "\n", USAGE), ("", "y\n", DONE), ("--yes", "", DONE), ("", "", USAGE)],
 )
 def test_without_an_engine_a_terminal_is_asked(desk, monkeypatch, options, typed, code):
     monkeypatch.setenv("DOCKER_HOST", "unix:///nonexistent/docker.sock")
-    monkeypatch.setattr(Console, "is_interactive", True)
+    monkeypatch.setattr(Console, "is_interactive", bool(typed))  # or it is redirected
+    keyboard = io.StringIO(typed)
+    keyboard.isatty = lambda: True
     marker = desk.folder / "marker"
     source = f"open({str(marker)!r}, 'w').close()\ndef increment(zk, name): return 1\n"
     (desk.folder / "in" / "ada.py").write_text(source)
-    result = desk.run(f"grade in --run-code {options}", stdin=typed)
+    result = desk.run(f"grade in --run-code {options}", stdin=keyboard)
     assert (result.code, marker.exists()) == (code, code == DONE)
     assert says(result.err, "grade.code.no-engine")

@@ -56,7 +56,8 @@ def canvas(heading, maximum, *cells):
     ],
 )
 def test_canvas_scores_are_scaled_to_the_assignment(desk, maximum, expected):
-    output, cells, _ = gradebook(desk, canvas(f"{NAME} (77)", maximum, ""))
+    code = 9 if maximum in ("", "0.00") else 0
+    output, cells, _ = gradebook(desk, canvas(f"{NAME} (77)", maximum, ""), code=code)
     assert cells == [f"{NAME} (77)", *expected]
     notice = f"scaled from 10 points to {expected[0]}"
     assert (notice in output) == (expected[1] != "8")
@@ -372,7 +373,7 @@ def test_an_optional_exercise_without_a_column_gets_a_new_one(tmp_path):
 
 
 def test_scores_for_a_column_without_a_maximum_are_called_unscaled(desk):
-    assert "unscaled, out of 10" in gradebook(desk, moodle("4.00;"))[0]
+    assert says(gradebook(desk, moodle("-;-"), code=9)[0], "book.unscaled", own=10)
     assert "unscaled" not in gradebook(desk, moodle("4.00;40.00 %"))[0]
 
 
@@ -380,3 +381,21 @@ def test_a_worksheet_with_few_files_names_the_exercise_that_it_assumes(desk):
     assert f"taken to be for {NAME}" in gradebook(desk, WORKSHEET, code=9)[0]
     only_ada = WORKSHEET.partition("Participant 2")[0]
     assert "warning" not in gradebook(desk, only_ada)[0]
+
+
+def test_a_worksheet_replaces_no_grade_that_only_the_gradebook_has(desk):
+    export = "Identifier,Full name,Grade,Maximum Grade,Grade can be changed\n"
+    output, cells, _ = gradebook(desk, f"{export}Participant 1,Ada,,50,No", code=9)
+    assert (cells, bool(says(output, "book.overridden", count=1))) == ([NAME], True)
+    assert gradebook(desk, f"{export}Participant 1,Ada,,50,Yes")[1] == [NAME, "40"]
+
+
+def test_a_file_to_which_the_teacher_has_added_a_column_is_not_replaced(desk):
+    (desk.folder / "export.csv").write_text("Name\nAda\n")
+    path = desk.folder / "mine.csv"
+    for line in ("grade in -o mine.csv", "grade in --roster export.csv -o mine.csv"):
+        desk.ok(line)
+        heading, row = path.read_text("utf-8").splitlines()
+        path.write_text(f"{heading},Midterm\n{row},7\n", encoding="utf-8")
+        assert desk.run(line).code == 5
+        path.unlink()

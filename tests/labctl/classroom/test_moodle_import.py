@@ -71,11 +71,11 @@ def desk(tmp_path_factory):
 
 
 def graded_files(desk, moodle):
-    for path in desk.folder.glob("grades*.csv"):
+    for path in desk.folder.glob("grades-*.csv"):
         path.unlink()
     (desk.folder / "export.csv").write_text(moodle.export(), encoding="utf-8")
     result = desk.run(f"grade {FIRST} {SECOND} --roster export.csv -o grades.csv")
-    assert result.code == 0, result
+    assert result.error is None, result
     return sorted(desk.folder.glob("grades*.csv"))
 
 
