@@ -5,7 +5,7 @@ from pathlib import Path
 
 from labctl.classroom.exercises.names import public_name
 from labctl.classroom.grader.grading import Graded
-from labctl.classroom.lms import layouts
+from labctl.classroom.lms import advice, layouts
 from labctl.classroom.lms.gradebook import CLASS_TABLE, Gradebook, Sheet
 from labctl.classroom.reports.terminal import scoring_rules
 from labctl.console.console import Console
@@ -27,7 +27,7 @@ def write_gradebook(
     Without `output`, the first file goes to `console`. `report` is for the teacher.
     """
     sheets = book.sheets()
-    warnings = list(book.warnings())
+    warnings = list(advice.warnings(book))
     if sheets[1:] and (output is None or is_stream(output)):
         warnings.append(Text("book.sheets.unwritten", {"ids": _names(*sheets[1:])}))
         del sheets[1:]
@@ -37,7 +37,7 @@ def write_gradebook(
     else:
         files = _write_files(book, sheets, output, console.page_lang)
     _print_remarks(book, graded, report)
-    for message in (*book.notices(), *warnings):
+    for message in (*advice.notices(book), *warnings):
         report.warning(message)
     if len(files) > 1:
         report.print(Text("book.sheets"))
