@@ -53,8 +53,18 @@ def test_engine_is_current_and_uses_the_containerd_image_store():
         ["tests/docker/test_lab_image.py", "tests/docker/test_pull.py"],
         ["tests/docker/test_docker_run.py", "tests/docker/test_container_advice.py"],
         ["tests/docker/test_settings_advice.py"],
+        ["tests/labctl/classroom/test_code_container.py"],
     ],
-    ids=["lab", "prune", "compose", "own-compose", "image", "docker-run", "settings"],
+    ids=[
+        "lab",
+        "prune",
+        "compose",
+        "own-compose",
+        "image",
+        "docker-run",
+        "settings",
+        "grade",
+    ],
 )
 def test_container_tests_pass_on_a_current_engine(paths):
     for plugin in ("docker-buildx", "docker-compose"):

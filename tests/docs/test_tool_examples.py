@@ -190,6 +190,8 @@ labctl down --yes
 podman ps --format "still running: {{{{.Names}}}}"
 podman network exists "$network" || echo "the network is gone"
 env -u LABCTL_LAB labctl prune --dry-run
+cp {counter} ada.py
+labctl grade ada.py --run-code --format csv
 """
 
 
@@ -203,10 +205,12 @@ def test_lab_runs_on_podman(cli, tmp_path):
     for name, text in _PODMAN_CONFIG.items():
         (tmp_path / name).write_text(text)
         cli.environment[name] = str(tmp_path / name)
+    counter = ROOT / "tests/data/recipes/wrong/counter-no-retry.txt"
     script = _START_PODMAN.format(service=service)
-    script += _PODMAN_SCRIPT.format(base=engine.base_image())
+    script += _PODMAN_SCRIPT.format(base=engine.base_image(), counter=counter)
     output = run([*_UNSHARE, "bash", "-ec", script], tmp_path, cli.environment)
     assert output.count("running quorumlab-") == 3
+    assert "ada.py,ada,write-recipes,1," in output
     assert f"f1: {wording('unplug.set', nodes='n1')}" in output
     assert output.count(wording("heal.whole")) == 2
     if refusal := re.search(pattern_of("real.no-limits"), output):  # Podman 4.3
