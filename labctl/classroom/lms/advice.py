@@ -1,8 +1,10 @@
 """What a teacher must know before importing a gradebook."""
 
+import re
 from collections.abc import Iterator
 
 from labctl.classroom.exercises.names import public_name
+from labctl.classroom.grader.downloads import uploader_of
 from labctl.classroom.lms.columns import is_excusal, number_in
 from labctl.classroom.lms.gradebook import (
     CLASS_TABLE,
@@ -11,6 +13,8 @@ from labctl.classroom.lms.gradebook import (
     Gradebook,
 )
 from labctl.i18n.text import Text
+
+_NO_UPLOAD = re.compile("no submission|未提交|没有提交", re.IGNORECASE)
 
 
 def notices(book: Gradebook) -> Iterator[Text]:
@@ -24,7 +28,7 @@ def notices(book: Gradebook) -> Iterator[Text]:
             yield Text("book.maxima", params | {"each": each})
         elif book.maximum(name) != book.maxima[name]:
             yield Text("book.scaled", params)
-        is_compared = name in book.columns or book.is_gradebook
+        is_compared = name in book.columns or book.is_gradebook or book.is_worksheet
         if not is_compared and book.layout != CLASS_TABLE:
             yield Text("book.no-column", params)
 
@@ -35,6 +39,8 @@ def warnings(book: Gradebook) -> Iterator[Text]:
     for name in book.exercises:
         if name == book.only_exercise:
             yield from _worksheet_warnings(book, name)
+        elif book.is_worksheet and name not in book.columns:
+            yield Text("book.other-worksheet", _params(book, name))
         if warning := _unit_warning(book, name):
             yield warning
 
@@ -46,6 +52,13 @@ def _worksheet_warnings(book: Gradebook, exercise: str) -> Iterator[Text]:
         yield Text("book.worksheet", {"exercise": public_name(exercise), **counts})
     if count := sum(book.has_hidden_grade(row, exercise) for row in rows):
         yield Text("book.overridden", {"count": count})
+    uploaders = [
+        row.student
+        for row in rows
+        if any(uploader_of(own.file) for own in row.files.get(exercise, ()))
+    ]
+    if late := [x.label for x in uploaders if _NO_UPLOAD.match(x.get("status"))]:
+        yield Text("book.old-worksheet", {"student": late[0]})
 
 
 def _unit_warning(book: Gradebook, exercise: str) -> Text | None:

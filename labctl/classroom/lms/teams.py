@@ -1,6 +1,7 @@
 """Finds the students of a joint submission on the roster."""
 
 from collections.abc import Mapping, Sequence
+from pathlib import PurePosixPath
 from typing import NamedTuple
 
 from labctl.classroom.attempts.submission import PARTNERS_MAX
@@ -24,11 +25,21 @@ def with_names_split(graded: Sequence[Graded], roster: Roster | None) -> list[Gr
     index = RosterIndex(roster or Roster({}, []))
     results = []
     for result in graded:
-        fields = (result.student, *result.partners)
+        fields = (result.student, *result.partners, *_named_in_upload(result, index))
         student, *partners = (name for x in fields for name in split_names(x, index))
         split = result._replace(student=student, partners=tuple(partners))
         results.append(result if result.rival_names else split)
     return results
+
+
+def _named_in_upload(result: Graded, index: RosterIndex) -> list[str]:
+    """Return the other students in the name of a Python file, which has no header."""
+    uploader = index.uploader_of(result.file)
+    if not (result.python_files and uploader):
+        return []
+    owners = index.candidates(uploader, result.student)
+    named = index.name_mentions(PurePosixPath(result.file).stem)
+    return [x[0].name for x in named if not any(owner in x for owner in owners)]
 
 
 def team_of(result: Graded, owner: Student | None, index: RosterIndex) -> Team:

@@ -399,3 +399,18 @@ def test_a_file_to_which_the_teacher_has_added_a_column_is_not_replaced(desk):
         path.write_text(f"{heading},Midterm\n{row},7\n", encoding="utf-8")
         assert desk.run(line).code == 5
         path.unlink()
+
+
+@pytest.mark.parametrize(
+    ("row", "key"),
+    [
+        ("Participant 9,Ada,Submitted,,50", "book.other-worksheet"),
+        ("Participant 1,Ada,No submission,,50", "book.old-worksheet"),
+    ],
+)
+def test_the_wrong_worksheet_is_no_success(tmp_path, row, key):
+    desk = Desk(tmp_path / "desk")
+    folder = desk.folder / "in" / "Ada_1_assignsubmission_file"
+    hand_in(folder, NAME, "Ada", idle_records(NAME))
+    export = f"Identifier,Full name,Status,Grade,Maximum Grade\n{row}"
+    assert says(gradebook(desk, export, code=9)[0], key)
