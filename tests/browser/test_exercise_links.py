@@ -83,15 +83,15 @@ def test_saved_notice_names_everyone_in_the_file(still_reader, url):
     reader.visit(f"{url}#exercises=all")
     begin(reader, "kill-leader", "Ada，Bo")
     answer(reader)
-    file = "kill-leader-Ada.sub.gz"
+    file = "kill-leader-Ada_Bo.sub.gz"
     assert hand_in(reader) == file
-    notice = wording("tab.ex.saved.unfinished", file=file, names="Ada; Bo")
+    notice = wording("tab.ex.saved.unfinished", file=file, names="Ada，Bo")
     assert reader.texts("#ex-saved") == [notice]
     reader.click("#ex-menu summary")
-    reader.fill("#ex-partners", "; Cy")
+    reader.fill("#ex-partners", "Cy")
     assert reader.texts("#ex-saved") == [notice], "the file is as it was"
     hand_in(reader)
-    assert reader.texts("#ex-saved") == [notice.replace("Bo", "Bo; Cy")]
+    assert reader.texts("#ex-saved") == [notice.replace("，Bo", "，Bo; Cy")]
 
 
 def test_link_resumes_its_attempt_whatever_was_done_since(still_reader, url):

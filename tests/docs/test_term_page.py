@@ -60,10 +60,10 @@ def test_commands_lead_from_an_exercise_to_its_feedback(tmp_path, monkeypatch):
         refusal = box.run("grade submissions.zip").out
         copy = re.search(r"--accept (\w+)", refusal)[1]
         assert has_full_marks(
-            run("labctl grade submissions.zip --accept", COPY=copy), 6
+            run("labctl grade submissions.zip --accept", code=9, COPY=copy), 6
         )
         assert has_full_marks(run("labctl grade submissions.zip --regrade"), 8)
-        assert has_full_marks(run("labctl grade submissions.zip"), 6)
+        assert has_full_marks(run("labctl grade submissions.zip", code=9), 6)
         path.write_text(source.replace("/back", "/again"), encoding="utf-8")
         # The goal is new, so the marks stay.
         assert has_full_marks(box.run("grade submissions.zip --regrade").out, 6)

@@ -145,7 +145,7 @@ def test_servers_belong_to_their_home_under_any_path_but_not_to_a_copy(
         shutil.copytree(first_place, tmp_path / "copy", ignore=skip_logs)
         copy = with_home(cli, tmp_path / "copy")
         assert running(copy) == [False] * 3
-        assert copy.run("wipe", "2", "--out-of-model").returncode == 5
+        assert copy.run("wipe", "2", "--out-of-model", "--yes").returncode == 5
         copy.ok("down", "--yes")
     finally:
         first_place.rename(cli.home)

@@ -20,6 +20,7 @@ from labctl.system.lock import locked
 from labctl.system.processes.local import is_alive
 from labctl.testing.lab import ZooKeeperLab
 from node.shell.files import Files
+from tests.support.messages import says
 from tools.harness.kazoos import connected
 from tools.harness.labs import labs
 from tools.harness.waiting import wait_for
@@ -132,8 +133,10 @@ if sys.platform == "win32":
             shutil.copy(f"conf/zoo_sample{sid}.cfg", conf)
             (conf.parent / f"data{sid}").mkdir(exist_ok=True)
             (conf.parent / f"data{sid}" / "myid").write_text(sid)
-        cli.ok("up", "--config", r"D:\zookeeper\conf\zoo_sample*.cfg")
+        plan = cli.ok("up", "--config", r"D:\zookeeper\conf\zoo_sample*.cfg")
+        assert says(plan, "plan.copied")
         cli.ok("do", "create /article on-drive-d")
-        assert r"D:\zookeeper\data1" in cli.ok("down", "--yes")
-        logs = Path("D:/zookeeper").glob("data?/version-2/log.*")
+        logs = cli.home.glob("labs/*/n?/data/version-2/log.*")
         assert sum(b"on-drive-d" in log.read_bytes() for log in logs) >= 2
+        cli.ok("down", "--yes")
+        assert {path.name for path in conf.parent.glob("data?/*")} == {"myid"}
