@@ -44,6 +44,7 @@ def cli_runner(cli: Cli, runtime: str) -> LabctlRunner:
     def labctl(words: list[str], stdin: str) -> tuple[int, str]:
         if "up" in words:
             words = [*words, "--runtime", runtime, "--base-port", str(cli.base_port)]
+            words += ["--yes"] if runtime == "swarm" else []  # its ports are open
         process = forked(words, cli.environment, stdin)
         for topology_file in cli.home.glob("labs/*/lab.json"):
             assert json.loads(topology_file.read_text())["runtime"] == runtime
