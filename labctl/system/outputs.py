@@ -26,24 +26,27 @@ _STATE_GLOBS = (
     "classroom/*/partners",
 )
 _SUBMISSION_START = re.compile(rb'(\xef\xbb\xbf)?\{\s*"submission"\s*:\s*\d')
-# What the beginning of each report, picture and page holds, in this release or another.
-_OUTPUT_MARKS = (
-    r"content=\"default-src 'none'; script-src 'unsafe-inline' data:",  # a page
-    r"</title>\s*<style>body\{font:1\dpx/1\.5 system-ui",  # class page, feedback
-    r"\A<svg [^>]* class=\"spacetime",
-    r"\AsequenceDiagram\s+participant ",
-    r"\Aevent,seconds,node,.*,src\n",
-    r"\Afile,student,exercise,.*,events\n",
-    r"\A\ufeff.*(Total,[^,]*Remarks|总分,[^,]*备注)(\n|,.*\n.*,\d{10}\n|,.*\n\Z)",
-    r"\A\{\"v\":\d+,\"id\":",
-    r"\A\{\"version\": 2, \"width\": 100, \"height\": 30,",  # asciinema
-    r"\A\{\s*(\"v\": \d+,\s*\"submissions\"|\"score\":|\"tests\": \[)",
-    r"<testsuites>\s+<testsuite name=",
-    r"\A\|.*\n(\| --- ){5}\|\n",
-    r"\A.*\bn\d+ .*\n(t\+|\Z)",  # a diagram as text
-    r"\A.* · .*\n+  \S",  # grades as text
-    r"(?m:^[\d.]+/[\d.]+ \S+/\S+: )",  # nbgrader
-)
+_GRADEBOOK_HEADINGS = r"\A\ufeff.*(Total,[^,]*Remarks|总分,[^,]*评分备注)"
+# A pattern for the beginning of each kind of output, as any release writes it.
+_OUTPUT_PATTERNS = {
+    "page": r"content=\"default-src 'none'; script-src 'unsafe-inline' data:",
+    "class or feedback page": r"</title>\s*<style>\s*body\{font:1\dpx/1\.5 system-ui",
+    "svg": r"\A<svg [^>]* class=\"spacetime",
+    "mermaid": r"\AsequenceDiagram\s+participant ",
+    "diagram as text": r"\A {10}.*\bn\d+\b.*\n(t\+|\Z)",
+    "asciinema": r"\A\{\"version\": 2, \"width\": 100, \"height\": 30,",
+    "events as csv": r"\Aevent,seconds,node,.*,src\n",
+    "events as jsonl": r"\A\{\"v\":\d+,\"id\":",
+    "grades as text": r"\A.* · .*\n+  (file |student |文件|学生|✗)",
+    "grades as csv": r"\Afile,student,exercise,.*,events\n",
+    "grades as json": r"\A\{\s*\"v\": \d+,\s*\"submissions\"",
+    "gradescope or github": r"\A\{\s*\"(score|tests)\":",
+    "junit": r"<testsuites>\s+<testsuite name=",
+    "markdown": r"\A\|.*\n(\| --- ){5}\|\n",
+    "nbgrader": r"(?m:^[\d.]+/[\d.]+ \S+/\S+: )",
+    "gradebook": rf"{_GRADEBOOK_HEADINGS}\n",
+    "gradebook with Moodle's time": rf"{_GRADEBOOK_HEADINGS},.*\n(.*,\d{{10}}\n|\Z)",
+}
 HEAD_BYTES = 4096
 GZIP_MAGIC = b"\x1f\x8b"
 
@@ -69,7 +72,7 @@ def has_content(output: Path) -> bool:
 def _is_earlier_output(path: Path) -> bool:
     with Path(os.path.realpath(path)).open(encoding="utf-8", errors="replace") as file:
         head = file.read(HEAD_BYTES)
-    return any(re.search(mark, head) for mark in _OUTPUT_MARKS)
+    return any(re.search(pattern, head) for pattern in _OUTPUT_PATTERNS.values())
 
 
 def refuse_overwriting_input(output: Path | None, inputs: Iterable[Path]) -> None:

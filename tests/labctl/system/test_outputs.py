@@ -178,6 +178,8 @@ OWN_FILES = {
     "counter.py": "def increment(zk, name):\n    return 1\n",
     "grades.csv": "\ufeffName,Lab 1,Total\nAda,7,7\n",
     "index.html": '<!doctype html>\n<html lang="en">\n<title>My course</title>\n',
+    "todo.txt": "kill n2 first\n",
+    "plan.txt": "Week 1 · quorums\n  bring the slides\n",
     "notes.md": "# Week 1 · notes\n\n| a | b |\n| --- | --- |\n",
 }
 
