@@ -164,22 +164,21 @@ def test_a_grade_known_only_as_a_percentage_is_not_erased(desk):
 
 
 @pytest.mark.parametrize(
-    ("cell", "options", "written", "lowered", "kept"),
+    ("cell", "options", "written", "kept"),
     [
-        ("EX", "", [], 0, 1),
-        ("90", "", [], 0, 1),
-        ("80", "", [], 0, 0),
-        ("70", "", ["80"], 0, 0),
-        ("EX", "--regrade", [], 0, 1),
-        ("90", "--regrade", ["80"], 1, 0),
+        ("EX", "", [], 1),
+        ("90", "", [], 1),
+        ("80", "", [], 0),
+        ("70", "", ["80"], 0),
+        ("EX", "--regrade", [], 1),
+        ("90", "--regrade", ["80"], 0),
     ],
 )
-def test_only_a_regrade_lowers_a_grade(  # noqa: PLR0917
-    desk, cell, options, written, lowered, kept
-):
+def test_only_a_regrade_lowers_a_grade(desk, cell, options, written, kept):
     export = canvas(f"{NAME} (77)", "100", cell, "EX", "99")
     output, cells, _ = gradebook(desk, export, options)
     assert cells[2:] == written
+    lowered = len(written) if options else 0
     assert says(
         output, "book.sum.compared", new=len(written), lowered=lowered, kept=kept
     )

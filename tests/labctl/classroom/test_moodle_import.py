@@ -70,12 +70,12 @@ def desk(tmp_path_factory):
     return desk
 
 
-def graded_files(desk, moodle):
+def graded_files(desk, moodle, *, has_new_scores=True):
     for path in desk.folder.glob("grades-*.csv"):
         path.unlink()
     (desk.folder / "export.csv").write_text(moodle.export(), encoding="utf-8")
     result = desk.run(f"grade {FIRST} {SECOND} --roster export.csv -o grades.csv")
-    assert result.error is None, result
+    assert result.code == (9 if has_new_scores else 0), result  # it gives no maximum
     return sorted(desk.folder.glob("grades*.csv"))
 
 
@@ -93,7 +93,8 @@ def test_an_import_raises_grades_and_touches_nothing_else(desk, seed):
     moodle = Moodle(before, "Last downloaded from this course")
     for expected in (raised, {}):
         moodle.overridden.clear()
-        assert all(map(moodle.import_file, graded_files(desk, moodle)))
+        files = graded_files(desk, moodle, has_new_scores=bool(expected))
+        assert all(map(moodle.import_file, files))
         assert (moodle.grades, moodle.overridden) == (before | raised, set(expected))
 
 
