@@ -81,7 +81,7 @@ def _unit_warning(book: Gradebook, exercise: str) -> Text | None:
     params |= {"highest": f"{highest:g}", "remedy": Text(f"book.mixed.{lms}")}
     if highest > book.maxima[exercise]:
         return Text("book.mixed", params)
-    is_imported = book.layout != CLASS_TABLE and book.rows_with_news(exercise)
+    is_imported = book.layout != CLASS_TABLE and book.rows_with_new_scores(exercise)
     return Text("book.unscaled", params) if is_imported else None
 
 

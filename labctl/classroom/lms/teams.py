@@ -33,7 +33,7 @@ def with_names_split(graded: Sequence[Graded], roster: Roster | None) -> list[Gr
 
 
 def _named_in_upload(result: Graded, index: RosterIndex) -> list[str]:
-    """Return the other students in the name of a Python file, which has no header."""
+    """Return the other students whom an uploaded Python file has in its name."""
     uploader = index.uploader_of(result.file)
     if not (result.python_files and uploader):
         return []
