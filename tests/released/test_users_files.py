@@ -2,6 +2,7 @@
 
 import pytest
 
+from labctl.config import topology
 from labctl.errors import USAGE
 from tests.released.trees import RELEASED_COMMITS, OldCli
 from tests.support.desk import Desk
@@ -38,6 +39,8 @@ def test_its_lab_stays_in_the_users_data_folders(cli, tmp_path):
     old.ok("up", "--runtime", "process", "--config", f"{tmp_path}/zoo?.cfg")
     cli.ok("remove", "4")
     cli.ok("add", "4")
+    (folder,) = cli.home.glob("labs/*/")
+    assert topology.load(folder).node(4).data_dir == f"{tmp_path}/data4"
     cli.ok("do", "create /kept after-the-upgrade")
     cli.ok("wait", "synced")
     assert cli.run("wipe", "4").returncode == USAGE
