@@ -19,7 +19,7 @@ from collections.abc import Mapping
 from types import MappingProxyType
 from typing import Any, NamedTuple
 
-from node import fault_events, login_events, members, service_events
+from node import client_events, fault_events, login_events, members, service_events
 
 SCHEMA_VERSION = 2
 BY_CODE = "code"  # as a reason: a student's code did it
@@ -602,6 +602,7 @@ EVENTS: dict[str, Any] = {
     name: kind
     for module in (
         globals(),
+        vars(client_events),
         vars(fault_events),
         vars(login_events),
         vars(service_events),

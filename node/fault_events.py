@@ -145,30 +145,3 @@ class ReplyLost(NamedTuple):
     path: str
     result: str  # OK, NODE_EXISTS, …; unknown: the connection broke before the reply
     zxid: int
-
-
-class ClientWrote(NamedTuple):
-    """While a lab traces clients: the server has answered a write."""
-
-    session: int
-    op: str
-    path: str
-    value: str  # the first bytes of its data
-    result: str  # as in ReplyLost
-    zxid: int
-
-
-class WatchRequested(NamedTuple):
-    """While a lab traces clients: a read asks for a watch."""
-
-    session: int
-    op: str  # get | exists | children | addwatch
-    path: str
-
-
-class WatchFired(NamedTuple):
-    """While a lab traces clients: the server sends a watch event."""
-
-    session: int
-    change: str  # NODE_CREATED | NODE_DELETED | NODE_DATA_CHANGED | …
-    path: str

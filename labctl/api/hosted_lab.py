@@ -37,8 +37,8 @@ from labctl.operations.rollback import kill_nodes
 from labctl.reports.why import WhyReport
 from labctl.system.home import lab_folder
 from labctl.system.ports import LOOPBACK, is_port_in_use
+from node.client_events import ClientWrote
 from node.config_keys import find_key, nearest_key
-from node.fault_events import ClientWrote
 from node.system.packages import install_command
 
 TIMELINE_LINES_MAX = 200  # lines

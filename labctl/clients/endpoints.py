@@ -15,7 +15,6 @@ from labctl.config.fault_ledger import Ledger
 from labctl.config.selectors import select
 from labctl.errors import NO_MATCH, TIMED_OUT, USAGE, LabError, NoReply, ServerSilent
 from labctl.events.ensemble import PATIENCE_S
-from labctl.events.lab_events import ClientDid
 from labctl.i18n.text import Text
 from labctl.lab.conclusion import quorum_repair
 from labctl.lab.open_lab import OpenLab
@@ -26,6 +25,7 @@ from labctl.runtimes import servers
 from labctl.runtimes.base import DOWN, UP
 from labctl.runtimes.exits import exception_hint
 from labctl.system import clock
+from node.client_events import ClientDid
 
 T = TypeVar("T")
 SESSION_MS = 10_000

@@ -143,21 +143,6 @@ class FaultHealed(NamedTuple):
     why: str  # asked | time-up | node-gone | outside
 
 
-class ClientDid(NamedTuple):
-    """A client request finished, with a response or with an unknown outcome."""
-
-    client: str
-    node: int
-    op: str  # create | set | get | delete | sync | …
-    path: str
-    value: str
-    result: str  # "ok …", or the error's name; "unknown" if the answer was lost
-    began_ms: float  # wall clock
-    took_ms: float
-    session: int = 0  # 0: none, or not recorded
-    children: str = ""  # the first names that `children` returned, space-separated
-
-
 class RecipeDone(NamedTuple):
     """All clients of a recipe have finished; the fields count the cost."""
 

@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 
 from labctl.events import lab_events
-from node import events, fault_events, login_events, service_events
+from node import client_events, events, fault_events, login_events, service_events
 
 TOPICS: Mapping[str, set[type]] = {
     "vote": {
@@ -52,10 +52,10 @@ TOPICS: Mapping[str, set[type]] = {
         login_events.ClientLoginRefused,
         service_events.SessionKept,
         service_events.SessionUpgraded,
-        lab_events.ClientDid,
-        fault_events.ClientWrote,
-        fault_events.WatchRequested,
-        fault_events.WatchFired,
+        client_events.ClientDid,
+        client_events.ClientWrote,
+        client_events.WatchRequested,
+        client_events.WatchFired,
     },
     "fault": {
         fault_events.LinkFaultSet,
@@ -74,7 +74,7 @@ TOPICS: Mapping[str, set[type]] = {
         fault_events.MessageDelayed,
         fault_events.RequestLost,
         fault_events.ReplyLost,
-        *(set(lab_events.LAB_EVENTS.values()) - {lab_events.ClientDid}),
+        *(set(lab_events.LAB_EVENTS.values()) - {client_events.ClientDid}),
     },
     "life": {events.NodeStarted, events.NodeStopped, events.Recovered},
 }

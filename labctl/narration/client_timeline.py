@@ -7,7 +7,7 @@ from labctl.events import lab_events
 from labctl.events.client_causes import client_fault_cause
 from labctl.events.recording import Recording
 from labctl.narration.timeline import narrated
-from node import events, fault_events
+from node import client_events, events, fault_events
 
 _SESSION_EVENTS = (
     events.SessionOpened,
@@ -15,9 +15,9 @@ _SESSION_EVENTS = (
     events.SessionExpired,
     events.SessionClosed,
     events.ClientLost,
-    fault_events.ClientWrote,
-    fault_events.WatchRequested,
-    fault_events.WatchFired,
+    client_events.ClientWrote,
+    client_events.WatchRequested,
+    client_events.WatchFired,
     fault_events.SessionRevoked,
     fault_events.ClientDisconnected,
     fault_events.ClientIsolated,

@@ -14,7 +14,6 @@ from typing import TypeVar
 from labctl.clients.background import running
 from labctl.events.lab_events import (
     LAB_EVENTS,
-    ClientDid,
     NodeEnded,
     NodeStartedOutside,
     NodeWiped,
@@ -26,6 +25,7 @@ from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.status import NodeView
 from labctl.runtimes.sim_script import read_script, simulated
+from node.client_events import ClientDid
 from node.zxid import counter_of, epoch_of
 
 _Event = TypeVar("_Event")

@@ -10,14 +10,15 @@ from collections.abc import Iterable
 from typing import NamedTuple
 
 from labctl.console.glyphs import escape_controls
-from labctl.events.lab_events import ClientDid, FaultHealed
+from labctl.events.lab_events import FaultHealed
 from labctl.events.recording import Recording
 from labctl.narration.timeline import start_state
 from labctl.pictures.messages import Arrow
 from labctl.pictures.requests import client_of, format_reply, request_of
 from labctl.pictures.sessions import Sessions
 from labctl.pictures.writes import WRITE_OPS, acknowledged_zxid
-from node import events, fault_events
+from node import client_events, events, fault_events
+from node.client_events import ClientDid
 from node.events import Record
 
 CLIENT = "client"  # the purpose of these arrows
@@ -181,7 +182,7 @@ class _Builder:
                 sent = self._commit_after(number, record.node) or number
                 answer = "ok" if event.result == "OK" else event.result
                 self._send("REPLY", outward, answer, (sent, 0))
-            case fault_events.WatchFired():
+            case client_events.WatchFired():
                 sent = self._commit_after(number, record.node) or number
                 received = 0 if event.session in self.isolated else sent
                 change = event.change.removeprefix("NODE_").lower().replace("_", " ")

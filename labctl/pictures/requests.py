@@ -3,7 +3,7 @@
 `ClientDid.value` holds either the data of a write or a part of the reply.
 """
 
-from labctl.events.lab_events import ClientDid
+from node.client_events import ClientDid
 
 _COMMAND_BY_OP = {"children": "ls"}
 _DEFAULT_NAMES = ("do", "async", "call", "sh")  # `ClientDid.client` without `--client`

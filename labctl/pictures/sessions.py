@@ -1,6 +1,7 @@
 """Tracks which server each open session uses, and which named client owns it."""
 
-from labctl.events.lab_events import ClientDid, VerbGiven
+from labctl.events.lab_events import VerbGiven
+from node.client_events import ClientDid
 from node.events import Record, SessionClosed, SessionOpened
 
 

@@ -3,13 +3,12 @@
 from enum import Enum, auto
 from typing import NamedTuple
 
-from labctl.events import lab_events
 from labctl.events.cluster_state import ClusterState
 from labctl.events.states import LEADING
 from labctl.i18n.text import Text
 from labctl.pictures.requests import client_of, format_reply, request_of
 from labctl.pictures.writes import WRITE_OPS, Write, Writes, acknowledged_zxid, label_of
-from node import events
+from node import client_events, events
 from node.zxid import counter_of, epoch_of, show
 
 _WRITES_NAMED_MAX = 3  # writes in one caption
@@ -72,7 +71,7 @@ def write_caption(
             return _logged_caption(sid, writes.between(sid, first, last), state, writes)
         case events.TxnsCommitted(first=first, last=last):
             return _committed(sid, writes.between(sid, first, last), state)
-        case lab_events.ClientDid():
+        case client_events.ClientDid():
             return _reply_caption(record.event, writes)
         case _:
             return None
@@ -167,7 +166,7 @@ def _committed(sid: int, committed: list[Write], state: ClusterState) -> Caption
     return result._replace(why=None)  # a changed rule, or a disk that reports late
 
 
-def _reply_caption(event: lab_events.ClientDid, writes: Writes) -> Caption:
+def _reply_caption(event: client_events.ClientDid, writes: Writes) -> Caption:
     request = request_of(event)
     params = {"node": event.node, "request": request[:80]}
     generic_caption = caption("client", reply=format_reply(event)[:80], **params)

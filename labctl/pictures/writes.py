@@ -10,7 +10,6 @@ from collections.abc import Iterable, Iterator
 from typing import Any, NamedTuple
 
 from labctl.events.cluster_state import ClusterState
-from labctl.events.lab_events import ClientDid
 from labctl.events.log_comparison import (
     Spans,
     count,
@@ -20,6 +19,7 @@ from labctl.events.log_comparison import (
 )
 from labctl.pictures.requests import request_of
 from node import events
+from node.client_events import ClientDid
 from node.zxid import epoch_of
 
 WRITE_OPS = ("create", "set", "delete", "multi")

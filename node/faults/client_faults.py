@@ -19,12 +19,12 @@ from collections.abc import Callable, Iterable
 from random import Random
 from typing import Any, Protocol
 
+from node.client_events import ClientWrote
 from node.effects import EXTERNAL_CAUSE, Note, note
 from node.fault_events import (
     ClientDisconnected,
     ClientFaultCleared,
     ClientFaultSet,
-    ClientWrote,
     SessionRevoked,
 )
 from node.faults.active import ActiveFaults

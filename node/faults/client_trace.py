@@ -3,8 +3,8 @@
 from collections.abc import Callable
 from typing import Literal
 
+from node.client_events import ClientWrote, WatchFired, WatchRequested
 from node.effects import EXTERNAL_CAUSE, Note, note
-from node.fault_events import ClientWrote, WatchFired, WatchRequested
 from node.faults.client_messages import (
     RequestSummary,
     reply_xid,

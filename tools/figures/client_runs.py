@@ -1,9 +1,10 @@
 """Figures of runs that show what a client sees."""
 
-from labctl.events.lab_events import ClientDid, FaultHealed, FaultSet
+from labctl.events.lab_events import FaultHealed, FaultSet
 from labctl.pictures.messages import SYNC, Arrow
 from labctl.pictures.spacetime import ends_of
 from node import events
+from node.client_events import ClientDid
 from tools.figures.canvas import BAD, CLIENT, GOOD, KEY
 from tools.figures.recorded import RecordedTimeline
 from tools.figures.timeline import CLIENT_ROLE, Lane, Message, Timeline

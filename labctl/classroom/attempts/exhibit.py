@@ -38,7 +38,6 @@ from labctl.diagnosis.logs.report import LineFilter, LogReport, read_files
 from labctl.errors import NO_MATCH, LabError
 from labctl.events.lab_events import (
     BugHidden,
-    ClientDid,
     GuaranteeBroken,
     LabOpened,
     QuorumRuleChanged,
@@ -49,6 +48,7 @@ from labctl.i18n.text import Text
 from labctl.lab import runs
 from labctl.narration.narrator.narrate import narrate
 from labctl.system.inputs import read_text
+from node.client_events import ClientDid
 from node.events import Record
 from simulator.lab import EPOCH_MS
 

@@ -10,11 +10,12 @@ from labctl.classroom.exercises.exercise import split_commands
 from labctl.classroom.journal import CommandGiven, StepBegan, events_of
 from labctl.console.console import Console
 from labctl.errors import LabError
-from labctl.events.lab_events import ClientDid, RecipeDone, VerbGiven
+from labctl.events.lab_events import RecipeDone, VerbGiven
 from labctl.execution.recorded import essence, invocation_of, shell_invocation
 from labctl.lab.open_lab import open_lab
 from labctl.lab.runs import current_recording, load
 from labctl.operations.config_problems import unread_edits
+from node.client_events import ClientDid
 from node.events import Record, SessionOpened
 
 

@@ -10,15 +10,10 @@ from typing import Any
 from labctl.clients.grammar import Command, parse_command
 from labctl.events.cluster_state import ClusterState
 from labctl.events.fault_kinds import NodeFault
-from labctl.events.lab_events import (
-    ClientDid,
-    FaultHealed,
-    FaultSet,
-    NodeWiped,
-    VerbGiven,
-)
+from labctl.events.lab_events import FaultHealed, FaultSet, NodeWiped, VerbGiven
 from labctl.execution.declaration import names_of
 from labctl.faults.client_targets import is_client_target
+from node.client_events import ClientDid
 from node.events import Record
 
 NODES_MAX = 9

@@ -11,8 +11,9 @@ from labctl.classroom.exercises.exercise import Form
 from labctl.classroom.scoring.histories import has_zxid
 from labctl.classroom.scoring.verdicts import StepState, judge
 from labctl.events.cluster_state import ClusterState
-from labctl.events.lab_events import ClientDid, FaultSet
+from labctl.events.lab_events import FaultSet
 from labctl.events.states import LOOKING
+from node.client_events import ClientDid
 from node.events import Record
 
 _SILENCE_S = 10  # syncLimit ticks: then the servers give a silent link up

@@ -32,6 +32,7 @@ from labctl.execution.declaration import all_commands
 from labctl.execution.recorded import invocation_of
 from labctl.faults.grammar import Link, parse_links
 from labctl.pictures.requests import request_of
+from node import client_events
 from node.events import EVENTS, Record
 
 # The kinds of change. Any other command makes a change that is named after it.
@@ -139,7 +140,7 @@ class RecordedChange(NamedTuple):
     def command(self) -> str:
         """The change in a command's words, for messages."""
         event = self.record.event
-        if isinstance(event, lab.ClientDid):
+        if isinstance(event, client_events.ClientDid):
             return self.args[-1] if self.args else request_of(event)
         if self.change.kind == "up":
             return " ".join(["up", self.change.detail, *spelled(self.change.options)])
@@ -186,7 +187,7 @@ def recorded_changes(
             start, before = given_index, given_state
         if changes:
             changes[-1] = changes[-1]._replace(end=start, after=before)
-        if isinstance(event, lab.ClientDid):
+        if isinstance(event, client_events.ClientDid):
             args = _take_announced(event, announced)
         else:
             args = _command_line(change, cause, records, index)
@@ -225,7 +226,7 @@ def _announces_request(given: lab.VerbGiven) -> bool:
 
 
 def _take_announced(
-    reply: lab.ClientDid, announced: list[lab.VerbGiven]
+    reply: client_events.ClientDid, announced: list[lab.VerbGiven]
 ) -> tuple[str, ...]:
     """Remove and return the `do` that was recorded for this request, if one was."""
     for given in announced:
@@ -372,7 +373,7 @@ def _other_change(
             return _fault_change(event)
         case lab.FaultHealed(why="outside") if lab.disconnected_node(event) is not None:
             return Change("heal")
-        case lab.ClientDid() if event.client != "async":
+        case client_events.ClientDid() if event.client != "async":
             return _request_change(event)
         case lab.RecipeDone(how=how, clients=clients):
             return recipe_change(how, clients)
@@ -396,7 +397,7 @@ def _commanded_change(given: lab.VerbGiven, cluster: ClusterState) -> Change | N
     return Change(verb, frozenset(sids if verb in ("add", "remove") else ()))
 
 
-def _request_change(request: lab.ClientDid) -> Change:
+def _request_change(request: client_events.ClientDid) -> Change:
     server = frozenset([request.node])
     if request.op not in WRITES:
         return Change(READ, server, request.op, request.path)

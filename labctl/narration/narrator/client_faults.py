@@ -7,7 +7,7 @@ from labctl.narration.narrator.narration import (
     story,
     turning,
 )
-from node import fault_events
+from node import client_events, fault_events
 from node.wire.operations import WRITE_OP_NAMES
 
 
@@ -30,7 +30,7 @@ def _narrate_reply_lost(event: fault_events.ReplyLost) -> Narration:
     return turning("ReplyLost", reason_key)
 
 
-def _narrate_client_wrote(event: fault_events.ClientWrote) -> Narration:
+def _narrate_client_wrote(event: client_events.ClientWrote) -> Narration:
     request = f"{event.op} {event.path}"
     if event.value:
         request += f" {event.value!r}"
@@ -51,7 +51,7 @@ NARRATORS: Narrators = {
     fault_events.MessageDelayed: _narrate_message_delayed,
     fault_events.RequestLost: turning("RequestLost", "RequestLost.why"),
     fault_events.ReplyLost: _narrate_reply_lost,
-    fault_events.ClientWrote: _narrate_client_wrote,
-    fault_events.WatchRequested: detail("WatchRequested"),
-    fault_events.WatchFired: detail("WatchFired"),
+    client_events.ClientWrote: _narrate_client_wrote,
+    client_events.WatchRequested: detail("WatchRequested"),
+    client_events.WatchFired: detail("WatchFired"),
 }

@@ -13,6 +13,7 @@ from labctl.narration.narrator.narration import (
     story,
     turning,
 )
+from node import client_events
 
 
 def _narrate_lab_opened(event: lab_events.LabOpened) -> Narration:
@@ -89,7 +90,7 @@ def _narrate_fault_healed(
     return story("FaultHealed", "FaultHealed.{why}", kind=fault.kind)
 
 
-def _client_request(event: lab_events.ClientDid) -> Narration:
+def _client_request(event: client_events.ClientDid) -> Narration:
     if event.result == "unknown" and not event.took_ms:  # its wait was not timed
         return detail("ClientDid.unanswered")
     return detail("ClientDid", took=f"{event.took_ms:.0f}")
@@ -115,7 +116,7 @@ NARRATORS: Narrators = {
     lab_events.NodeWiped: story("NodeWiped.{what}"),
     lab_events.FaultSet: _fault_set,
     lab_events.FaultHealed: StatefulNarrator(_narrate_fault_healed),
-    lab_events.ClientDid: _client_request,
+    client_events.ClientDid: _client_request,
     lab_events.GuaranteeBroken: _guarantee_broken,
     lab_events.QuorumRuleChanged: detail("QuorumRuleChanged"),
     lab_events.BugHidden: detail("BugHidden"),

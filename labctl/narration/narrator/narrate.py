@@ -12,7 +12,6 @@ from labctl.events.cluster_state import (
     with_nodes,
     with_voter_count,
 )
-from labctl.events.lab_events import ClientDid
 from labctl.i18n.text import Text, text_or_literal
 from labctl.narration.narrator import (
     client_faults,
@@ -33,6 +32,7 @@ from labctl.narration.narrator.narration import (
 )
 from labctl.narration.narrator.wire import narrate_captured_message
 from node import events
+from node.client_events import ClientDid
 from node.zxid import show
 
 NARRATORS: Narrators = {

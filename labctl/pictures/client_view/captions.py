@@ -12,7 +12,7 @@ from labctl.pictures.client_view.session import Session
 from labctl.pictures.requests import request_of
 from labctl.pictures.write_captions import Caption, caption
 from labctl.pictures.writes import acknowledged_zxid
-from node import events, fault_events
+from node import client_events, events, fault_events
 from node.zxid import show
 
 _REQUEST_MAX = 80  # characters
@@ -122,9 +122,9 @@ def event_caption(
             return _late_write_caption(session)
         case events.SessionRefused(why="saw-newer-zxid") if session and session.name:
             return caption("clients.turned-away", client=session.name, node=record.node)
-        case lab_events.ClientDid() if session and usual:
+        case client_events.ClientDid() if session and usual:
             return _reply_caption(event, session, usual)
-        case fault_events.WatchRequested(path=path) if session:
+        case client_events.WatchRequested(path=path) if session:
             names = [s.name for s in sessions.values() if _watches(s, path)]
             if session.name in names:
                 result = caption("clients.watch", clients=_listed(names), path=path)
@@ -162,7 +162,7 @@ def _late_write_caption(session: Session) -> Caption:
 
 
 def _reply_caption(
-    reply: lab_events.ClientDid, session: Session, usual: Caption
+    reply: client_events.ClientDid, session: Session, usual: Caption
 ) -> Caption:
     params = {
         "client": session.name,
@@ -175,7 +175,7 @@ def _reply_caption(
     return Caption(what, _reply_reason(reply, session) or usual.why)
 
 
-def _reply_reason(reply: lab_events.ClientDid, session: Session) -> Text | None:
+def _reply_reason(reply: client_events.ClientDid, session: Session) -> Text | None:
     """Explain a reply that says more than its bare result."""
     params = {"node": reply.node, "path": session.created or reply.path}
     if session.is_stale:

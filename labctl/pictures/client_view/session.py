@@ -2,12 +2,11 @@
 
 from typing import Literal, NamedTuple
 
-from labctl.events.lab_events import ClientDid
 from labctl.pictures.client_view.frame import Notice
 from labctl.pictures.client_view.trees import Stat, Tree, Trees, parent_of
 from labctl.pictures.requests import request_of
 from labctl.pictures.writes import WRITE_OPS, acknowledged_zxid
-from node.fault_events import WatchFired, WatchRequested
+from node.client_events import ClientDid, WatchFired, WatchRequested
 
 _WATCHES_MAX = 200  # of one session; the newest
 

@@ -7,13 +7,14 @@ from math import inf
 from labctl.events.cluster_state import ClusterState
 from labctl.events.ensemble import links_of
 from labctl.events.fault_kinds import ALL_CLIENTS, ClientFault, Hold
-from labctl.events.lab_events import ClientDid, VerbGiven
+from labctl.events.lab_events import VerbGiven
 from labctl.events.settled import blocked_links
 from labctl.pictures.client_view.session import Session
 from labctl.pictures.client_view.trees import Tree, Trees
 from labctl.pictures.requests import client_of
 from labctl.pictures.sessions import Sessions
-from node import events, fault_events, service_events
+from node import client_events, events, fault_events, service_events
+from node.client_events import ClientDid
 from node.zxid import show
 
 _SESSIONS_MAX = 100  # further ones are only counted, unless they are named
@@ -183,9 +184,9 @@ class SessionTracker:
                 if event.session and not session.end and event.node in self.java:
                     session = session._replace(server=event.node)
                 return session.with_reply(event, trees)
-            case fault_events.WatchRequested():
+            case client_events.WatchRequested():
                 return session.with_watch(event, trees.on(record.node))
-            case fault_events.WatchFired() if record.node == session.server:
+            case client_events.WatchFired() if record.node == session.server:
                 return session.with_fired(event, record.at_ms)
             case events.ClientLost() if record.node == session.server:
                 return session.connected_to(None)

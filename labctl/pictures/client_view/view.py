@@ -3,7 +3,7 @@
 from typing import Any
 
 from labctl.events.cluster_state import ClusterState
-from labctl.events.lab_events import ClientDid, JavaStarted, NodeEnded
+from labctl.events.lab_events import JavaStarted, NodeEnded
 from labctl.pictures.client_view import captions
 from labctl.pictures.client_view.frame import Frame, Message, Outcome, Unrecorded
 from labctl.pictures.client_view.scene import Scene
@@ -14,7 +14,8 @@ from labctl.pictures.json_data import to_json
 from labctl.pictures.sessions import Sessions
 from labctl.pictures.write_captions import Caption, caption
 from labctl.pictures.writes import WRITE_OPS, Writes, acknowledged_zxid
-from node import fault_events
+from node import client_events, fault_events
+from node.client_events import ClientDid
 from node.events import Record, SessionRefused, TxnsProposed
 from node.zxid import show
 
@@ -91,7 +92,7 @@ class ClientView:
                 self.trees.by_server.pop(sid, None)
             case NodeEnded(sid=sid):
                 self.sessions.java.discard(sid)
-            case fault_events.WatchRequested() | fault_events.ClientWrote():
+            case client_events.WatchRequested() | client_events.ClientWrote():
                 self._has_watches = True
             case ClientDid(op="create" | "set") if zxid := acknowledged_zxid(event):
                 self._values[zxid] = event.value

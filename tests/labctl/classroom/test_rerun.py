@@ -14,15 +14,10 @@ from labctl.classroom.grader.grading import Graded, grade
 from labctl.classroom.grader.rerun import ReplayEntry, commands_in
 from labctl.classroom.scoring.marking import replay_states
 from labctl.console.console import Console
-from labctl.events.lab_events import (
-    ClientDid,
-    FaultHealed,
-    FaultSet,
-    LabOpened,
-    VerbGiven,
-)
+from labctl.events.lab_events import FaultHealed, FaultSet, LabOpened, VerbGiven
 from labctl.execution.sandbox import Captured
 from labctl.i18n.text import text
+from node.client_events import ClientDid
 from node.events import NodeStarted, Record
 from tests.labctl.classroom.handing_in import hand_in, solved
 

@@ -4,7 +4,8 @@ import pytest
 
 from labctl.classroom.attempts.scripted_lab import ScriptedLab
 from labctl.errors import LabError
-from labctl.events.lab_events import ClientDid, FaultSet, NodeWiped, VerbGiven
+from labctl.events.lab_events import FaultSet, NodeWiped, VerbGiven
+from node.client_events import ClientDid
 from node.events import (
     ConfigActivated,
     LeaderDesignated,

@@ -6,7 +6,8 @@ import pytest
 
 from labctl.classroom.scoring.verdicts import StepState, is_action, judge
 from labctl.events.cluster_state import initial_state
-from labctl.events.lab_events import ClientDid, NodeEnded, VerbGiven
+from labctl.events.lab_events import NodeEnded, VerbGiven
+from node.client_events import ClientDid
 from node.events import LeaderEstablished, Record, TxnsCommitted
 
 

@@ -7,12 +7,12 @@ import pytest
 
 from labctl.commands import load
 from labctl.events import fault_kinds as kinds
-from labctl.events.lab_events import ClientDid
 from labctl.execution.declaration import all_commands
 from labctl.execution.recorded import invocation_of
 from labctl.execution.sandbox import Sandbox
 from labctl.faults.matrix import FAULT_SYMBOLS
 from labctl.i18n.text import CATALOG, Text, text
+from node.client_events import ClientDid
 from node.faults import client_fault, link_faults, node_faults
 from tests.labctl.events.test_fault_kinds import STORED
 from tests.labctl.faults.search import KINDS, PARAMETERS

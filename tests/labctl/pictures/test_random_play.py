@@ -20,7 +20,7 @@ from labctl.execution.sandbox import Sandbox
 from labctl.pictures.entries import Entries
 from labctl.pictures.writes import BLOCKS_MAX
 from labctl.site.levels import Game
-from node import events
+from node import client_events, events
 from tests.labctl.forecasts.sentences import find
 from tests.labctl.pictures.server_probe import Probe, disk_of, sample_of
 from tests.support.messages import says
@@ -166,7 +166,7 @@ class CheckedGame:
             assert receipt["node"] in self.processes
             if receipt["status"] in ("ok", "read", "lost", "stale", "diverged"):
                 assert receipt["label"] in self.probe.applied[receipt["node"]]
-        if isinstance(event, lab_events.ClientDid) and event.value:
+        if isinstance(event, client_events.ClientDid) and event.value:
             answered = [r["label"] for r in receipts if r["status"] != "waiting"]
             assert f"x={event.value}" in answered
 

@@ -2,11 +2,11 @@
 
 import pytest
 
-from labctl.events.lab_events import ClientDid
 from labctl.pictures.client import Clients
 from labctl.pictures.frames import apply_changes
 from labctl.pictures.writes import Write
 from labctl.site.recording import record
+from node.client_events import ClientDid
 from node.events import Record, TxnsProposed
 from tests.support.messages import says, wording
 
