@@ -2,11 +2,17 @@
 
 from typing import NamedTuple
 
+HIDDEN = "…"  # in place of what is private, or too long
+
+# Who records a session's requests. A client of labctl does so itself, since only it
+# knows when it gave up, and since its server may be Java's.
+BY_SERVER, BY_CLIENT, BY_NOBODY = "server", "client", "nobody"
+
 
 class ClientDid(NamedTuple):
     """A client request finished, with a response or with an unknown outcome."""
 
-    client: str
+    client: str  # the command of labctl, or the name of `do --client`; "" for any other
     node: int
     op: str  # create | set | get | delete | sync | …
     path: str
@@ -16,21 +22,38 @@ class ClientDid(NamedTuple):
     took_ms: float
     session: int = 0  # 0: none, or not recorded
     children: str = ""  # the first names that `children` returned, space-separated
+    ephemeral: bool = False
+    sequential: bool = False
+    watch: bool = False
+    version: int = -1  # that a set or a delete requires; -1: any
+    created: str = ""  # the path of a new znode, with its sequence number
+    zxid: int = -1  # of the reply; 0: there was none; -1: not recorded
+    times: int = 1  # how many equal requests with this reply it stands for
+    by_server: bool = False  # its client is not labctl, so its server recorded it
+
+
+class ClientUnrecorded(NamedTuple):
+    """A client is too busy to be recorded; repeated now and then until that is over."""
+
+    session: int
+    what: str  # requests | watches
+    missed: int  # since the gap began
+    is_over: bool
 
 
 class ClientWrote(NamedTuple):
-    """While a lab traces clients: the server has answered a write."""
+    """Only in recordings up to 0.9.0: the server has answered a write."""
 
     session: int
     op: str
     path: str
     value: str  # the first bytes of its data
-    result: str  # as in ReplyLost
+    result: str  # OK, NODE_EXISTS, …; unknown: the connection broke before the reply
     zxid: int
 
 
 class WatchRequested(NamedTuple):
-    """While a lab traces clients: a read asks for a watch."""
+    """A read has set a watch that its connection did not have yet."""
 
     session: int
     op: str  # get | exists | children | addwatch
@@ -38,7 +61,7 @@ class WatchRequested(NamedTuple):
 
 
 class WatchFired(NamedTuple):
-    """While a lab traces clients: the server sends a watch event."""
+    """The server sends a watch event."""
 
     session: int
     change: str  # NODE_CREATED | NODE_DELETED | NODE_DATA_CHANGED | …

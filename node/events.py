@@ -560,6 +560,8 @@ class SessionOpened(NamedTuple):
     timeout_ms: int
     reattached: bool
     client: str
+    recorded_by: str = ""  # of its requests, in a lab: server | client | nobody
+    name: str = ""  # that `do --client` gave a new session
 
 
 class SessionRefused(NamedTuple):

@@ -1,10 +1,10 @@
 """The server's per-connection state: buffers, pending requests and statistics."""
 
 from collections import deque
-from typing import NamedTuple
+from typing import NamedTuple, Protocol
 
 from node.sasl.digest_md5 import DigestServer
-from node.wire.client import Id, Op
+from node.wire.client import ConnectRequest, Id, Op
 from node.wire.operations import show_operation
 from node.zxid import show
 
@@ -97,6 +97,36 @@ class Latency:
         return self.total_ms / self.count if self.count else 0.0
 
 
+class Trace(Protocol):
+    """In a lab, notes what a connection does; see `node.faults.client_trace`."""
+
+    wants_requests: bool  # otherwise they are only counted
+    is_proxied: bool  # a fault may delay or lose what the server writes
+    recorded_by: str
+    name: str
+
+    def greeted(self, request: ConnectRequest) -> None:
+        """Note the client's handshake."""
+
+    def requested(self, xid: int, frame: bytes) -> None:
+        """Note a request that has arrived."""
+
+    def skipped(self, count: int) -> None:
+        """Count requests that were not wanted."""
+
+    def watch_set(self, op: str, path: str) -> None:
+        """Note a new watch."""
+
+    def produced(self, output: bytes) -> None:
+        """Record the frames that the server is about to write."""
+
+    def delivered(self, frame: bytes) -> None:
+        """Record a reply that has passed all faults."""
+
+    def closed(self) -> None:
+        """Record what is still open, since the client will get nothing more."""
+
+
 class Connection:
     """The server-side state of one client connection."""
 
@@ -130,6 +160,7 @@ class Connection:
         "state",
         "syncs_done",
         "timeout_ms",
+        "trace",
         "unsent_bytes",
         "waiting",
         "waiting_bytes",
@@ -155,6 +186,7 @@ class Connection:
         self.argument: int | None = None  # the argument of `stmk`
         self.session = 0
         self.timeout_ms = 0
+        self.trace: Trace | None = None
         self.sends_read_only_flag = False  # the client knows the readOnly byte
         self.ids: tuple[Id, ...] = (Id("ip", self.ip),)
         self.pending: deque[Pending] = deque()

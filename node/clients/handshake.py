@@ -96,9 +96,10 @@ class Handshaker:
         conn.last_op = Op.CREATE_SESSION
         self.state.put(conn, connect_response(conn, read_only=self.state.read_only))
         self.state.touched[conn.session] = conn.timeout_ms
-        self.state.notes.append(
-            SessionOpened(conn.session, conn.timeout_ms, reattached, conn.address)
-        )
+        event = SessionOpened(conn.session, conn.timeout_ms, reattached, conn.address)
+        if trace := conn.trace:
+            event = event._replace(recorded_by=trace.recorded_by, name=trace.name)
+        self.state.notes.append(event)
 
     def _open_session(
         self, conn: Connection, request: ConnectRequest, now_ms: int
@@ -110,6 +111,8 @@ class Handshaker:
         state.recved += 1
         state.measures.counters["connection_request_count"] += 1
         conn.sends_read_only_flag = request.read_only is not None
+        if conn.trace:
+            conn.trace.greeted(request)
         is_renewal = request.session != 0
         is_local = settings.local_sessions
         if not self._bucket.take(now_ms, is_renewal=is_renewal, local=is_local):

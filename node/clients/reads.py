@@ -97,11 +97,16 @@ class Reads:
         except (MalformedRecord, struct.error):
             raise Refused(Err.MARSHALLING) from None
 
+    def _watch(self, conn: Connection, kind: int, op: str, path: str) -> None:
+        if conn.trace and not self.watches.has(path, conn, (kind,)):
+            conn.trace.watch_set(op, path)
+        self.watches.add(kind, path, conn)
+
     def _get_data(self, conn: Connection, body: bytes) -> bytes:
         path, watch = _path_and_watch(body)
         node = self._readable_node(conn, path)
         if watch:
-            self.watches.add(DATA, path, conn)
+            self._watch(conn, DATA, "get", path)
         return buffer_bytes(node.data) + node.packed_stat()
 
     def _exists(self, conn: Connection, body: bytes) -> bytes:
@@ -111,14 +116,14 @@ class Reads:
         if path in self.tree.nodes:
             self._readable_node(conn, path)
         if watch:  # even on a missing node: that is the point of exists
-            self.watches.add(DATA, path, conn)
+            self._watch(conn, DATA, "exists", path)
         return self._existing_node(path).packed_stat()
 
     def _get_children(self, conn: Connection, body: bytes) -> bytes:
         path, watch = _path_and_watch(body)
         node = self._readable_node(conn, path)
         if watch:
-            self.watches.add(CHILD, path, conn)
+            self._watch(conn, CHILD, "children", path)
         return _pack_names(node.names())
 
     def _get_children2(self, conn: Connection, body: bytes) -> bytes:
@@ -186,7 +191,7 @@ class Reads:
         if mode not in (0, 1):
             raise MalformedRecord(f"addWatch of mode {mode}")
         if path is not None:  # Java accepts a watch on nothing
-            self.watches.add(RECURSIVE if mode else PERSISTENT, path, conn)
+            self._watch(conn, RECURSIVE if mode else PERSISTENT, "addwatch", path)
         return INT.pack(Err.OK)
 
     def _remove_watches(self, conn: Connection, body: bytes) -> bytes:

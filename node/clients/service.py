@@ -252,6 +252,8 @@ class Service:
         """
         tree = self.state.tree
         is_authenticated = self._logins.may_forward(conn)
+        trace = conn.trace
+        is_traced = trace is not None and trace.wants_requests
         chunk_end = len(chunk)
         start = received = fast_reads = 0
         xid, op = conn.last_cxid, conn.last_op
@@ -263,6 +265,8 @@ class Service:
             if end > chunk_end or length < REQUEST_MIN_BYTES:
                 break  # incomplete or malformed: see `_buffer_partial_frame`
             body = chunk[start + BODY_OFFSET : end]
+            if is_traced and trace:
+                trace.requested(xid, chunk[start:end])
             # A read must not overtake the client's pending requests.
             may_be_fast = op in FAST_READ_OPS and is_authenticated and not conn.pending
             if may_be_fast and answer_fast(tree, conn, xid, op, body):
@@ -274,6 +278,8 @@ class Service:
         conn.update_back_pressure()
         if received:
             self._count_received(conn, received, xid, op)
+            if trace and not is_traced and xid >= 0:  # a ping comes alone
+                trace.skipped(received)
         if fast_reads:
             self._count_fast_reads(conn, fast_reads)
         return start

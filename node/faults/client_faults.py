@@ -19,7 +19,6 @@ from collections.abc import Callable, Iterable
 from random import Random
 from typing import Any, Protocol
 
-from node.client_events import ClientWrote
 from node.effects import EXTERNAL_CAUSE, Note, note
 from node.fault_events import (
     ClientDisconnected,
@@ -35,7 +34,7 @@ from node.faults.client_fault import (
     parse_session,
 )
 from node.faults.client_proxy import ClientProtocol, ClientProxy
-from node.faults.client_trace import TraceMode
+from node.faults.client_records import shown_paths
 from node.faults.commands import CommandRefused, document
 from node.faults.shared_count import SharedCount
 from node.server import Server
@@ -68,7 +67,6 @@ class ClientFaults:
         self.publish: Callable[[Note], object] = owner.publish
         self.counts = counts
         self.rng = rng
-        self.tracing: set[TraceMode] = set()
         self.proxies: dict[ClientProxy, None] = {}
         self._active: ActiveFaults[ClientFault] = ActiveFaults(
             "client faults", FAULTS_MAX, self.clear
@@ -80,17 +78,12 @@ class ClientFaults:
 
     @property
     def needs_proxies(self) -> bool:
-        """Whether any new message could be affected or traced."""
-        return bool(self.tracing) or len(self._active.by_id) > len(self._used_up_ids)
+        """Whether any new message could be affected."""
+        return len(self._active.by_id) > len(self._used_up_ids)
 
-    def publish_trace(self, published: Note) -> None:
-        """Publish what a proxy has traced, if a mode that is on covers it."""
-        if isinstance(published.event, ClientWrote):
-            if "clients" not in self.tracing:
-                return
-        elif "watches" in self.tracing:  # a watch must follow the writes before it
-            self.owner.server.publish_txn_ranges()
-        self.publish(published)
+    def shown_path(self, path: str) -> str:
+        """Return a request's paths as an event may show them."""
+        return shown_paths(self.owner.server.service.tree, path.split(" "))
 
     def connected(self, client: ClientProtocol) -> None:
         """Put a proxy in front of a connection, if one is needed."""
@@ -219,31 +212,3 @@ class ClientFaults:
                 )
                 client.transport.abort()
         return dropped_sessions
-
-
-class ClientTracing:
-    """The command `{"on": true}`: turn one mode of tracing on."""
-
-    def __init__(self, faults: ClientFaults, mode: TraceMode) -> None:
-        self.faults = faults
-        self.mode = mode
-
-    def handle(self, body: bytes) -> dict[str, bool]:
-        """Turn tracing on or off."""
-        match document(body):
-            case {"on": True}:
-                self.faults.tracing.add(self.mode)
-            case {"on": False}:
-                self.faults.tracing.discard(self.mode)
-            case _:
-                raise CommandRefused('expected {"on": true} or {"on": false}')
-        self.faults.update_proxies()
-        return self.list_active()
-
-    def clear(self) -> None:
-        """Turn tracing off."""
-        self.handle(b'{"on": false}')
-
-    def list_active(self) -> dict[str, bool]:
-        """Return whether tracing is on."""
-        return {"on": self.mode in self.faults.tracing}

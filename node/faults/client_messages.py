@@ -7,21 +7,25 @@ from typing import NamedTuple
 
 from node.clients.multi import operations
 from node.wire.client import (
+    ACL,
     MULTI_HEADER,
     REPLY_HEADER,
+    CreateRequest,
+    DeleteRequest,
     Err,
     EventType,
     Op,
+    SetDataRequest,
     WatcherEvent,
 )
-from node.wire.jute import INT, MalformedRecord, read, read_buffer, read_ustring
+from node.wire.jute import INT, MalformedRecord, read, read_ustring
 from node.wire.operations import READ_OP_NAMES, WRITE_OP_NAMES
 
 _REQUEST_HEADER = struct.Struct(">iii")  # frame length, xid, type
 _ERROR_NAMES = {code: name for name, code in vars(Err).items() if name.isupper()}
 _EVENT_NAMES = {code: name for name, code in vars(EventType).items() if name.isupper()}
 _WATCH_CAPABLE_OPS = ("get", "exists", "children")
-REPORTED_DATA_MAX_BYTES = 40  # bytes of a write's data that are reported
+_CREATE_OPS = {op for op, name in WRITE_OP_NAMES.items() if name == "create"}
 
 
 class Operation(NamedTuple):
@@ -29,7 +33,10 @@ class Operation(NamedTuple):
 
     name: str  # create, set, get, …
     path: str
-    value: str = ""  # the first bytes of the data that it writes
+    data: bytes = b""  # that it writes
+    version: int = -1  # that it requires
+    mode: int = 0  # of a create
+    acl: tuple[ACL, ...] = ()  # of a create
 
 
 class RequestSummary(NamedTuple):
@@ -75,7 +82,7 @@ def summarize_request(frame: bytes) -> RequestSummary | None:
     try:
         _, xid, op = _REQUEST_HEADER.unpack_from(frame)
         name = WRITE_OP_NAMES.get(op) or READ_OP_NAMES.get(op)
-        if name is None:
+        if name is None or xid < 0:
             return None
         body = frame[_REQUEST_HEADER.size :]
         parts = tuple(_parse_operations(op, body))
@@ -91,10 +98,26 @@ def _parse_operations(op: int, body: bytes) -> Iterator[Operation]:
             yield from _parse_operations(part_op, part_body)
         return
     name = WRITE_OP_NAMES.get(op) or READ_OP_NAMES.get(op, "check")
-    path, end = read_ustring(body, 0)
-    data = read_buffer(body, end)[0] if name in ("create", "set") else None
-    value = (data or b"")[:REPORTED_DATA_MAX_BYTES].decode("utf-8", "replace")
-    yield Operation(name, path or "", value)
+    if op in _CREATE_OPS:
+        path, data, acl, mode = read(CreateRequest, body, 0)[0]
+        yield Operation(name, path or "", data or b"", mode=mode, acl=acl or ())
+    elif op == Op.SET_DATA:
+        path, data, version = read(SetDataRequest, body, 0)[0]
+        yield Operation(name, path or "", data or b"", version)
+    elif op == Op.DELETE:
+        path, version = read(DeleteRequest, body, 0)[0]
+        yield Operation(name, path or "", version=version)
+    else:
+        yield Operation(name, read_ustring(body, 0)[0] or "")
+
+
+def split_frames(output: bytes) -> Iterator[bytes]:
+    """Split the server's output, which is always whole frames, into frames."""
+    start = 0
+    while start < len(output):
+        end = start + INT.size + INT.unpack_from(output, start)[0]
+        yield output[start:end]
+        start = end
 
 
 def reply_xid(frame: bytes) -> int:

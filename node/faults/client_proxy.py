@@ -10,13 +10,12 @@ messages before it.
 
 import asyncio
 import struct
-from collections.abc import Iterator
 from contextlib import suppress
 from typing import Any, Protocol
 
-from node.clients.connection import GREETING, OPEN, Connection
+from node.clients.connection import GREETING, Connection
 from node.clients.handshake import FOUR_LETTER_WORDS
-from node.effects import EXTERNAL_CAUSE, Note, note
+from node.effects import EXTERNAL_CAUSE, note
 from node.fault_events import ClientIsolated, MessageDelayed, ReplyLost, RequestLost
 from node.faults.client_fault import (
     EVENTS,
@@ -30,6 +29,7 @@ from node.faults.client_messages import (
     RequestSummary,
     path_matches,
     reply_xid,
+    split_frames,
     summarize_event,
     summarize_reply,
     summarize_request,
@@ -41,7 +41,6 @@ from node.faults.client_queue import (
     MessageQueue,
     QueueCallbacks,
 )
-from node.faults.client_trace import ConnectionTrace, TraceMode
 from node.wire import limits
 from node.wire.client import Xid, unpack_connect_request
 from node.wire.jute import INT, MalformedRecord
@@ -73,10 +72,9 @@ class ProxyTable(FaultTable, Protocol):
     """The node's client faults, with the proxies that are in place."""
 
     proxies: dict["ClientProxy", None]
-    tracing: set[TraceMode]
 
-    def publish_trace(self, published: Note) -> None:
-        """Publish a traced write or watch."""
+    def shown_path(self, path: str) -> str:
+        """Return a request's paths as an event may show them."""
 
 
 class ClientProxy(asyncio.Protocol):
@@ -109,7 +107,6 @@ class ClientProxy(asyncio.Protocol):
                 self._deliver_response,
             ),
         )
-        self._trace = ConnectionTrace(table.publish_trace)
         self._unparsed_bytes = bytearray().join(self.conn.waiting)
         self.conn.waiting.clear()
         self._awaits_handshake = self.conn.state == GREETING
@@ -128,6 +125,8 @@ class ClientProxy(asyncio.Protocol):
         self._server_closed = False
         self.socket.set_protocol(self)
         client.transport = self
+        if self.conn.trace:
+            self.conn.trace.is_proxied = True
 
     @property
     def session(self) -> int:
@@ -159,8 +158,16 @@ class ClientProxy(asyncio.Protocol):
         del self.table.proxies[self]
         self.socket.set_protocol(self.client)
         self.client.transport = self.socket
+        if self.conn.trace:
+            self.conn.trace.is_proxied = False
         if self._unparsed_bytes:
             self.client.data_received(bytes(self._unparsed_bytes))
+
+    def _end(self) -> None:
+        """Remove the proxy, now that both sides have closed."""
+        self.table.proxies.pop(self, None)
+        if self.conn.trace:
+            self.conn.trace.closed()
 
     def _detach_soon(self) -> None:
         if not self.table.needs_proxies:
@@ -182,7 +189,7 @@ class ClientProxy(asyncio.Protocol):
         """Notify the server of the close, after any delayed requests."""
         self.outbound.clear()
         if self._server_closed:
-            self.table.proxies.pop(self, None)
+            self._end()
         elif self._is_isolated() or not self.inbound:
             self._close_server_side()
         else:
@@ -225,9 +232,7 @@ class ClientProxy(asyncio.Protocol):
         if self._is_passthrough:
             self._write_to_socket(data)
             return
-        for frame in _split_frames(data):
-            if self.table.tracing and self.conn.state == OPEN:
-                self._trace.response(self.session, frame)
+        for frame in split_frames(data):
             if not self.socket.is_closing():
                 self.outbound.put(frame)
         self.outbound.flush()
@@ -293,9 +298,8 @@ class ClientProxy(asyncio.Protocol):
         if request is not None:
             loss_fault = _loss_fault(faults)
             if loss_fault is not None and loss_fault.messages == REQUESTS:
-                event = RequestLost(
-                    loss_fault.id, self.session, request.name, request.path
-                )
+                path = self.table.shown_path(request.path)
+                event = RequestLost(loss_fault.id, self.session, request.name, path)
                 self.table.publish(note(event, EXTERNAL_CAUSE))
                 self._drop_connection()
                 return
@@ -305,8 +309,6 @@ class ClientProxy(asyncio.Protocol):
                 self._will_lose_reply = True
                 self.inbound.clear()
                 self._unparsed_bytes.clear()
-            if self.table.tracing:
-                self._trace.request(self.session, request)
         self.client.data_received(frame)
         self._detach_soon()
 
@@ -335,12 +337,15 @@ class ClientProxy(asyncio.Protocol):
         loss_fault = _loss_fault(faults)
         if request is not None and loss_fault is not None:
             zxid, result, path = summarize_reply(request, frame)
+            path = self.table.shown_path(path)
             event = ReplyLost(
                 loss_fault.id, self.session, request.name, path, result, zxid
             )
             self.table.publish(note(event, EXTERNAL_CAUSE))
             self._drop_connection()
             return
+        if self.conn.trace and not self.socket.is_closing():
+            self.conn.trace.delivered(frame)
         self._write_to_socket(frame)
         self._detach_soon()
 
@@ -397,12 +402,12 @@ class ClientProxy(asyncio.Protocol):
         asyncio.get_running_loop().call_soon(self._notify_server_closed)
 
     def _notify_server_closed(self) -> None:
-        self._trace.closed(self.session)
         for request, faults in self._faults_by_xid.values():
             if loss_fault := _loss_fault(
                 faults
             ):  # the connection broke before there was a reply
-                where = (loss_fault.id, self.session, request.name, request.path)
+                path = self.table.shown_path(request.path)
+                where = (loss_fault.id, self.session, request.name, path)
                 if not self.outbound:
                     self.table.publish(
                         note(ReplyLost(*where, "unknown", 0), EXTERNAL_CAUSE)
@@ -411,20 +416,11 @@ class ClientProxy(asyncio.Protocol):
             self._faults_by_xid.clear()
         self.client.connection_lost(None)
         if self.socket.is_closing():
-            self.table.proxies.pop(self, None)
+            self._end()
 
 
 def _loss_fault(faults: list[ClientFault]) -> ClientFault | None:
     return next((fault for fault in faults if fault.action == LOSE), None)
-
-
-def _split_frames(data: bytes) -> Iterator[bytes]:
-    """Split the server's output, which is always whole frames, into frames."""
-    start = 0
-    while start < len(data):
-        end = start + INT.size + INT.unpack_from(data, start)[0]
-        yield data[start:end]
-        start = end
 
 
 def _session_in_handshake(frame: bytes) -> int:

@@ -1,57 +1,270 @@
-"""Publishes one connection's writes and watches, for timelines and pictures."""
+"""In a lab, records what each client asks and is told.
 
-from collections.abc import Callable
-from typing import Literal
+A request is recorded with its reply, as a `ClientDid`, just before the reply leaves.
+A client of labctl records its own requests, so only its watches are recorded here.
 
-from node.client_events import ClientWrote, WatchFired, WatchRequested
-from node.effects import EXTERNAL_CAUSE, Note, note
-from node.faults.client_messages import (
-    RequestSummary,
-    reply_xid,
-    summarize_event,
-    summarize_reply,
+The cost is bounded. Repeats of a request with the same reply are folded into a count.
+Past a budget, a connection's requests are only counted, which costs next to nothing,
+until it has calmed down; `ClientUnrecorded` marks that gap. Watches have a budget of
+their own, so they are recorded in such a gap too.
+"""
+
+from collections.abc import Callable, Iterable
+from typing import Protocol
+
+from node.client_events import (
+    BY_CLIENT,
+    BY_NOBODY,
+    BY_SERVER,
+    ClientDid,
+    ClientUnrecorded,
+    WatchFired,
+    WatchRequested,
 )
-from node.wire.client import Xid
+from node.clients.connection import Connection
+from node.clients.service import Service
+from node.effects import EXTERNAL_CAUSE, Note, note
+from node.faults.client_messages import reply_xid, split_frames, summarize_event
+from node.faults.client_records import describe, shown_paths
+from node.faults.trace_limits import Budget, Gap, Rate, Repeats
+from node.wire.client import (
+    NAME_PREFIX,
+    RECORDS_ITSELF,
+    RECORDS_NOTHING,
+    REPLY_HEADER,
+    ConnectRequest,
+    Xid,
+)
+from node.wire.jute import INT, LONG
+from node.wire.operations import WRITE_OP_NAMES
 
-TraceMode = Literal["clients", "watches"]  # "clients" covers writes and watches
+REQUESTS, WATCHES = "requests", "watches"
+_LOOKS = "looks"  # requests that are compared, also the repeats
+# For one connection, and for all those of a server together.
+RATES = {
+    REQUESTS: (Rate(4000, 10), Rate(6000, 50)),
+    WATCHES: (Rate(4000, 10), Rate(12_000, 50)),
+    _LOOKS: (Rate(2000, 5000), Rate(4000, 15_000)),
+}
+_RESUME_TOKENS = 5  # so that gaps cannot come and go faster than events
+_RECORDERS = {RECORDS_ITSELF: BY_CLIENT, RECORDS_NOTHING: BY_NOBODY}
+_EVENT_XID = INT.pack(Xid.EVENT)
+_AFTER_XID = 2 * INT.size  # in a request; before it are the length and the xid
+_AFTER_ZXID = _AFTER_XID + LONG.size  # in a reply
+
+
+class TraceOwner(Protocol):
+    """The node interface that tracing needs."""
+
+    @property
+    def service(self) -> Service:
+        """The state machine that serves clients."""
+
+    def publish_aside(self, event_note: Note, /) -> None:
+        """Publish an event that is neither caused by another nor causes one."""
+
+
+class TracedClient(Protocol):
+    """The client port's side of one connection."""
+
+    conn: Connection | None
+
+
+class ClientTraces:
+    """The traces of one server's connections, and the budgets that they share."""
+
+    def __init__(
+        self, owner: TraceOwner, wall_s: Callable[[], float], now_ms: Callable[[], int]
+    ) -> None:
+        self.owner = owner
+        self.wall_s = wall_s
+        self.now_ms = now_ms
+        self.budgets = {what: Budget(rate) for what, (_, rate) in RATES.items()}
+        self.counting: dict[ConnectionTrace, None] = {}  # repeats, or in a gap
+
+    def connected(self, client: TracedClient) -> None:
+        """Trace a new connection."""
+        if client.conn is not None:
+            client.conn.trace = ConnectionTrace(self, client.conn)
+
+    def tick(self) -> None:
+        """Record the counts that are due, and end the gaps of clients that are calm."""
+        for trace in list(self.counting):
+            if not trace.tick(self.now_ms()):
+                del self.counting[trace]
 
 
 class ConnectionTrace:
-    """Pairs the writes of one connection with their replies."""
+    """Records one connection; it implements `node.clients.connection.Trace`."""
 
-    def __init__(self, publish: Callable[[Note], object]) -> None:
-        self.publish = publish
-        self._writes: dict[int, RequestSummary] = {}  # unanswered, by xid
+    def __init__(self, traces: ClientTraces, conn: Connection) -> None:
+        self.wants_requests = False
+        self.is_proxied = False
+        self.recorded_by = ""
+        self.name = ""
+        self._traces = traces
+        self._conn = conn
+        self._budgets = {
+            what: Budget(rate, traces.budgets[what])
+            for what, (rate, _) in RATES.items()
+        }
+        self._gaps: dict[str, Gap] = {}
+        self._repeats = Repeats()
+        # By xid: each unanswered request, and the wall clock when it arrived.
+        self._unanswered: dict[int, tuple[bytes, float]] = {}
+        self._notes: list[Note] = []  # the service does no I/O, so these wait
+        self._has_greeted = False
 
-    def request(self, session: int, request: RequestSummary) -> None:
-        """Record a request that has reached the server."""
-        if request.is_write:
-            self._writes[request.xid] = request
-        elif request.sets_watch:
-            event = WatchRequested(session, request.name, request.path)
-            self.publish(note(event, EXTERNAL_CAUSE))
+    # --- from the service ---------------------------------------------------------
 
-    def response(self, session: int, frame: bytes) -> None:
-        """Record a reply or a watch event that the server has produced."""
-        xid = reply_xid(frame)
-        if xid == Xid.EVENT:
-            change, path, _ = summarize_event(frame)
-            self.publish(note(WatchFired(session, change, path), EXTERNAL_CAUSE))
-        elif write := self._writes.pop(xid, None):
-            zxid, result, path = summarize_reply(write, frame)
-            event = ClientWrote(
-                session, write.name, path, _written_value(write), result, zxid
-            )
-            self.publish(note(event, EXTERNAL_CAUSE))
+    def greeted(self, request: ConnectRequest) -> None:
+        """Learn from the handshake whether the client is one of labctl's."""
+        self.recorded_by = _RECORDERS.get(request.protocol_version, BY_SERVER)
+        self.wants_requests = self.recorded_by == BY_SERVER
+        password = request.password or b""
+        name = password.removeprefix(NAME_PREFIX)
+        if not request.session and name != password and name.isalnum():
+            self.name = name.decode()
 
-    def closed(self, session: int) -> None:
-        """Record the writes left unanswered when the connection closed."""
-        for write in self._writes.values():
-            value = _written_value(write)
-            event = ClientWrote(session, write.name, write.path, value, "unknown", 0)
-            self.publish(note(event, EXTERNAL_CAUSE))
-        self._writes.clear()
+    def requested(self, xid: int, frame: bytes) -> None:
+        """Keep a request until its reply; pings and logins have negative xids."""
+        if xid >= 0 and self._is_within_budget(_LOOKS, REQUESTS):
+            self._unanswered[xid] = frame, self._traces.wall_s() * 1000
 
+    def skipped(self, count: int) -> None:
+        """Count requests in a gap."""
+        if gap := self._gaps.get(REQUESTS):
+            gap.missed += count
 
-def _written_value(write: RequestSummary) -> str:
-    return " ".join(part.value for part in write.operations if part.value)
+    def watch_set(self, op: str, path: str) -> None:
+        """Note a new watch."""
+        if self._is_within_budget(WATCHES, WATCHES):
+            self._note(WatchRequested(self._conn.session, op, self._shown(path)))
+
+    # --- from the client port and the proxy -----------------------------------------
+
+    def produced(self, output: bytes) -> None:
+        """Record the notifications in the server's output, and unhindered replies."""
+        if self._unanswered or _EVENT_XID in output or not self._has_greeted:
+            for frame in split_frames(output):
+                if not self._has_greeted:  # the handshake's response has no xid
+                    self._has_greeted = True
+                elif reply_xid(frame) == Xid.EVENT:
+                    self._note_notification(frame)
+                elif not self.is_proxied:
+                    self._note_reply(frame)
+        if self._notes:
+            self._publish()
+
+    def delivered(self, frame: bytes) -> None:
+        """Record a reply that has passed all faults."""
+        self._note_reply(frame)
+        self._publish()
+
+    def closed(self) -> None:
+        """Record the counts, and the requests that will get no reply."""
+        self._note_requests(self._repeats.end())
+        while self._unanswered:
+            request, began_ms = self._unanswered.pop(next(iter(self._unanswered)))
+            if event := self._event(request, began_ms, None):
+                self._note_requests([event])
+        for what in list(self._gaps):
+            self._end_gap(what)
+        self._publish()
+
+    def tick(self, now_ms: int) -> bool:
+        """Record what is due; return whether anything is still being counted."""
+        if self._repeats.due_ms is not None and now_ms >= self._repeats.due_ms:
+            self._note_requests(self._repeats.take())
+        for what, gap in list(self._gaps.items()):
+            budget = self._budgets[what]
+            is_calm = gap.has_calmed(now_ms, budget.rate) and not self._conn.pending
+            if is_calm and budget.take(now_ms, _RESUME_TOKENS):
+                self._end_gap(what)
+            elif gap.is_report_due(now_ms):
+                self._note_gap(what, is_over=False)
+        self._publish()
+        return bool(self._gaps) or self._repeats.due_ms is not None
+
+    # --- events ---------------------------------------------------------------------
+
+    def _note_notification(self, frame: bytes) -> None:
+        self._note_requests(self._repeats.end())
+        if self._is_within_budget(WATCHES, WATCHES):
+            change, path, *_ = summarize_event(frame)
+            self._note(WatchFired(self._conn.session, change, self._shown(path)))
+
+    def _note_reply(self, reply: bytes) -> None:
+        _, xid, zxid, _ = REPLY_HEADER.unpack_from(reply)
+        if xid not in self._unanswered:
+            return
+        request, began_ms = self._unanswered.pop(xid)
+        now_ms = self._traces.now_ms()
+        keys = hash(request[_AFTER_XID:]), hash(reply[_AFTER_ZXID:])
+        if self._repeats.fold(keys, now_ms, began_ms, zxid):
+            self._traces.counting[self] = None
+        elif event := self._event(request, began_ms, reply):
+            if event.op in WRITE_OP_NAMES.values() and event.result.startswith("ok"):
+                earlier = self._repeats.end()
+            else:
+                earlier = self._repeats.remember(keys, event, now_ms)
+            self._note_requests([*earlier, event])
+
+    def _event(
+        self, request: bytes, began_ms: float, reply: bytes | None
+    ) -> ClientDid | None:
+        service = self._traces.owner.service
+        event = describe(service.tree, request, reply)
+        return event and event._replace(
+            node=service.settings.sid,
+            session=self._conn.session,
+            began_ms=round(began_ms, 3),
+            took_ms=round(self._traces.wall_s() * 1000 - began_ms, 3),
+        )
+
+    def _note_requests(self, events: Iterable[ClientDid]) -> None:
+        for event in events:
+            if self._is_within_budget(REQUESTS, REQUESTS, event.times):
+                self._note(event)
+
+    def _shown(self, path: str) -> str:
+        return shown_paths(self._traces.owner.service.tree, [path])
+
+    def _note(self, event: object) -> None:
+        self._notes.append(note(event, EXTERNAL_CAUSE))
+
+    def _publish(self) -> None:
+        notes, self._notes = self._notes, []
+        for event_note in notes:
+            self._traces.owner.publish_aside(event_note)
+
+    # --- gaps -----------------------------------------------------------------------
+
+    def _is_within_budget(self, budget: str, what: str, count: int = 1) -> bool:
+        """Take one token, or else count messages of this kind as missed."""
+        if what not in self._gaps:
+            now_ms = self._traces.now_ms()
+            if self._budgets[budget].take(now_ms):
+                return True
+            self._begin_gap(what, now_ms)
+        self._gaps[what].missed += count
+        return False
+
+    def _begin_gap(self, what: str, now_ms: int) -> None:
+        gap = self._gaps[what] = Gap(now_ms)
+        self._note_gap(what, is_over=False)
+        self._traces.counting[self] = None
+        if what == REQUESTS:
+            self.wants_requests = False
+            gap.missed += sum(event.times for event in self._repeats.end())
+            gap.missed += len(self._unanswered)
+            self._unanswered.clear()
+
+    def _end_gap(self, what: str) -> None:
+        self._note_gap(what, is_over=True)
+        del self._gaps[what]
+        self.wants_requests |= what == REQUESTS
+
+    def _note_gap(self, what: str, *, is_over: bool) -> None:
+        missed = self._gaps[what].missed
+        self._note(ClientUnrecorded(self._conn.session, what, missed, is_over))

@@ -76,7 +76,7 @@ class ClientPort:
         self.throttled_clients: dict[Client, None] = {}
         self.pending_bytes = 0  # an upper bound, recounted when it passes the limit
         self.servers: list[Listeners] = []
-        self.on_connect: Callable[[Client], None] | None = None  # for a lab's faults
+        self.on_connect: list[Callable[[Client], None]] = []  # in a lab
         self.move_task: asyncio.Task[None] | None = None
 
     async def open(self, bound_sockets: Sequence[socket.socket] = ()) -> None:
@@ -187,8 +187,8 @@ class Client(asyncio.Protocol):
         if certificate:
             owner.service.add_certificate(self.conn, subject(certificate))
         self.port.clients[self.conn] = self
-        if self.port.on_connect is not None:
-            self.port.on_connect(self)
+        for attach in self.port.on_connect:
+            attach(self)
 
     def data_received(self, data: bytes) -> None:
         """Feed the service, and send at once the replies that need no quorum."""
@@ -215,6 +215,8 @@ class Client(asyncio.Protocol):
         if self.conn is not None:
             state = self.port.owner.service.state
             state.measures.counters["connection_drop_count"] += not self.conn.closing
+            if self.conn.trace and not self.conn.trace.is_proxied:
+                self.conn.trace.closed()
             self.port.clients.pop(self.conn, None)
             self.port.throttled_clients.pop(self, None)
             self.port.owner.service.disconnect(self.conn)
@@ -245,6 +247,8 @@ class Client(asyncio.Protocol):
             state.sent += 1
         if conn.out:
             reply_bytes = b"".join(conn.out)
+            if conn.trace and not conn.command:  # first, so that a kill loses nothing
+                conn.trace.produced(reply_bytes)
             self.transport.write(reply_bytes)
             counters = self.port.owner.service.state.measures.counters
             counters["response_bytes"] += 0 if conn.command else len(reply_bytes)

@@ -47,6 +47,7 @@ from node.wire.notification import Notification
 from node.wire.quorum import Batch
 
 if TYPE_CHECKING:
+    from node.faults.client_trace import ClientTraces
     from node.shell.admin_port import AdminPort
     from node.shell.metrics_port import MetricsPort
     from node.shell.student_code import CodeInstaller
@@ -115,6 +116,7 @@ class Node:
         self.client_port = ClientPort(
             self._endpoints(), self, keepalive=config.flag("clientTcpKeepAlive")
         )
+        self.traces = self._trace_clients() if lab and self.streams_events else None
         self.fault_commands = self._fault_commands() if lab else {}
         restore(self.fault_commands, system.variables.get("QUORUMLAB_FAULTS", ""))
         self._init_admin()
@@ -143,21 +145,34 @@ class Node:
         self.lab_port: AdminPort | None = None
         self.metrics_port: MetricsPort | None = None
 
+    def _trace_clients(self) -> "ClientTraces":
+        from node.faults.client_trace import ClientTraces  # only a lab needs it
+
+        system = self.system
+        traces = ClientTraces(self, system.wall_s, system.monotonic_ms)
+        self.client_port.on_connect.append(traces.connected)
+        return traces
+
+    def publish_aside(self, event_note: Note) -> None:
+        """Publish an event after the writes before it, and outside any causal chain."""
+        self.server.publish_txn_ranges()
+        cause = self.events.because
+        self.events.write(event_note)
+        self.events.because = cause
+
     def _fault_commands(self) -> dict[str, CommandHandler]:
         """Return the handler of each kind of lab command."""
         # Imported here, so that a server outside a lab starts without them.
-        from node.faults.client_faults import ClientFaults, ClientTracing
+        from node.faults.client_faults import ClientFaults
         from node.faults.shared_count import SharedCount
 
         shared_count = SharedCount(
             self.config.my_id, self.events.boot, self._post_to_peer
         )
         client_faults = ClientFaults(self, shared_count, self.system.rng)
-        self.client_port.on_connect = client_faults.connected
+        self.client_port.on_connect.append(client_faults.connected)
         handlers: dict[str, CommandHandler] = {
             "client-faults": client_faults,
-            "client-trace": ClientTracing(client_faults, "clients"),
-            "watch-trace": ClientTracing(client_faults, "watches"),
             "link-faults": self.link_faults,
             "glance": TreeQuery(lambda: self.service.tree),
             "node-faults": self.node_faults,
@@ -277,6 +292,9 @@ class Node:
         """Shut down cleanly; `stopped` resolves to the exit code."""
         if self.stopped.done():
             return
+        for conn in self.client_port.clients:
+            if conn.trace:
+                conn.trace.closed()
         self.publish(note(NodeStopped(why, exit_code)))
         self.server.audit("serverStop", "invoked")
         self.timers.stop_all()
@@ -482,6 +500,8 @@ class Node:
     def _flush_events(self) -> None:
         """Publish the batched write events and flush the event log."""
         self.publish_scheduled = False
+        if self.traces:
+            self.traces.tick()
         self.server.publish_txn_ranges()
         self.events.flush()
 

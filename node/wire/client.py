@@ -187,6 +187,12 @@ class ConnectRequest(NamedTuple):
     read_only: bool | None = None  # None: an old client left the last byte out
 
 
+# A client of labctl says in its handshake that it is one. It uses two fields that no
+# server checks: the protocol version, and the password of a session that is new.
+RECORDS_ITSELF, RECORDS_NOTHING = 0x6C6101, 0x6C6102
+NAME_PREFIX = b"lab:"
+
+
 class ConnectResponse(NamedTuple):
     """The reply to ConnectRequest; timeout 0 and session 0 mean it has expired."""
 

@@ -1,5 +1,6 @@
 """Short names for client requests, for a lab's faults and reports, and debuggers."""
 
+from collections.abc import Iterable
 from contextlib import suppress
 
 from node.wire.client import Op
@@ -38,6 +39,7 @@ _NAMES = {
     **READ_OP_NAMES,
 }
 _OPS_WITH_PATH = {*WRITE_OP_NAMES, *READ_OP_NAMES, Op.DELETE_CONTAINER} - {Op.MULTI}
+_LISTING_MAX = 500  # characters
 
 
 def show_operation(op: int, record: bytes) -> str:
@@ -48,3 +50,11 @@ def show_operation(op: int, record: bytes) -> str:
             path, _ = read_buffer(record, 0)
             return f"{name} {(path or b'').decode('utf-8', 'replace')}"
     return name
+
+
+def listing(names: Iterable[str]) -> str:
+    """Return the first of these children in sorted order, as an event has them."""
+    joined = " ".join(sorted(names))
+    if len(joined) <= _LISTING_MAX:
+        return joined
+    return f"{joined[:_LISTING_MAX].rpartition(' ')[0]} …".lstrip()
