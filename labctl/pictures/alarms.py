@@ -9,10 +9,10 @@ from typing import NamedTuple
 
 from labctl.events.cluster_state import ClusterState
 from labctl.events.lab_events import GuaranteeBroken, NodeWiped, VerbGiven
+from labctl.events.requests import request_of
 from labctl.events.states import LEADING
 from labctl.i18n.text import Text
 from labctl.narration.guarantees import guarantee_text
-from labctl.pictures.requests import request_of
 from labctl.pictures.write_captions import Caption, caption, named
 from labctl.pictures.writes import Write, Writes, acknowledged_zxid, label_of
 from node import events

@@ -7,9 +7,9 @@ They share one card. Each session is a client of its own, with the name that
 from collections.abc import Sequence
 from typing import Any
 
+from labctl.events.requests import client_of, request_of
+from labctl.events.sessions import Sessions
 from labctl.pictures.alarms import Alarm
-from labctl.pictures.requests import client_of, request_of
-from labctl.pictures.sessions import Sessions
 from labctl.pictures.writes import WRITE_OPS, Write, acknowledged_zxid, label_of
 from node.client_events import ClientDid
 from node.events import Record

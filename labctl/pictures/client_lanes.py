@@ -12,10 +12,10 @@ from typing import NamedTuple
 from labctl.console.glyphs import escape_controls
 from labctl.events.lab_events import FaultHealed
 from labctl.events.recording import Recording
+from labctl.events.requests import client_of, format_reply, request_of
+from labctl.events.sessions import Sessions
 from labctl.narration.timeline import start_state
 from labctl.pictures.messages import Arrow
-from labctl.pictures.requests import client_of, format_reply, request_of
-from labctl.pictures.sessions import Sessions
 from labctl.pictures.writes import WRITE_OPS, acknowledged_zxid
 from node import client_events, events, fault_events
 from node.client_events import ClientDid

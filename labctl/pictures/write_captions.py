@@ -4,9 +4,9 @@ from enum import Enum, auto
 from typing import NamedTuple
 
 from labctl.events.cluster_state import ClusterState
+from labctl.events.requests import client_of, format_reply, request_of
 from labctl.events.states import LEADING
 from labctl.i18n.text import Text
-from labctl.pictures.requests import client_of, format_reply, request_of
 from labctl.pictures.writes import WRITE_OPS, Write, Writes, acknowledged_zxid, label_of
 from node import client_events, events
 from node.zxid import counter_of, epoch_of, show

@@ -17,7 +17,7 @@ from labctl.events.log_comparison import (
     spans_up_to,
     stored,
 )
-from labctl.pictures.requests import request_of
+from labctl.events.requests import request_of
 from node import events
 from node.client_events import ClientDid
 from node.zxid import epoch_of

@@ -28,10 +28,10 @@ from labctl.errors import LabError
 from labctl.events import lab_events as lab
 from labctl.events.cluster_state import ClusterState
 from labctl.events.fault_kinds import ClientFault, Hold
+from labctl.events.requests import request_of
 from labctl.execution.declaration import all_commands
 from labctl.execution.recorded import invocation_of
 from labctl.faults.grammar import Link, parse_links
-from labctl.pictures.requests import request_of
 from node import client_events
 from node.events import EVENTS, Record
 

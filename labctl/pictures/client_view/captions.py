@@ -5,11 +5,11 @@ from collections.abc import Mapping
 
 from labctl.events import lab_events
 from labctl.events.fault_kinds import ClientFault
+from labctl.events.requests import request_of
 from labctl.faults.client_targets import CLIENT_NAME_PATTERN
 from labctl.i18n.text import Text
 from labctl.pictures.client_view.frame import Frame, Notice
 from labctl.pictures.client_view.session import Session
-from labctl.pictures.requests import request_of
 from labctl.pictures.write_captions import Caption, caption
 from labctl.pictures.writes import acknowledged_zxid
 from node import client_events, events, fault_events

@@ -2,9 +2,9 @@
 
 from typing import Literal, NamedTuple
 
+from labctl.events.requests import request_of
 from labctl.pictures.client_view.frame import Notice
 from labctl.pictures.client_view.trees import Stat, Tree, Trees, parent_of
-from labctl.pictures.requests import request_of
 from labctl.pictures.writes import WRITE_OPS, acknowledged_zxid
 from node.client_events import ClientDid, WatchFired, WatchRequested
 

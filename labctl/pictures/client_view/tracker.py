@@ -8,11 +8,11 @@ from labctl.events.cluster_state import ClusterState
 from labctl.events.ensemble import links_of
 from labctl.events.fault_kinds import ALL_CLIENTS, ClientFault, Hold
 from labctl.events.lab_events import VerbGiven
+from labctl.events.requests import client_of
+from labctl.events.sessions import Sessions
 from labctl.events.settled import blocked_links
 from labctl.pictures.client_view.session import Session
 from labctl.pictures.client_view.trees import Tree, Trees
-from labctl.pictures.requests import client_of
-from labctl.pictures.sessions import Sessions
 from node import client_events, events, fault_events, service_events
 from node.client_events import ClientDid
 from node.zxid import show

@@ -4,6 +4,7 @@ from typing import Any
 
 from labctl.events.cluster_state import ClusterState
 from labctl.events.lab_events import JavaStarted, NodeEnded
+from labctl.events.sessions import Sessions
 from labctl.pictures.client_view import captions
 from labctl.pictures.client_view.frame import Frame, Message, Outcome, Unrecorded
 from labctl.pictures.client_view.scene import Scene
@@ -11,7 +12,6 @@ from labctl.pictures.client_view.session import Session
 from labctl.pictures.client_view.tracker import SessionTracker
 from labctl.pictures.client_view.trees import Tree, Trees, parent_of
 from labctl.pictures.json_data import to_json
-from labctl.pictures.sessions import Sessions
 from labctl.pictures.write_captions import Caption, caption
 from labctl.pictures.writes import WRITE_OPS, Writes, acknowledged_zxid
 from node import client_events, fault_events
