@@ -21,23 +21,25 @@ from labctl.console.results import Json, Status
 from labctl.console.roles import Role
 from labctl.console.values import Output
 from labctl.errors import ENVIRONMENT, USAGE, LabError
+from labctl.events.requests import WRITE_OPS
 from labctl.execution.context import Caller
 from labctl.execution.execute import run_command_line
 from labctl.execution.parser import Invocation, parse, tokenize
 from labctl.execution.recorded import invocation_of
 from labctl.execution.sandbox import CaptureStream, Sandbox
-from labctl.faults.client_faults import trace_clients
 from labctl.faults.firings import has_fired
 from labctl.i18n.quoting import join_command
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab, open_lab
 from labctl.lab.runs import current_recording
-from labctl.narration.client_timeline import client_timeline
+from labctl.narration.client_findings import findings, omissions
+from labctl.narration.client_timeline import Subject, beats, steps, story_line
+from labctl.narration.timeline import Timeline
 from labctl.operations.rollback import kill_nodes
 from labctl.reports.why import WhyReport
 from labctl.system.home import lab_folder
 from labctl.system.ports import LOOPBACK, is_port_in_use
-from node.client_events import ClientWrote
+from node.client_events import ClientDid
 from node.config_keys import find_key, nearest_key
 from node.system.packages import install_command
 
@@ -173,10 +175,6 @@ class HostedLab:
             Reaper.get_instance()
         extra_labels.update(create_labels("", {}))
 
-    def trace_clients(self) -> None:
-        """Record every client's writes and watches from now on."""
-        trace_clients(self.lab)
-
     def location(self) -> Path:
         """Return the lab's folder."""
         return self.folder
@@ -188,20 +186,24 @@ class HostedLab:
     def write_count(self) -> int:
         """Return how many writes clients have made."""
         records = current_recording(self.lab).records
-        return sum(isinstance(record.event, ClientWrote) for record in records)
+        requests = (it.event for it in records if isinstance(it.event, ClientDid))
+        return sum(request.times for request in requests if request.op in WRITE_OPS)
 
     def timeline(self) -> str:
-        """Return the latest sessions, writes, watches and faults, one to a line."""
-        lab = self.lab
-        lines = list(client_timeline(current_recording(lab)))
-        text = lab.console.text
+        """Return the latest lines of `why clients`, as plain text."""
+        timeline = Timeline(current_recording(self.lab))
+        story = beats(timeline, Subject())
+        text = self.lab.console.text
         rows = []
-        if (omitted_count := len(lines) - TIMELINE_LINES_MAX) > 0:
+        if (omitted_count := len(story) - TIMELINE_LINES_MAX) > 0:
             rows.append(text(Text("testing.omitted", {"count": omitted_count})))
-        for line in lines[-TIMELINE_LINES_MAX:]:
-            seconds = (line.at_ms - lines[0].at_ms) / 1000
+        for step in steps(timeline, story[-TIMELINE_LINES_MAX:]):
+            line = story_line(step.line)
+            seconds = (line.at_ms - story[0].record.at_ms) / 1000
             reason = f" ({text(line.why)})" if line.why else ""
-            rows.append(f"t+{seconds:<7.3f} {line.who:<3} {text(line.what)}{reason}")
+            who = f"{line.selector:<9} {line.who:<3}"
+            rows.append(f"t+{seconds:<7.3f} {who} {text(line.what)}{reason}")
+        rows += map(text, (*findings(timeline, story), *omissions(timeline, Subject())))
         return "\n".join(rows)
 
     def _reserve_ports(self, spec: LabSpec) -> int:

@@ -20,6 +20,7 @@ from node.wire.jute import INT, Text, pack, read, read_ustring, unpack
 OPEN_ACL = (wire.ACL(wire.Perm.ALL, wire.Id("world", "anyone")),)
 DATA_WATCHES, EXISTS_WATCHES, CHILD_WATCHES = range(3)  # the lists of SetWatches
 _PROCESS_CHECK_S = 0.25  # between checks that our server's process is alive
+_PROBE_XID = -16
 _REPLY_HEADER = struct.Struct(">iqi")
 _OPS = {
     "create": Op.CREATE2,
@@ -81,6 +82,8 @@ class Client:
         self.history = history
         self.timeout_ms = timeout_ms
         self.has_exited = has_exited
+        self.name = ""  # of `do --client`
+        self.is_recorded = True  # its command records its requests as events
         self.session = 0
         self.password = bytes(16)
         self.link = 0
@@ -165,6 +168,11 @@ class Client:
         reply: Reply = await self._request(self.cxid, op, body)
         return reply
 
+    async def send_acl_probe(self, path: str) -> "asyncio.Future[Reply]":
+        """Ask for a znode's ACL, with an xid that no fault selects or counts."""
+        await self.connect()
+        return self._request(_PROBE_XID, Op.GET_ACL, pack(wire.PathRequest(path)))
+
     async def authenticate(self, scheme: str, credentials: str) -> None:
         """Authenticate for the lifetime of this connection."""
         await self.connect()
@@ -217,12 +225,13 @@ class Client:
         self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter
     ) -> None:
         """Open or resume the session, or else close this connection."""
+        is_new_name = self.name and not self.session
         request = wire.ConnectRequest(
-            0,
+            wire.RECORDS_ITSELF if self.is_recorded else wire.RECORDS_NOTHING,
             self.last_zxid,
             self.timeout_ms,
             self.session,
-            self.password,
+            wire.NAME_PREFIX + self.name.encode() if is_new_name else self.password,
             read_only=False,
         )
         try:

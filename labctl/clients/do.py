@@ -59,7 +59,6 @@ from labctl.errors import (
 )
 from labctl.events.findings import SecondEnsemble, Standalone
 from labctl.events.states import LEADING
-from labctl.faults.client_faults import trace_clients, trace_watches
 from labctl.i18n.text import Text
 from labctl.lab.divergence import mismatch_texts, mismatches
 from labctl.lab.open_lab import OpenLab
@@ -152,14 +151,11 @@ def _print_new_mismatches(lab: OpenLab, before: Sequence[NodeView]) -> None:
 
 def do_as_named_client(lab: OpenLab, options: DoOptions, name: str) -> SessionReplies:
     """Execute each client command in the persistent session of a named client."""
-    commands = [parse_command(line) for line in options.lines]
+    for line in options.lines:
+        parse_command(line)  # a mistake in any of them sends none
     sids = nodes_to_try(lab, options.node)
     session_ms = timeouts_for(lab, sids, options.timeout_ms).session_ms
     spec = ClientSpec(lab.topology.lab, name, sids, session_ms)
-    if clock.current_virtual():  # so that `why` knows each write and watch
-        trace_clients(lab)
-    elif any(command.watch or command.kind == "watch" for command in commands):
-        trace_watches(lab)
     if options.source.renews_session:
         options.source.record(RENEWAL_MARKER)
     notices = []

@@ -2,13 +2,13 @@
 
 import asyncio
 import contextlib
+import re
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Sequence
-from textwrap import shorten
 from typing import Any, NamedTuple, TypeVar
 
 from labctl.clients.client import AllServersDown, Client, ConnectionLost
 from labctl.clients.execute import CommandResult, execute_command
-from labctl.clients.grammar import Command
+from labctl.clients.grammar import EPHEMERAL, SEQUENTIAL, Command
 from labctl.clients.history import History
 from labctl.clients.steps import run_in_steps
 from labctl.config.fault_ledger import Ledger
@@ -25,13 +25,14 @@ from labctl.runtimes import servers
 from labctl.runtimes.base import DOWN, UP
 from labctl.runtimes.exits import exception_hint
 from labctl.system import clock
-from node.client_events import ClientDid
+from node.client_events import HIDDEN, ClientDid
+from node.wire.operations import listing
 
 T = TypeVar("T")
 SESSION_MS = 10_000
 TIMEOUT_S = 10.0  # how long a person waits for one answer
 _MARGIN = 3  # for jitter, and for a request that waits behind another write
-_NAMES_MAX = 80  # characters of a listing that are recorded
+_PASSWORD_DIGEST = re.compile(r"[\w+/]{27}=")  # in an ACL of the scheme `digest`
 
 
 class Timeouts(NamedTuple):
@@ -250,25 +251,43 @@ def _doubt(*, writes: bool) -> str:
 
 def record_result(lab: OpenLab, result: CommandResult, client: str) -> None:
     """Record the result of a client command as a lab event."""
-    event = ClientDid(
-        client,
-        result.node,
-        result.command.kind,
-        result.command.path,
-        result.command.data or result.call.value or "",
-        f"ok {result.call.zxid:#x}" if result.ok else result.result,
-        clock.now_ms() - result.took_ms,
-        result.took_ms,
-        result.call.session,
-        shorten(" ".join(sorted(result.call.names)), _NAMES_MAX, placeholder=" …"),
+    command, call = result.command, result.call
+    value, children = call.value or "", listing(call.names)
+    if result.is_private:
+        value, children = value and HIDDEN, children and HIDDEN
+    if command.kind == "getAcl":
+        value = _PASSWORD_DIGEST.sub(HIDDEN, value)
+    event = _unanswered(command, result.node, client)._replace(
+        value=command.data or value,
+        result=f"ok {call.zxid:#x}" if result.ok else result.result,
+        began_ms=clock.now_ms() - result.took_ms,
+        took_ms=result.took_ms,
+        session=call.session,
+        children=children,
+        created=value if command.kind == "create" else "",
+        zxid=max(0, call.zxid),
     )
     lab.recorder.record(event)
 
 
 def record_unanswered(lab: OpenLab, command: Command, node: int, client: str) -> None:
     """Record a request that got no answer."""
-    now_ms = clock.now_ms()
-    event = ClientDid(
-        client, node, command.kind, command.path, command.data, "unknown", now_ms, 0.0
+    lab.recorder.record(_unanswered(command, node, client))
+
+
+def _unanswered(command: Command, node: int, client: str) -> ClientDid:
+    return ClientDid(
+        client,
+        node,
+        command.kind,
+        command.path,
+        command.data,
+        result="unknown",
+        began_ms=clock.now_ms(),
+        took_ms=0.0,
+        ephemeral=bool(command.flags & EPHEMERAL),
+        sequential=bool(command.flags & SEQUENTIAL),
+        watch=command.watch,
+        version=command.version,
+        zxid=0,
     )
-    lab.recorder.record(event)

@@ -166,7 +166,9 @@ class _LoadRunner:
         for number in range(self.plan.clients):
             first = number % len(endpoints)
             rotated_endpoints = endpoints[first:] + endpoints[:first]
-            clients.append(Client(number, rotated_endpoints, self.history, SESSION_MS))
+            client = Client(number, rotated_endpoints, self.history, SESSION_MS)
+            client.is_recorded = False  # the history has its requests
+            clients.append(client)
         work = asyncio.create_task(self._run_clients(clients))
         deadline = clock.monotonic() + self.plan.seconds
         self.last_ack = clock.monotonic()

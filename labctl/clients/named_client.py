@@ -231,6 +231,7 @@ class _NamedClient:
         spec = self.spec
         self.lab = lab = open_lab(spec.lab, Console("en"))
         self.client = Client(0, addresses(lab, spec.sids), History(), spec.timeout_ms)
+        self.client.name = spec.name
         self.notices = _collect_notices(self.client)
         self.path = create_status_file(lab.folder, NAMED_CLIENT, spec.name, spec.name)
         set_stage(self.path, _STAGE_IDLE)

@@ -36,7 +36,9 @@ def read(lab: OpenLab, sid: int, command: Command) -> CommandResult | None:
         state = inspect_znodes(lab, sid, command.path, recursive=recursive)
     if state is not None and not (recursive and is_truncated(state["znodes"])):
         call = _as_call(command, state, start_s)
-        return CommandResult(command, call, sid, (clock.monotonic() - start_s) * 1000)
+        took_ms = (clock.monotonic() - start_s) * 1000
+        is_private = any(znode.get("private") for znode in state["znodes"].values())
+        return CommandResult(command, call, sid, took_ms, is_private)
     try:
         return run_in_session(
             lab, [sid], lambda client: run_command(lab, client, command, "call")

@@ -17,7 +17,6 @@ from labctl.console.results import Json, Result
 from labctl.console.theme import Mark
 from labctl.errors import BROKEN, DONE
 from labctl.events.lab_events import RecipeDone
-from labctl.faults.client_faults import trace_watches
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
 from labctl.system import clock
@@ -48,6 +47,7 @@ class _LockRound:
         self.woken: list[int] = []  # the notifications after each release
         for client in self.clients:
             client.on_event = self._on_event
+            client.is_recorded = False  # `RecipeDone` sums its requests up
 
     async def run(self, *, use_queue: bool) -> "LockCost":
         """Let each client acquire and release the lock once."""
@@ -116,7 +116,6 @@ class _LockRound:
 
 def lock(lab: OpenLab, count: int, *, use_queue: bool) -> "LockCost":
     """Run one round of a lock recipe, and measure its cost."""
-    trace_watches(lab)
     work = _LockRound(lab, count).run(use_queue=use_queue)
     cost = clock.run(
         with_timeout(work, lab.topology.sids, 15 + count * 0.5, writes=True)

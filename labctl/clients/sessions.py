@@ -1,7 +1,7 @@
 """`labctl sessions` and `labctl watches`, from every node's AdminServer."""
 
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, NamedTuple
 
@@ -13,6 +13,7 @@ from labctl.events.fault_kinds import ALL_CLIENTS, ClientFault
 from labctl.faults.active import Fault
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
+from labctl.lab.session_names import read_sessions
 from node.zxid import show
 
 
@@ -25,6 +26,7 @@ class SessionInfo(NamedTuple):
     address: str  # empty while the client is not connected
     ephemerals: tuple[str, ...]
     known_to: tuple[int, ...]
+    client: str = ""  # its short name
 
 
 def _query_all(lab: OpenLab, name: str) -> dict[int, dict[str, Any]]:
@@ -52,6 +54,7 @@ def sessions(lab: OpenLab) -> list[SessionInfo]:
                 connections[session] = (sid, conn["remote_socket_address"])
                 if sid in lab.topology.java and sid in dumps:
                     timeouts[session][sid] = conn["session_timeout"]
+    name_of = read_sessions(lab.runtime).name_of
     return sorted(
         SessionInfo(
             show(int(session)),
@@ -59,6 +62,7 @@ def sessions(lab: OpenLab) -> list[SessionInfo]:
             *connections.get(session, (0, "")),
             ephemerals=tuple(sorted(ephemerals[session])),
             known_to=tuple(sorted(by_node)),
+            client=name_of(int(session)),
         )
         for session, by_node in timeouts.items()
     )
@@ -95,6 +99,7 @@ class SessionList(Result):
         if self.is_isolated(info):
             node = Text("data.sessions.isolated", {"node": node})
         return {
+            "client": info.client or "-",
             "session": info.session,
             "timeout": f"{info.timeout_ms} ms",
             "node": node,
@@ -112,6 +117,7 @@ class WatchList(Result):
     """The watches that each node holds."""
 
     watches: dict[int, dict[str, list[str]]]  # session ids, by node and path
+    names: Mapping[str, str]  # of their clients, by session id
 
     def show(self, console: Console) -> None:
         """Print one row for each watched path and node."""
@@ -125,12 +131,16 @@ class WatchList(Result):
         )
         console.table(
             [
-                {"path": path, "node": f"n{sid}", "watchers": " ".join(watchers)}
+                {"path": path, "node": f"n{sid}", "watchers": self._named(watchers)}
                 for path, sid, watchers in rows
             ]
         )
         console.gap()
         console.note(Text("data.watches.why"))
+
+    def _named(self, watchers: Sequence[str]) -> str:
+        names = self.names
+        return " ".join(f"client:{names[it]}" if it in names else it for it in watchers)
 
     def document(self, console: Console) -> Json:
         """Return the watches by node."""
@@ -146,4 +156,5 @@ def list_watches(lab: OpenLab) -> WatchList:
         }
         for sid, document in _query_all(lab, "wchp").items()
     }
-    return WatchList(watches)
+    names = read_sessions(lab.runtime).names
+    return WatchList(watches, {show(key): name for key, name in names.items()})

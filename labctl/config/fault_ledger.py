@@ -30,8 +30,6 @@ from node.usercode.parts import VARIABLES
 LEDGER_FILE = "faults.json"
 TOKEN_FILE = "token"  # noqa: S105  (a file's name)
 STEPPING_MARKER = "stepping"  # this file exists while step mode is on
-TRACING_MARKER = "tracing"  # this file exists while clients are traced
-WATCHES_MARKER = "watches"  # and this one while their watches are
 
 # One node's commands, by their kind ("link-faults", …), in the form that it accepts.
 CommandsByKind = dict[str, list[dict[str, Any]]]
@@ -223,16 +221,6 @@ def is_wire_watched(folder: Path, *, now: bool = False) -> bool:
     return False
 
 
-def switches(folder: Path) -> dict[str, bool]:
-    """Return whether each mode of the lab's nodes is on, by its kind of command."""
-    markers = {
-        "step": STEPPING_MARKER,
-        "client-trace": TRACING_MARKER,
-        "watch-trace": WATCHES_MARKER,
-    }
-    return {kind: (folder / name).exists() for kind, name in markers.items()}
-
-
 def environment(folder: Path, sid: int) -> dict[str, str]:
     """Return the variables that give a starting node its token, faults and code."""
     variables = {"QUORUMLAB_TOKEN": token(folder)}
@@ -242,7 +230,8 @@ def environment(folder: Path, sid: int) -> dict[str, str]:
     commands: dict[str, Any] = {**Ledger(folder).commands_for(sid)}
     if is_wire_watched(folder):
         commands["tap"] = {"for_ms": TAP_DURATION_MS}
-    commands |= {kind: {"on": True} for kind, on in switches(folder).items() if on}
+    if (folder / STEPPING_MARKER).exists():
+        commands["step"] = {"on": True}
     if commands:
         variables["QUORUMLAB_FAULTS"] = json.dumps(commands, separators=(",", ":"))
     return variables

@@ -159,6 +159,16 @@ class Console(Printer):
         what, why = self._row(line.what), self._row(line.why or "")
         self._write(beside(head, what, why, _ROW_EVENT_CELLS, self._width))
 
+    def narrate_client(self, line: Line, client_cells: int) -> None:
+        """Print a row of a client's story: who, on which server, and what."""
+        if self.is_mute:
+            return
+        client = pad(self._row(line.selector), client_cells + 2, gap=1)
+        server = pad(self._row(Styled(line.who, NOTE)), len("n1  "), gap=1)
+        head = self._time_column(line) + client + server
+        what, why = self._row(line.what), self._row(line.why or "")
+        self._write(beside(head, what, why, _ROW_EVENT_CELLS, self._width))
+
     def _elapsed(self, line: Line) -> str:
         return f"t+{max(0.0, line.at_ms - self.origin_ms) / 1000:.2f}"
 

@@ -42,11 +42,17 @@ class Line(NamedTuple):
     turning: bool = False
     routine: bool = False  # the summary gives this step no row
     event: object = None  # the recorded event or the `Action` that is narrated
+    client: str = ""  # the short name of the session that the event is about
 
     @property
     def who(self) -> str:
         """The node's name, such as n1; empty for the lab."""
         return "" if self.node is None else f"n{self.node}"
+
+    @property
+    def selector(self) -> str:
+        """The client as commands take it, such as client:A; empty if there is none."""
+        return self.client and f"client:{self.client}"
 
     def is_shown_at(self, level: str) -> bool:
         """Whether the line is shown at this verbosity level."""

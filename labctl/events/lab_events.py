@@ -9,6 +9,7 @@ from collections.abc import Iterable
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from labctl.events.fault_kinds import FaultKind, Unplug, read_fault
+from node.client_events import ClientDid
 
 if TYPE_CHECKING:
     from node.events import Record
@@ -185,6 +186,8 @@ LAB_EVENTS: dict[str, Any] = {
 
 def is_lab_event(event: object) -> bool:
     """Return whether the lab recorded this event, rather than a node."""
+    if type(event) is ClientDid:
+        return not event.by_server
     return type(event).__name__ in LAB_EVENTS
 
 

@@ -9,7 +9,7 @@ import re
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from heapq import merge
-from itertools import groupby, islice
+from itertools import filterfalse, groupby, islice
 from operator import itemgetter
 
 from node.events import TxnsCommitted, TxnsLogged, TxnsProposed, decode, encode
@@ -46,8 +46,12 @@ def _timed(lines: Iterable[str]) -> Iterator[tuple[float, str]]:
 
 
 def condense(lines: Iterable[str]) -> Iterator[str]:
-    """Merge each long run of writes into a few lines that lead to the same state."""
-    for is_write, run in groupby(lines, key=_is_about_writes):
+    """Merge each long run of writes into a few lines that lead to the same state.
+
+    What servers have recorded of requests and watches changes no state, so it goes.
+    """
+    kept = filterfalse(_is_client_traffic, lines)
+    for is_write, run in groupby(kept, key=_is_about_writes):
         if not is_write:
             yield from run
             continue
@@ -55,6 +59,10 @@ def condense(lines: Iterable[str]) -> Iterator[str]:
             if len(batch) > 2 * _RECENT_LINES:
                 batch[:-_RECENT_LINES] = _merge_writes(batch[:-_RECENT_LINES])
             yield from batch
+
+
+def _is_client_traffic(line: str) -> bool:
+    return '"by_server":true' in line or '"event":"Watch' in line
 
 
 def _is_about_writes(line: str) -> bool:

@@ -1,6 +1,6 @@
 """A recording: all events of one lab, in order of time."""
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import lru_cache
 from typing import NamedTuple
 
@@ -20,6 +20,7 @@ class Recording(NamedTuple):
     observers: tuple[int, ...]  # nodes that were not voters at first
     before: ClusterState | None = None  # for an excerpt: the state at its start
     left_out: int = 0  # how many records fewer it has, if it is condensed
+    names: Mapping[int, str] = {}  # for an excerpt: of sessions; see `Sessions`
 
 
 Parse = Callable[[str, Iterable[str]], Recording]  # from a name and lines

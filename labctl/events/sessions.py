@@ -1,43 +1,89 @@
-"""Tracks which server each open session uses, and which named client owns it."""
+"""Gives each session of a recording its short name, and tracks its server.
+
+A session has the name that `do --client` gave its client, or else a number. Sessions
+are numbered in the order in which they appear, so all views arrive at the same name.
+"""
+
+from collections.abc import Iterable, Mapping
 
 from labctl.events.lab_events import VerbGiven
-from node.client_events import ClientDid
+from node.client_events import BY_NOBODY, BY_SERVER, ClientDid, ClientUnrecorded
 from node.events import Record, SessionClosed, SessionOpened
 
 
 class Sessions:
-    """The open sessions of a recording, up to the last record that was applied."""
+    """The sessions of a recording, up to the last record that was applied."""
 
-    def __init__(self) -> None:
-        self.servers: dict[int, int] = {}  # by session, the newest last
-        self.names: dict[int, str] = {}  # by session
+    def __init__(self, names: Mapping[int, str] | None = None) -> None:
+        """`names` are those of the whole recording, if only an excerpt is applied."""
+        self.names = dict(names or {})  # by session, also of those that have ended
+        self.named: set[int] = set()  # the sessions whose names are not numbers
+        self.servers: dict[int, int] = {}  # by open session, the newest last
+        self.outside: set[int] = set()  # their clients are not labctl's
+        self.unrecorded: set[int] = set()  # their requests are not recorded just now
+        self._given_names: set[str] = set()
+        self._numbered = 0
         self._awaited_name = ""  # of the client that the current command is for
-        self._numbered = 0  # clients without a name
+
+    @classmethod
+    def of(cls, records: Iterable[Record]) -> "Sessions":
+        """Return the sessions after these records."""
+        sessions = cls()
+        for record in records:
+            sessions.update(record)
+        return sessions
 
     def name_of(self, session: int) -> str:
-        """Return the name of a session's client; an unknown one gets a new number."""
-        if session in self.names:
-            return self.names[session]
-        self._numbered += 1
-        while str(self._numbered) in self.names.values():  # as in `--client 1`
-            self._numbered += 1
-        if session in self.servers:
-            self.names[session] = str(self._numbered)
-        return str(self._numbered)
+        """Return a session's short name; "" if the recording lacks the session."""
+        return self.names.get(session, "")
 
     def update(self, record: Record) -> None:
         """Apply one record."""
-        match record.event:
+        match event := record.event:
             case VerbGiven(verb="do", words=("--client", name, _)):
                 self._awaited_name = name
-            case VerbGiven() | ClientDid():
+            case VerbGiven():
                 self._awaited_name = ""
-            case SessionOpened(session=session, reattached=reattached):
-                self.servers[session] = record.node
-                if self._awaited_name and not reattached:
-                    self.names[session] = self._awaited_name
-            case SessionClosed(session=session):
-                self.servers.pop(session, None)
-                self.names.pop(session, None)
+            case ClientDid(by_server=False):
+                if event.session and event.session not in self.names:  # on Java
+                    self._add(event.session, self._awaited_name)
+                self._awaited_name = ""
+            case SessionOpened():
+                self._open(event, record.node)
+            case SessionClosed():
+                self.servers.pop(event.session, None)
+            case ClientUnrecorded(what="requests", is_over=False):
+                self.unrecorded.add(event.session)
+            case ClientUnrecorded(what="requests"):
+                self.unrecorded.discard(event.session)
             case _:
                 pass
+
+    def renumber(self, session: int) -> None:
+        """Give a number to a session that was wrongly taken for a named client's."""
+        self.named.discard(session)
+        self._add(session, "")
+
+    def _open(self, event: SessionOpened, sid: int) -> None:
+        session = event.session
+        self.servers[session] = sid
+        if event.recorded_by == BY_SERVER:
+            self.outside.add(session)
+        self.unrecorded.discard(session)
+        if event.recorded_by == BY_NOBODY:
+            self.unrecorded.add(session)
+        # Up to 0.9.0, only the command before a session says whose it is.
+        is_guessed = not (event.recorded_by or event.reattached)
+        name = self._awaited_name if is_guessed else event.name
+        if name or session not in self.names:
+            self._add(session, name)
+
+    def _add(self, session: int, name: str) -> None:
+        if name:
+            self.named.add(session)
+            self._given_names.add(name)
+        else:
+            self._numbered += 1
+            while str(self._numbered) in self._given_names:  # as in `--client 1`
+                self._numbered += 1
+        self.names[session] = name or str(self._numbered)

@@ -53,6 +53,7 @@ TOPICS: Mapping[str, set[type]] = {
         service_events.SessionKept,
         service_events.SessionUpgraded,
         client_events.ClientDid,
+        client_events.ClientUnrecorded,
         client_events.ClientWrote,
         client_events.WatchRequested,
         client_events.WatchFired,

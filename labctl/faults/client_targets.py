@@ -9,6 +9,7 @@ from typing import Any
 from labctl.errors import NO_MATCH, USAGE, LabError
 from labctl.events.fault_kinds import ALL_CLIENTS
 from labctl.lab.open_lab import OpenLab
+from labctl.lab.session_names import read_sessions
 from labctl.lab.status import verdict
 
 ALL_CLIENTS_ID = 0
@@ -79,10 +80,14 @@ def _query_serving_nodes(lab: OpenLab, command: str) -> dict[int, dict[str, Any]
 
 
 def _named_client_session(lab: OpenLab, name: str) -> str:
-    """Return a named client's session id, read from its status file."""
+    """Return the session id of a named client, or of the session with this number."""
     with suppress(OSError, ValueError, KeyError):
         status = (lab.folder / "clients" / f"{NAMED_CLIENT}-{name}.json").read_bytes()
         return str(json.loads(status)["session"])
+    sessions = read_sessions(lab.runtime)
+    for session, own_name in sessions.names.items():
+        if own_name == name and session not in sessions.named:
+            return session_name(session)
     raise LabError.of("client.no-name", NO_MATCH, target=f"client:{name}")
 
 

@@ -4,6 +4,7 @@ from collections.abc import Callable
 
 from labctl.console.line import Line
 from labctl.events.cluster_state import ClusterState
+from labctl.lab.session_names import SessionNames
 from labctl.narration.narrator.java import JavaLog
 from labctl.narration.narrator.narrate import narrate
 from node.events import (
@@ -21,8 +22,16 @@ ShowLine = Callable[[Line, Record | None], None]  # None: the lab's own line
 class Commentary:
     """Narrates each event once, against the state before that event."""
 
-    def __init__(self, show: ShowLine, java: JavaLog | None, *, narrates: bool) -> None:
+    def __init__(
+        self,
+        show: ShowLine,
+        java: JavaLog | None,
+        names: SessionNames,
+        *,
+        narrates: bool,
+    ) -> None:
         self.show = show
+        self._names = names
         self._java = java
         self._narrates = narrates
         self._previewed: set[str] = set()  # ids
@@ -45,7 +54,8 @@ class Commentary:
         """Return an event's line, unless it has none or was previewed."""
         if not self._narrates or record.id in self._previewed:
             return None
-        line = narrate(before, record)
+        self._names.observe(record)
+        line = narrate(before, record, self._names.name_of)
         if line is not None and self._java is not None:
             line = self._java.attach_log_lines(line, before, record)
         return line

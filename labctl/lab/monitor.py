@@ -34,6 +34,7 @@ from labctl.lab.event_streams import REORDER_WINDOW_MS, EventStreams, StartPoint
 from labctl.lab.fault_tracker import FaultTracker
 from labctl.lab.liveness import Liveness
 from labctl.lab.reported_state import with_reported_faults
+from labctl.lab.session_names import SessionNames
 from labctl.lab.status import NodeView
 from labctl.lab.wire_tap import Wiretap
 from labctl.narration.narrator.java import JavaLog
@@ -80,7 +81,9 @@ class EventMonitor:
         self.streams = EventStreams(lab, runtime, start)
         self.liveness = Liveness(runtime, (v.node.sid for v in start.views if v.up))
         self.faults = FaultTracker(runtime, self.liveness)
-        self.commentary = Commentary(hooks.show, hooks.java, narrates=hooks.narrates)
+        self.commentary = Commentary(
+            hooks.show, hooks.java, SessionNames(runtime), narrates=hooks.narrates
+        )
         self.next_check_s = 0.0
         self.noted_ms = 0.0  # when this command's latest action began
 

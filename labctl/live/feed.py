@@ -167,7 +167,12 @@ class Feed:
             chunk = _merge_chunks([*self.chunks][-2:])
             records = tuple(chunk.records)
             run = Recording(
-                self.name, records, self.voters, self.observers, before=chunk.state
+                self.name,
+                records,
+                self.voters,
+                self.observers,
+                before=chunk.state,
+                names=self.entries.clients.sessions.names,
             )
             diagram_data = diagram(layout(run, full_scope(run)), lang, chunk.before)
             self.diagram_cache = (key, _compact_json(diagram_data))

@@ -1,29 +1,46 @@
-"""Narrates a recording from the clients' side: sessions, writes, watches, faults."""
+"""Tells a recording from the clients' side: what they asked, and were told."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
 
-from labctl.console.line import Line
+from labctl.console.line import STORY, Line
 from labctl.events import lab_events
-from labctl.events.client_causes import client_fault_cause
-from labctl.events.recording import Recording
-from labctl.narration.timeline import narrated
-from node import client_events, events, fault_events
+from labctl.events.requests import client_of, command_of, format_reply
+from labctl.events.sessions import Sessions
+from labctl.i18n.text import Text
+from labctl.narration.summary import shorten
+from labctl.narration.timeline import Timeline
+from labctl.narration.why import ChainStep
+from node import events, fault_events
+from node.client_events import (
+    ClientDid,
+    ClientUnrecorded,
+    ClientWrote,
+    WatchFired,
+    WatchRequested,
+)
+from node.events import Record
 
-_SESSION_EVENTS = (
+READS = ("get", "exists", "children", "watch")
+_PATH_EVENTS = (
+    ClientDid,
+    ClientWrote,
+    WatchRequested,
+    WatchFired,
+    fault_events.RequestLost,
+    fault_events.ReplyLost,
+)
+_ENDINGS = (events.SessionExpired, fault_events.SessionRevoked, events.SessionClosed)
+_CLIENT_EVENTS = (
+    *_PATH_EVENTS,
+    *_ENDINGS,
+    ClientUnrecorded,
     events.SessionOpened,
     events.SessionRefused,
-    events.SessionExpired,
-    events.SessionClosed,
     events.ClientLost,
-    client_events.ClientWrote,
-    client_events.WatchRequested,
-    client_events.WatchFired,
-    fault_events.SessionRevoked,
     fault_events.ClientDisconnected,
     fault_events.ClientIsolated,
     fault_events.MessageDelayed,
-    fault_events.RequestLost,
-    fault_events.ReplyLost,
 )
 _ENSEMBLE_EVENTS = (
     lab_events.FaultSet,
@@ -36,41 +53,136 @@ _ENSEMBLE_EVENTS = (
 )
 
 
-def client_timeline(recording: Recording) -> Iterator[Line]:
-    """Yield one line for each event that matters to clients."""
+class Subject(NamedTuple):
+    """Whose story to tell; by default, that of all clients."""
+
+    sessions: frozenset[int] = frozenset()  # of one client
+    path: str = ""  # a znode, with those below it
+
+
+class Beat(NamedTuple):
+    """One line of a story: a record, and the repeats of its request."""
+
+    number: int
+    record: Record
+    times: int = 1
+    last_ms: float = 0.0  # of the last repeat
+
+
+def beats(timeline: Timeline, subject: Subject) -> list[Beat]:
+    """Return what a story consists of; nothing if no client's event is part of it."""
+    story = list(_about(subject, _relevant(timeline), timeline.sessions))
+    own = [
+        n for n, it in enumerate(story) if isinstance(it.record.event, _CLIENT_EVENTS)
+    ]
+    if not own:
+        return []
+    has_left = subject.sessions and not subject.sessions & {*timeline.sessions.servers}
+    return _with_repeats_merged(story[own[0] : own[-1] + 1 if has_left else None])
+
+
+def steps(timeline: Timeline, story: Sequence[Beat]) -> Iterator[ChainStep]:
+    """Narrate these beats."""
+    for beat in story:
+        if line := timeline.line(beat.number):
+            if beat.times > 1 and beat.last_ms:
+                seconds = f"{(beat.last_ms - beat.record.at_ms) / 1000:.1f}"
+                repeated = {"times": beat.times, "seconds": seconds}
+                line = line._replace(why=Text("story.repeated", repeated))
+            yield ChainStep(beat.number, beat.record, line)
+
+
+def story_line(line: Line) -> Line:
+    """Reword a line for a row that begins with its client, and drop what is obvious."""
+    why = line.why and _reworded(line.why)
+    match line.event:
+        case ClientDid(times=1, result=result) if result != "unknown":
+            why = why if why and "seconds" in why.params else None  # of its repeats
+        case events.SessionClosed(ephemerals=0) | events.SessionOpened():
+            why = None
+        case _:
+            pass
+    what = _reworded(line.what) if line.client else shorten(line.what)
+    return line._replace(level=STORY, what=what, why=why)
+
+
+def _reworded(message: Text) -> Text:
+    return message.variant("story.{}") or shorten(message)
+
+
+def _relevant(timeline: Timeline) -> Iterator[Beat]:
+    """Yield each event that matters to clients, unless another one says the same."""
+    sessions = Sessions()
     closed: set[int] = set()
-    for _, record, line in narrated(recording):
+    recorded: set[int] = set()  # the sessions whose requests say that they set a watch
+    for number, record in enumerate(timeline.recording.records[: timeline.end], 1):
         event = record.event
-        if isinstance(event, events.SessionClosed):  # every server reports it
-            if event.session in closed:
-                continue
-            closed.add(event.session)
-        if isinstance(event, (*_SESSION_EVENTS, *_ENSEMBLE_EVENTS)):
-            yield line
-
-
-def latest_session_event(recording: Recording, session: str) -> int:
-    """Return the number of the latest event of this session, or of any; 0 if none.
-
-    An event that a client fault has caused is preferred.
-    """
-    latest_number = 0
-    for number in range(len(recording.records), 0, -1):
-        event = recording.records[number - 1].event
-        if not isinstance(event, _SESSION_EVENTS):
+        if not isinstance(event, _CLIENT_EVENTS + _ENSEMBLE_EVENTS):
             continue
-        if session in ("", f"{event.session % (1 << 64):#x}"):
-            if client_fault_cause(recording.records, number - 1) is not None:
-                return number
-            latest_number = latest_number or number
-    return latest_number
+        sessions.update(record)
+        match event:
+            case events.SessionOpened() if event.recorded_by:
+                recorded.add(event.session)
+            case events.SessionClosed():  # every server reports it
+                if event.session in closed:
+                    continue
+                closed.add(event.session)
+            case WatchRequested() if event.session in recorded:
+                if event.session not in sessions.unrecorded:
+                    continue
+        yield Beat(number, record)
 
 
-def healed_fault_id(recording: Recording, number: int) -> str:
-    """Return the fault that caused this event, if it was healed later; else ""."""
-    fault = getattr(recording.records[number - 1].event, "fault", "")
-    for record in recording.records[number:]:
-        event = record.event
-        if isinstance(event, lab_events.FaultHealed) and event.fault == fault:
-            return event.fault
-    return ""
+def _about(
+    subject: Subject, story: Iterator[Beat], sessions: Sessions
+) -> Iterator[Beat]:
+    """Yield the beats that concern the subject, and those of the ensemble."""
+    names = {sessions.name_of(session) for session in subject.sessions}
+    owners: set[int] = set()  # of ephemeral znodes at the subject's path
+    for beat in story:
+        event = beat.record.event
+        if subject == Subject() or not isinstance(event, _CLIENT_EVENTS):
+            yield beat
+        elif subject.sessions:
+            is_its_request = isinstance(event, ClientDid) and client_of(event) in names
+            if event.session in subject.sessions or is_its_request:
+                yield beat
+        elif isinstance(event, _PATH_EVENTS) and _is_at(event, subject.path):
+            if isinstance(event, ClientDid) and event.ephemeral and event.created:
+                owners.add(event.session)
+            yield beat
+        elif isinstance(event, _ENDINGS) and event.session in owners:
+            yield beat
+
+
+def _is_at(event: object, path: str) -> bool:
+    """Return whether an event is about this znode, or one below it."""
+    paths = getattr(event, "path", "")
+    prefix = f"{path.rstrip('/')}/"
+    candidates = (paths, *paths.split(" "), getattr(event, "created", ""))
+    return any(f"{other}/".startswith(prefix) for other in candidates if other)
+
+
+def _with_repeats_merged(story: Sequence[Beat]) -> list[Beat]:
+    """Count a request that is repeated with the same reply, while nothing happens."""
+    merged: list[Beat] = []
+    places: dict[object, int] = {}  # by request, since anything last happened
+    for beat in story:
+        event = beat.record.event
+        if not isinstance(event, ClientDid) or _may_have_changed(event):
+            merged.append(beat)
+            places.clear()
+            continue
+        key = event.session, event.client, event.node, command_of(event)
+        earlier = merged[places[key]] if key in places else None
+        if earlier and format_reply(earlier.record.event) == format_reply(event):
+            times, last_ms = earlier.times + event.times, beat.record.at_ms
+            merged[places[key]] = earlier._replace(times=times, last_ms=last_ms)
+        else:
+            places[key] = len(merged)
+            merged.append(beat._replace(times=event.times))
+    return merged
+
+
+def _may_have_changed(request: ClientDid) -> bool:
+    return request.op not in READS and request.result.startswith(("ok", "unknown"))

@@ -14,6 +14,7 @@ from labctl.events.causes import latest_cause
 from labctl.events.cluster_state import ClusterState, advance, initial_state, with_nodes
 from labctl.events.lab_events import ConfigEdited, VerbGiven
 from labctl.events.recording import Recording
+from labctl.events.sessions import Sessions
 from labctl.narration.narrator.java import JavaLog
 from labctl.narration.narrator.narrate import narrate
 from node.events import Record
@@ -51,8 +52,10 @@ def narrated(
     With `java`, each line includes the equivalent Java ZooKeeper log lines.
     """
     before = start_state(recording)
+    sessions = Sessions(recording.names)
     for number, (record, cluster) in enumerate(fold(recording), start=1):
-        line = narrate(before, record)
+        sessions.update(record)
+        line = narrate(before, record, sessions.name_of)
         if line is not None and java is not None:
             line = java.attach_log_lines(line, before, record)
         if line is not None:
@@ -113,7 +116,16 @@ class Timeline:
 
     def line(self, number: int) -> Line | None:
         """Return the narration line of a record, if it has one; numbers start at 1."""
-        return narrate(self.at(number - 1), self.recording.records[number - 1])
+        record = self.recording.records[number - 1]
+        return narrate(self.at(number - 1), record, self._name_of)
+
+    def _name_of(self, session: int) -> str:
+        return self.sessions.name_of(session)  # few lines need the sessions
+
+    @cached_property
+    def sessions(self) -> Sessions:
+        """The sessions at the end of the recording."""
+        return Sessions.of(self.recording.records)
 
     @cached_property
     def number_of(self) -> Mapping[str, int]:

@@ -79,7 +79,7 @@ class Alarms:
                 self.raised = loss or repeated
                 if loss or not (self.broken and self.broken.kind == "lost"):
                     self.broken = self.raised or self.broken
-            case ClientDid() as reply:
+            case ClientDid(times=1) as reply:  # a count of repeats comes late
                 self._on_reply(reply, state, writes)
             case GuaranteeBroken(kind="two-leaders"):
                 rivals = _rival_leaders(state)

@@ -7,11 +7,12 @@ They share one card. Each session is a client of its own, with the name that
 from collections.abc import Sequence
 from typing import Any
 
-from labctl.events.requests import client_of, request_of
+from labctl.events.lab_events import NodeEnded
+from labctl.events.requests import WRITE_OPS, client_of, request_of
 from labctl.events.sessions import Sessions
 from labctl.pictures.alarms import Alarm
-from labctl.pictures.writes import WRITE_OPS, Write, acknowledged_zxid, label_of
-from node.client_events import ClientDid
+from labctl.pictures.writes import Write, acknowledged_zxid, label_of
+from node.client_events import ClientDid, ClientUnrecorded
 from node.events import Record
 from node.zxid import epoch_of
 
@@ -35,8 +36,8 @@ class Clients:
     def update(
         self, number: int, record: Record, proposed: list[Write]
     ) -> list[Message]:
-        """Apply record `number`; return the messages that clients sent or got."""
-        self.sessions.update(record)
+        """Apply record `number`, after `sessions`; return the clients' messages."""
+        self._stop_waiting(record.event)
         messages = []
         for write in proposed:
             if write.via_sid is not None and write.zxid not in self.unproposed_zxids:
@@ -45,6 +46,24 @@ class Clients:
             messages += self._reply_messages(number, record.event)
         self.receipts = self.receipts[-_RECEIPTS_MAX:]
         return messages
+
+    def _stop_waiting(self, event: object) -> None:
+        """Settle the receipts whose replies no server will record."""
+        sessions = self.sessions
+        if isinstance(event, NodeEnded):
+            keys = [key for key, sid in sessions.servers.items() if sid == event.sid]
+            status = "unknown"
+        elif isinstance(event, ClientUnrecorded) and event.what == "requests":
+            keys, status = [event.session], "unrecorded"
+        else:
+            return
+        names = {sessions.name_of(key) for key in keys if key in sessions.outside}
+        self.receipts = [
+            receipt | {"status": status}
+            if receipt["status"] == "waiting" and receipt["client"] in names
+            else receipt
+            for receipt in self.receipts
+        ]
 
     def mark(self, alarm: Alarm | None, returned: list[Write]) -> None:
         """Mark the receipts that a new alarm contradicts; unmark returned writes."""
@@ -65,18 +84,19 @@ class Clients:
                 self.receipts[index] = receipt | {"status": status, "told": told}
 
     def _sender_of(self, event: ClientDid) -> str:
-        """Return who got a reply: `do` and `sh` use their server's newest session."""
+        """Return who got a reply; without a session, it is the server's newest."""
         servers = self.sessions.servers
         sessions = [session for session, sid in servers.items() if sid == event.node]
         is_known = sessions and event.client in ("do", "sh")
-        return client_of(event) or self.sessions.name_of(
-            sessions[-1] if is_known else 0
-        )
+        session = event.session or (sessions[-1] if is_known else 0)
+        return client_of(event) or self.sessions.name_of(session)
 
     def _request(
         self, number: int, write: Write, via_sid: int, leader: int
     ) -> list[Message]:
-        receipt = new_receipt(write.label, "waiting", write.zxid, write.path)
+        is_recorded = write.session not in self.sessions.unrecorded
+        status = "waiting" if is_recorded else "unrecorded"
+        receipt = new_receipt(write.label, status, write.zxid, write.path)
         receipt |= {"client": self.sessions.name_of(write.session), "node": via_sid}
         self.receipts = [*self.receipts, receipt]
         hops = [(CLIENT, via_sid)]
@@ -86,7 +106,7 @@ class Clients:
         return [self._message("REQUEST", hop, number, "") | block for hop in hops]
 
     def _reply_messages(self, number: int, event: ClientDid) -> list[Message]:
-        label = label_of(request_of(event))
+        label = label_of(request_of(event._replace(path=event.created or event.path)))
         zxid = acknowledged_zxid(event)
         status = _reply_status(event)
         if event.op == "get" and status == "read":
@@ -125,7 +145,9 @@ class Clients:
             if zxid and receipt["zxid"] == hex(zxid):
                 return receipt
             is_same_server = event.node in (receipt["node"], 0)  # 0: not recorded
-            if not zxid and is_same_server and receipt["path"].startswith(event.path):
+            is_other = event.by_server and receipt["client"] != self._sender_of(event)
+            is_alike = is_same_server and receipt["path"].startswith(event.path)
+            if not zxid and is_alike and not is_other:
                 return receipt
         return None
 

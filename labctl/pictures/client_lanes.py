@@ -1,9 +1,9 @@
 """The clients' lanes of a space-time diagram: their messages and their sessions.
 
-A client that `do --client` named has a lane of its own, and all others share one. No
-record says when a request left its client, so it is drawn where the client began to
-wait, and never later than the proposal that it caused. A client outside the lab shows
-only the writes that the leader proposed for it.
+The first few clients that are named, or are not labctl's, have a lane each, and all
+others share one. No record says when a request left its client, so it is drawn where
+the client began to wait, and never later than the proposal that it caused. A client
+whose requests are not recorded shows only the writes that the leader proposed for it.
 """
 
 from collections.abc import Iterable
@@ -12,11 +12,17 @@ from typing import NamedTuple
 from labctl.console.glyphs import escape_controls
 from labctl.events.lab_events import FaultHealed
 from labctl.events.recording import Recording
-from labctl.events.requests import client_of, format_reply, request_of
+from labctl.events.requests import (
+    WRITE_OPS,
+    client_of,
+    command_of,
+    format_reply,
+    shortened,
+)
 from labctl.events.sessions import Sessions
 from labctl.narration.timeline import start_state
 from labctl.pictures.messages import Arrow
-from labctl.pictures.writes import WRITE_OPS, acknowledged_zxid
+from labctl.pictures.writes import acknowledged_zxid
 from node import client_events, events, fault_events
 from node.client_events import ClientDid
 from node.events import Record
@@ -33,11 +39,11 @@ _CLIENT_SENDS, _SERVER_RECEIVES, _RECORDED, _CLIENT_RECEIVES = -2, -1, 0, 1
 
 
 class ClientMark(NamedTuple):
-    """The end of a session, or a request that got no reply."""
+    """The end of a session, a request that got no reply, or a gap in the recording."""
 
     number: int
     lane: int
-    state: str  # expired | closed | unanswered | failed
+    state: str  # expired | closed | unanswered | failed | unrecorded
 
 
 class ClientLanes(NamedTuple):
@@ -74,7 +80,7 @@ class _Builder:
     def __init__(self, run: Recording) -> None:
         self.records = run.records
         self.sids = {*run.voters, *run.observers}
-        self.sessions = Sessions()
+        self.sessions = Sessions(run.names)
         for peer in start_state(run).peers.values():
             self.sessions.servers |= dict.fromkeys(peer.sessions, peer.sid)
         self.lanes: dict[str, int] = {}  # by name
@@ -97,10 +103,14 @@ class _Builder:
             case events.TxnsProposed():
                 self._add_proposals(number, record)
             case ClientDid():
-                self.replies.append((number, self._lane(client_of(event)), event))
+                lane = self._lane(client_of(event))
+                if event.by_server:  # an excerpt may lack the start of its session
+                    lane = self._lane(self.sessions.name_of(event.session))
+                    self.session_lanes[event.session] = lane
+                self.replies.append((number, lane, event))
             case events.SessionOpened(session=session, reattached=False):
-                if session in self.sessions.names:
-                    name = self.sessions.names[session]
+                if session in self.sessions.named or session in self.sessions.outside:
+                    name = self.sessions.name_of(session)
                     self.session_lanes[session] = self._lane(name)
                     self.opened[session] = number
             case events.SessionExpired() | fault_events.SessionRevoked():
@@ -182,6 +192,8 @@ class _Builder:
                 sent = self._commit_after(number, record.node) or number
                 answer = "ok" if event.result == "OK" else event.result
                 self._send("REPLY", outward, answer, (sent, 0))
+            case client_events.ClientUnrecorded(is_over=False):
+                self.result.marks.append(ClientMark(number, lane, "unrecorded"))
             case client_events.WatchFired():
                 sent = self._commit_after(number, record.node) or number
                 received = 0 if event.session in self.isolated else sent
@@ -191,7 +203,7 @@ class _Builder:
                 pass
 
     def _add_exchange(self, number: int, lane: int, event: ClientDid) -> None:
-        """Add a request of one of the lab's clients, and its reply."""
+        """Add a request and its reply."""
         if event.result in ("unknown", "SESSION_EXPIRED"):  # it may not have been sent
             state = "unanswered" if event.result == "unknown" else "failed"
             self.result.marks.append(ClientMark(number, lane, state))
@@ -203,8 +215,8 @@ class _Builder:
             began = min(began, proposal.number)
             self._forward(began, proposal)
             sent = self._commit_of(proposal, number) or max(number, proposal.number)
-        self._request(began, (lane, event.node), request_of(event))
-        reply = format_reply(event)
+        self._request(began, (lane, event.node), command_of(event))
+        reply = format_reply(event) + (f" ×{event.times}" if event.times > 1 else "")
         self._send("REPLY", (event.node, lane), reply, (sent, max(sent, number)))
 
     def _first_record_of(self, number: int, event: ClientDid) -> int:
@@ -216,7 +228,8 @@ class _Builder:
             if is_opening and earlier.node == event.node:
                 break
             if isinstance(earlier.event, ClientDid):
-                if earlier.event.client == event.client:
+                is_other = event.by_server and earlier.event.session != event.session
+                if earlier.event.client == event.client and not is_other:
                     break
             elif earlier.at_ms < event.began_ms:
                 break
@@ -278,9 +291,7 @@ class _Builder:
     ) -> None:
         if max(ends) not in self.sids:  # its server was not recorded
             return
-        label = " ".join(escape_controls(label).split())
-        if len(label) > _LABEL_MAX:
-            label = label[: _LABEL_MAX - 1] + "…"
+        label = shortened(" ".join(escape_controls(label).split()), _LABEL_MAX)
         ids = tuple(filter(None, numbers))
         arrow = Arrow(kind, CLIENT, *ends, *numbers, label, ids, steps=steps)
         self.result.arrows.append(arrow)

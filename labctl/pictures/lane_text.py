@@ -4,7 +4,13 @@ from labctl.console.glyphs import GLYPHS
 from labctl.i18n.text import Text, text
 from labctl.pictures.spacetime import Layout, Mark
 
-_CLIENT_GLYPHS = {"expired": "⊘", "closed": "✓", "unanswered": "?", "failed": "✕"}
+_CLIENT_GLYPHS = {
+    "expired": "⊘",
+    "closed": "✓",
+    "unanswered": "?",
+    "failed": "✕",
+    "unrecorded": "…",
+}
 
 
 def lane_names(layout: Layout, lang: str) -> dict[int, str]:

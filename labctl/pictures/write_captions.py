@@ -4,13 +4,20 @@ from enum import Enum, auto
 from typing import NamedTuple
 
 from labctl.events.cluster_state import ClusterState
-from labctl.events.requests import client_of, format_reply, request_of
+from labctl.events.requests import (
+    WRITE_OPS,
+    client_of,
+    format_reply,
+    request_of,
+    shortened,
+)
 from labctl.events.states import LEADING
 from labctl.i18n.text import Text
-from labctl.pictures.writes import WRITE_OPS, Write, Writes, acknowledged_zxid, label_of
+from labctl.pictures.writes import Write, Writes, acknowledged_zxid, label_of
 from node import client_events, events
 from node.zxid import counter_of, epoch_of, show
 
+_TEXT_MAX = 80  # characters of a request or a reply
 _WRITES_NAMED_MAX = 3  # writes in one caption
 
 
@@ -168,10 +175,11 @@ def _committed(sid: int, committed: list[Write], state: ClusterState) -> Caption
 
 def _reply_caption(event: client_events.ClientDid, writes: Writes) -> Caption:
     request = request_of(event)
-    params = {"node": event.node, "request": request[:80]}
-    generic_caption = caption("client", reply=format_reply(event)[:80], **params)
+    params = {"node": event.node, "request": shortened(request, _TEXT_MAX)}
+    reply = shortened(format_reply(event), _TEXT_MAX)
+    generic_caption = caption("client", reply=reply, **params)
     succeeded = event.result.startswith("ok")
-    if event.op == "children" and succeeded:  # the names are not recorded
+    if event.op == "children" and succeeded:
         generic_caption = generic_caption._replace(why=Text("caption.client.children"))
     if client := client_of(event):
         what = Text("caption.client.named", {"client": client, **params})

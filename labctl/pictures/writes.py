@@ -17,16 +17,16 @@ from labctl.events.log_comparison import (
     spans_up_to,
     stored,
 )
-from labctl.events.requests import request_of
+from labctl.events.requests import WRITE_OPS, request_of, shortened
 from node import events
 from node.client_events import ClientDid
 from node.zxid import epoch_of
 
-WRITE_OPS = ("create", "set", "delete", "multi")
 BLOCKS_MAX = 5  # per server and per message; the newest
 _WRITES_MAX = 64
 _LABEL_MAX = 16  # characters
-_SEQUENCE_PADDING = re.compile(r"(?=\d{10}$)0{2,9}")
+_SEQUENTIAL_NAME_MAX = 9  # characters
+_SEQUENCE_NUMBER = re.compile(r"\d{10}$")
 _SMALL_BATCH_MAX = 8  # up to this size, a batch without contents may be sessions only
 
 Block = dict[str, Any]
@@ -264,7 +264,9 @@ def label_of(request: str) -> str:
     op, _, arguments = request.partition(" ")
     path, _, data = arguments.partition(" ")
     # Sequential znodes differ only at the end, which a narrow block would cut off.
-    name = _SEQUENCE_PADDING.sub("…", path.rpartition("/")[2]) or path or op
+    name = path.rpartition("/")[2] or path or op
+    if _SEQUENCE_NUMBER.search(name):
+        name = shortened(name, _SEQUENTIAL_NAME_MAX)
     if op == "delete":
         name = f"−{name}"
     label = f"{name}={data}" if data else name

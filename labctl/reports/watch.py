@@ -18,14 +18,21 @@ from labctl.lab.conclusion import print_verdict, quorum_repair
 from labctl.lab.monitor import Hooks
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.runs import follow
+from labctl.narration.client_timeline import story_line
 from labctl.narration.row import Row
 from labctl.narration.summary import MOMENT_MS, Summary
 from labctl.narration.verdict import headline, repair_text, wait_text
 from labctl.system import clock
+from node.budgets import Budget, Rate
+from node.client_events import ClientDid, ClientUnrecorded, WatchFired
 from node.events import Record
 
 _TIME_COLUMN_WIDTH = 9
 _VERDICT_STEADY_S = 1.0  # longer than an ordinary election, whose steps have their rows
+_CLIENT_NEWS = (ClientDid, WatchFired, ClientUnrecorded)
+_CLIENT_ROWS = Rate(burst=40, per_s=1)
+_CLIENT_CELLS = len("client:1")
+_QUIET_S = 2.0  # then omitted rows are counted without waiting for the next
 
 
 class Watch:
@@ -39,6 +46,9 @@ class Watch:
         brief = lab.console.level == STORY and not topics
         self.summary = Summary(self._print_row)
         self.last_line_s = 0.0
+        self.client_rows = Budget(_CLIENT_ROWS)
+        self.omitted_rows = 0
+        self.omitted_s = 0.0  # when the last one was
         _, self.monitor = follow(
             lab, Hooks(self._show), brief=brief, parser=parse_condensed
         )
@@ -54,6 +64,8 @@ class Watch:
             self._print_header()
         else:
             console.heading(Text("watch.head", {"lab": self.lab.topology.lab}))
+        if (java := self.lab.topology.java) and console.shows_text:
+            console.note(Text("story.java", {"nodes": java}))
         self._print_verdict()
         with closing(self.monitor):
             self.monitor.until(self._poll, float("inf"))
@@ -66,6 +78,8 @@ class Watch:
         # In real time: a simulated lab's clock stands still between commands.
         if clock.monotonic() - self.last_line_s > MOMENT_MS / 1000:
             self.summary.end_moment()
+        if clock.monotonic() - self.omitted_s > _QUIET_S:
+            self._print_omitted()
         verdict = self._verdict_lines()
         if verdict != self.verdict:
             self.verdict = verdict
@@ -104,6 +118,7 @@ class Watch:
                 "v": 1,
                 "at_ms": line.at_ms,
                 "node": line.node,
+                "client": line.client or None,
                 "kind": type(record.event).__name__,
                 "what": console.text(line.what),
                 "why": line.why and console.text(line.why),
@@ -111,6 +126,8 @@ class Watch:
             console.document(event)
         elif self.columns:
             self._print_in_column(line)
+        elif self._is_client_row(record):
+            self._print_client_row(line)
         elif console.summarizes and not self.topics:
             self.summary.add(line, self.monitor.cluster)
             self.last_line_s = clock.monotonic()
@@ -123,7 +140,27 @@ class Watch:
             return True
         if self.topics and line.level != WIRE:
             return topic_of(record.event) in self.topics
-        return line.is_shown_at(self.lab.console.level)
+        return line.is_shown_at(self.lab.console.level) or self._is_client_row(record)
+
+    def _is_client_row(self, record: Record) -> bool:
+        is_summary = self.lab.console.summarizes and not (self.topics or self.columns)
+        return is_summary and isinstance(record.event, _CLIENT_NEWS)
+
+    def _print_client_row(self, line: Line) -> None:
+        """Print what a client did, unless so many rows would bury the servers' own."""
+        if not self.client_rows.take(int(line.at_ms)):
+            self.omitted_rows += 1
+            self.omitted_s = clock.monotonic()
+            return
+        self.summary.end_moment()
+        self._print_omitted()
+        self.lab.console.narrate_client(story_line(line), _CLIENT_CELLS)
+
+    def _print_omitted(self) -> None:
+        if self.omitted_rows:
+            count = {"count": self.omitted_rows}
+            self.lab.console.note(Text("watch.more-requests", count))
+        self.omitted_rows = 0
 
     def _print_header(self) -> None:
         """Print the nodes' states, if they have changed."""

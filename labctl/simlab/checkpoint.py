@@ -29,7 +29,7 @@ BACKUP_FOLDER = "sim/backup"  # has the lab's files during a replay
 Files = dict[str, bytes]  # by their paths in the lab
 # What commands and servers write into a lab's folder.
 _STATE_PATTERN = re.compile(
-    r"lab\.json|faults\.json|stepping|tracing|watches|wire|"
+    r"lab\.json|faults\.json|stepping|wire|"
     r"load\.log|clients/|histories/|n"
 )
 _LOG_NAMES = ("events.jsonl", "lab.jsonl", "node.log")

@@ -79,7 +79,7 @@ def _request_numbers(item: pytest.Item) -> Iterator[int]:
     if _selected_op(item.config) == "write":
         yield from range(1, item.stash[WRITE_COUNT_KEY] + 1)
         return
-    # Reads are not traced, so go on until a run has no request with that number.
+    # The number of reads varies, so go on until a run has none with that number.
     for number in range(1, _RERUNS_MAX + 1):
         item.stash[WAS_LOST_KEY] = False
         yield number

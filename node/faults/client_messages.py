@@ -7,9 +7,9 @@ from typing import NamedTuple
 
 from node.clients.multi import operations
 from node.wire.client import (
-    ACL,
     MULTI_HEADER,
     REPLY_HEADER,
+    AnyACL,
     CreateRequest,
     DeleteRequest,
     Err,
@@ -36,7 +36,7 @@ class Operation(NamedTuple):
     data: bytes = b""  # that it writes
     version: int = -1  # that it requires
     mode: int = 0  # of a create
-    acl: tuple[ACL, ...] = ()  # of a create
+    acl: tuple[AnyACL, ...] = ()  # of a create
 
 
 class RequestSummary(NamedTuple):

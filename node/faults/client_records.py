@@ -1,7 +1,7 @@
 """Turns a request and its reply into a `ClientDid`, without anything private.
 
-Recordings are handed in and projected. So an event has a znode's data and its children
-only if everybody may read it and its ancestors. It has no ACL, and a login has no event.
+Recordings are handed in and projected. So an event has a znode's data and children only
+if everybody may read it and its ancestors. It has no ACL, and a login has no event.
 """
 
 import struct
@@ -98,7 +98,7 @@ def shown_paths(tree: Tree, paths: Iterable[str]) -> str:
 
 
 def _private_root(tree: Tree, path: str) -> str:
-    """Return the first znode on this path that not all may read; "" if there is none."""
+    """Return the first znode on this path that not all may read, or ""."""
     ancestor = ""
     for name in path.split("/"):
         ancestor = f"{ancestor.rstrip('/')}/{name}"

@@ -12,6 +12,7 @@ their own, so they are recorded in such a gap too.
 from collections.abc import Callable, Iterable
 from typing import Protocol
 
+from node.budgets import Budget, Rate
 from node.client_events import (
     BY_CLIENT,
     BY_NOBODY,
@@ -26,7 +27,7 @@ from node.clients.service import Service
 from node.effects import EXTERNAL_CAUSE, Note, note
 from node.faults.client_messages import reply_xid, split_frames, summarize_event
 from node.faults.client_records import describe, shown_paths
-from node.faults.trace_limits import Budget, Gap, Rate, Repeats
+from node.faults.trace_limits import Gap, Repeats
 from node.wire.client import (
     NAME_PREFIX,
     RECORDS_ITSELF,

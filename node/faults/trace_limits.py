@@ -1,8 +1,8 @@
-"""What keeps the recording of clients small: budgets, gaps, and folded repeats."""
+"""What keeps the recording of clients small: gaps, and folded repeats."""
 
 from dataclasses import dataclass
-from typing import NamedTuple
 
+from node.budgets import SECOND_MS, Rate
 from node.client_events import ClientDid
 
 SINGLE_REPEATS = 10  # so many equal requests are recorded one by one
@@ -10,36 +10,6 @@ _SERIES_PAUSE_MS = 10_000  # after a longer pause, the next is the first again
 _SERIES_MAX = 200  # different requests in one polling loop
 _FOLD_MS_MAX = 8000  # how late a count may be
 _REPORT_MS_MAX = 600_000  # between the counts of a gap
-SECOND_MS = 1000
-
-
-class Rate(NamedTuple):
-    """How much of something may happen at once, and then in each second."""
-
-    burst: int
-    per_s: int
-
-
-class Budget:
-    """A token bucket. What it gives is also taken from the one that it shares in."""
-
-    def __init__(self, rate: Rate, shared: "Budget | None" = None) -> None:
-        self.rate = rate
-        self.shared = shared
-        self._left = float(rate.burst)
-        self._at_ms = 0
-
-    def take(self, now_ms: int, tokens: int = 1) -> bool:
-        """Take tokens; False if there are too few."""
-        earned = (now_ms - self._at_ms) * self.rate.per_s / SECOND_MS
-        self._left = min(self.rate.burst, self._left + earned)
-        self._at_ms = now_ms
-        if self._left < tokens:
-            return False
-        if self.shared and not self.shared.take(now_ms, tokens):
-            return False
-        self._left -= tokens
-        return True
 
 
 class Gap:

@@ -59,4 +59,5 @@ def _describe_znode(tree: Tree, path: str) -> dict[str, Any]:
     node = tree.nodes[path]
     stat = Stat(*STAT.unpack(node.packed_stat()))
     data = (node.data or b"")[:DATA_MAX].decode("utf-8", "replace")
-    return {"data": data, "names": sorted(node.names()), **stat._asdict()}
+    fields = {"data": data, "names": sorted(node.names()), **stat._asdict()}
+    return fields if tree.acls.world_may_read(node.acl) else fields | {"private": True}

@@ -263,7 +263,7 @@ COMMAND_NAMES = {
     Op.RECONFIG: "reconfig",
     Op.MULTI: "multi",
 }
-_SUMMARY_PATH_MAX = 64  # characters
+_SUMMARY_PATH_MAX = 200  # characters
 SUMMARY_DATA_MAX = 8  # bytes; anything longer may be private
 
 

@@ -26,7 +26,7 @@ class Change(NamedTuple):
     """One change of a znode or a session."""
 
     op: str  # create | set | delete | open | close | unknown
-    path: str = ""
+    path: str = ""  # of an unknown change: it is at or below this znode, if any
     session: int = 0  # that opens or closes, or that owns a new ephemeral znode
     version: int = 0
     data: str = ""
@@ -77,11 +77,21 @@ def _changes(
         record, _ = read(RECORD_TYPES[kind], body, 0)
         parent = record.path.rpartition("/")[0] or "/"
         if not is_public(parent if op == "delete" else record.path):
-            yield UNKNOWN
+            yield Change(UNKNOWN.op, _private_root(record.path, is_public))
             return
         owner = session if getattr(record, "ephemeral", False) else 0
         data = _shown_data(getattr(record, "data", None) or b"")
         yield Change(op, record.path, owner, getattr(record, "version", 0), data)
+
+
+def _private_root(path: str, is_public: Callable[[str], bool]) -> str:
+    """Return the topmost private znode on a path; everybody can list its name."""
+    ancestor = ""
+    for name in path.split("/"):
+        ancestor = f"{ancestor.rstrip('/')}/{name}"
+        if not is_public(ancestor):
+            break
+    return ancestor
 
 
 def _shown_data(data: bytes) -> str:

@@ -8,6 +8,7 @@ from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.step_status import StepStatus
 from labctl.classroom.exercises.exercise import split_commands
 from labctl.classroom.journal import CommandGiven, StepBegan, events_of
+from labctl.classroom.scoring.outside_work import outside_records
 from labctl.console.console import Console
 from labctl.errors import LabError
 from labctl.events.lab_events import RecipeDone, VerbGiven
@@ -43,6 +44,8 @@ def _has_other_clients(records: Sequence[Record]) -> bool:
     """Return whether sessions were opened that labctl's requests do not account for."""
     if events_of(RecipeDone, records):  # its clients are not recorded
         return False
+    if outside_records(records, records):
+        return True
     own = [request.session for request in events_of(ClientDid, records)]
     opened = {event.session for event in events_of(SessionOpened, records)}
     return len(opened - set(own)) > own.count(0)  # 0: a request without a reply

@@ -20,6 +20,7 @@ from labctl.classroom.journal import (
 )
 from labctl.classroom.scoring.mark import Mark
 from labctl.classroom.scoring.marking import Marks, Window, mark, split
+from labctl.classroom.scoring.outside_work import outside_records, work_on
 from labctl.classroom.scoring.plan import Command
 from labctl.classroom.scoring.verdicts import can_come_true, is_action
 from labctl.console.console import Console
@@ -154,7 +155,12 @@ class StepStatus:
     @property
     def has_acted(self) -> bool:
         """Whether the student has acted in any try of the step."""
-        return any(map(is_action, self.window.tries))
+        window = self.window
+        if any(map(is_action, window.tries)):
+            return True
+        if not outside_records(window.tries, window.lab_records):
+            return False
+        return window.first_request(self.step, self.marks.variables) is not None
 
     @property
     def is_untouched(self) -> bool:
@@ -209,7 +215,11 @@ class StepStatus:
     @property
     def is_try_begun(self) -> bool:
         """Whether the student has acted since the last retry."""
-        return any(map(is_action, self.window.records))
+        window = self.window
+        if any(map(is_action, window.records)):
+            return True
+        variables = self.marks.variables
+        return any(work_on(self.step, variables, window.records, window.lab_records))
 
     @property
     def is_under_way(self) -> bool:

@@ -4,6 +4,7 @@ import operator
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
+from fnmatch import fnmatchcase
 from typing import Any
 
 from labctl.classroom.exercises.exercise import Step, Variables, fill, placeholders_in
@@ -11,6 +12,7 @@ from labctl.events.lab_events import NodeEnded
 from node.events import Record
 
 Pattern = Mapping[str, Any]
+TREE_WRITE = "tree"  # in place of an event, for a check of the tree
 
 _COMPARISONS = {
     ">=": operator.ge,
@@ -20,6 +22,7 @@ _COMPARISONS = {
     ">": operator.gt,
     "<": operator.lt,
 }
+_PATH_FIELDS = ("path", "created")
 _COMPARISON = re.compile(r"(>=|<=|!=|==|>|<) *(.+)")
 
 
@@ -34,7 +37,7 @@ def matching(
     expected = {name: resolved(value, variables) for name, value in pattern.items()}
     for record in records:
         if type(record.event).__name__ == expected["event"] and all(
-            value_matches(value, field(record, name))
+            field_matches(name, value, field(record, name))
             for name, value in expected.items()
             if name != "event"
         ):
@@ -58,6 +61,10 @@ def patterns_of(steps: Iterable[Step], variables: Variables) -> list[Pattern]:
                 with suppress(UnresolvedVariable):
                     pattern[name] = resolved(value, variables)
             patterns.append(pattern)
+        elif isinstance(item, Mapping) and "tree" in item:
+            spec = item["tree"]
+            names = spec.keys() & {"path", "value"}
+            pending.append({"event": TREE_WRITE} | {name: spec[name] for name in names})
         elif isinstance(item, Mapping):
             pending += item.values()
     return patterns
@@ -66,7 +73,7 @@ def patterns_of(steps: Iterable[Step], variables: Variables) -> list[Pattern]:
 def could_match(pattern: Pattern, **values: Any) -> bool:
     """Return whether one of `patterns_of` allows these values of an event's fields."""
     return all(
-        pattern.get(name) is None or value_matches(pattern[name], value)
+        pattern.get(name) is None or field_matches(name, pattern[name], value)
         for name, value in values.items()
     )
 
@@ -94,6 +101,19 @@ def field(record: Record, name: str) -> Any:
     if name.endswith(".count"):
         return len(getattr(record.event, name.removesuffix(".count")))
     return getattr(record.event, name, record.node if name == "node" else None)
+
+
+def field_matches(name: str, expected: Any, value: Any) -> bool:
+    """Return whether a field has the expected value; in a path, `*` is any text."""
+    if name not in _PATH_FIELDS:
+        return value_matches(expected, value)
+    if isinstance(expected, list):
+        return any(field_matches(name, item, value) for item in expected)
+    if not isinstance(expected, str) or "*" not in expected:
+        return value_matches(expected, value)
+    pattern = expected.removeprefix("!=").lstrip()
+    is_match = fnmatchcase(str(value), re.sub(r"[?\[]", r"[\g<0>]", pattern))
+    return is_match != expected.startswith("!=")
 
 
 def value_matches(expected: Any, value: Any) -> bool:

@@ -12,7 +12,9 @@ from labctl.i18n.text import Text
 from labctl.system.checked_yaml import CheckedYaml, Field
 from node.events import EVENTS
 
-KINDS = "eventually never sequence count before state history code all any not".split()
+KINDS = (
+    "eventually never sequence count before state tree history code all any not"
+).split()
 SCHEMA_PATH = Path(__file__).with_name("schema.json")
 EVENT_KINDS: dict[str, Any] = {**KNOWN_EVENTS, **EVENTS}
 _RECORD_FIELDS = ("event", "node")
@@ -250,7 +252,7 @@ class ExerciseFile(CheckedYaml):
                 self._check_pattern(location, pattern)
         elif kind in ("count", "before"):
             self._check_patterns((*where, kind), spec, "match", "first", "then")
-        elif kind == "state":
+        elif kind in ("state", "tree"):
             for name, value in spec.items():
                 self._check_placeholders((*where, kind, name), value)
         elif kind == "not":

@@ -9,8 +9,8 @@ from labctl.classroom.exercises.matching import (
     Pattern,
     UnresolvedVariable,
     field,
+    field_matches,
     resolved,
-    value_matches,
 )
 from labctl.classroom.lint.notes import Note
 from labctl.classroom.scoring.marking import Marks, split
@@ -74,7 +74,7 @@ def _miss(
         return {
             name: value
             for name, value in actual.items()
-            if not value_matches(expected[name], value)
+            if not field_matches(name, expected[name], value)
         }
 
     # Of equally near events, prefer an event on the server that the pattern names.

@@ -5,7 +5,7 @@ same change, and a command without an effect is none. The command's other parame
 such as `--for 3s`, are the change's options.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from contextlib import suppress
 from itertools import accumulate, islice
 from types import MappingProxyType
@@ -22,7 +22,7 @@ from labctl.classroom.scoring.options import (
     typed_options,
 )
 from labctl.classroom.scoring.states import NO_LAB, state_after
-from labctl.clients.grammar import WRITES, parse_command
+from labctl.clients.grammar import EPHEMERAL, SEQUENTIAL, WRITES, Command, parse_command
 from labctl.config.selectors import selectable_nodes
 from labctl.errors import LabError
 from labctl.events import lab_events as lab
@@ -32,7 +32,7 @@ from labctl.events.requests import request_of
 from labctl.execution.declaration import all_commands
 from labctl.execution.recorded import invocation_of
 from labctl.faults.grammar import Link, parse_links
-from node import client_events
+from node.client_events import ClientDid
 from node.events import EVENTS, Record
 
 # The kinds of change. Any other command makes a change that is named after it.
@@ -128,8 +128,9 @@ class RecordedChange(NamedTuple):
 
     @property
     def keeps_session(self) -> bool:
-        """Whether it is the request of a named client, whose session outlasts it."""
-        return "--client" in self.given.words
+        """Whether it is a request whose session outlasts it, as a named client's."""
+        is_outside = getattr(self.record.event, "by_server", False)
+        return is_outside or "--client" in self.given.words
 
     @property
     def is_sessionless(self) -> bool:
@@ -140,7 +141,7 @@ class RecordedChange(NamedTuple):
     def command(self) -> str:
         """The change in a command's words, for messages."""
         event = self.record.event
-        if isinstance(event, client_events.ClientDid):
+        if isinstance(event, ClientDid):
             return self.args[-1] if self.args else request_of(event)
         if self.change.kind == "up":
             return " ".join(["up", self.change.detail, *spelled(self.change.options)])
@@ -154,15 +155,21 @@ class RecordedChange(NamedTuple):
 
 
 def recorded_changes(
-    records: Sequence[Record], typed: Sequence[str] = ()
+    records: Sequence[Record],
+    typed: Sequence[str] = (),
+    planned: Collection[tuple[str, str]] = (),
 ) -> list[RecordedChange]:
-    """Return the changes in these records, in order; `typed` is the command before."""
+    """Return the changes in these records, in order; `typed` is the command before.
+
+    An outside client may be a program that never rests. So its request is a change only
+    if its operation and path are `planned`, or if it writes to a path that is.
+    """
     changes: list[RecordedChange] = []
     given, given_index, given_state = _NO_COMMAND, 0, NO_LAB
     started: set[int] = set()
     announced: list[lab.VerbGiven] = []  # lines of `do` that await their replies
     states = list(accumulate(records, state_after, initial=NO_LAB))
-    for index in _notable(records, states):
+    for index in _notable(records, states, planned):
         record, before, cluster = records[index], states[index], states[index + 1]
         event = record.event
         if isinstance(event, lab.LabOpened):
@@ -182,12 +189,12 @@ def recorded_changes(
         if change is None:
             continue
         start = index
-        cause = given if _has_caused(given, change) else _NO_COMMAND
+        cause = given if _has_caused(given, change, event) else _NO_COMMAND
         if cause.verb and (not changes or changes[-1].start < given_index):
             start, before = given_index, given_state
         if changes:
             changes[-1] = changes[-1]._replace(end=start, after=before)
-        if isinstance(event, client_events.ClientDid):
+        if isinstance(event, ClientDid):
             args = _take_announced(event, announced)
         else:
             args = _command_line(change, cause, records, index)
@@ -206,14 +213,23 @@ def recorded_changes(
 
 
 def _notable(
-    records: Sequence[Record], states: Sequence[ClusterState]
+    records: Sequence[Record],
+    states: Sequence[ClusterState],
+    planned: Collection[tuple[str, str]],
 ) -> Iterator[int]:
     """Yield the index of each record that may be a change; `states` precede them.
 
     Most records are a server's, and those matter only if it has started or exited.
     """
+    paths = {path for _, path in planned}
     for index, record in enumerate(records):
-        if type(record.event).__name__ not in EVENTS:
+        event = record.event
+        if isinstance(event, ClientDid) and event.by_server:
+            has_written = event.op in WRITES and event.result.startswith("ok")
+            is_planned = (event.op, event.path) in planned and event.times == 1
+            if is_planned or (has_written and event.path in paths):
+                yield index
+        elif lab.is_lab_event(event) or type(event).__name__ not in EVENTS:
             yield index
         elif (old := states[index].peers.get(record.node)) is not None:
             new = states[index + 1].peers[record.node]
@@ -226,10 +242,10 @@ def _announces_request(given: lab.VerbGiven) -> bool:
 
 
 def _take_announced(
-    reply: client_events.ClientDid, announced: list[lab.VerbGiven]
+    reply: ClientDid, announced: list[lab.VerbGiven]
 ) -> tuple[str, ...]:
     """Remove and return the `do` that was recorded for this request, if one was."""
-    for given in announced:
+    for given in () if reply.by_server else announced:
         with suppress(LabError):  # a submission is untrusted
             request = parse_command(given.words[-1])
             is_alike = (request.kind, request.path) == (reply.op, reply.path)
@@ -275,6 +291,10 @@ def _pause_ms(records: Sequence[Record], index: int) -> int:
 def _options(
     change: Change, event: object, args: Sequence[str], cluster: ClusterState
 ) -> Options:
+    if isinstance(event, ClientDid) and event.by_server:
+        flags = EPHEMERAL * event.ephemeral | SEQUENTIAL * event.sequential
+        request = Command(event.op, event.path, version=event.version, flags=flags)
+        return {**request_options(request), "client": UNKNOWN}
     if getattr(event, "client", "") == "sh":  # only its replies are recorded
         return dict.fromkeys(("flags", "version"), UNKNOWN)
     if not args or args[0] not in all_commands():  # a submission is untrusted
@@ -327,7 +347,9 @@ def heal_options(names: Sequence[str], cluster: ClusterState) -> Options:
     return {"healed": healed} if healed else {}
 
 
-def _has_caused(given: lab.VerbGiven, change: Change) -> bool:
+def _has_caused(given: lab.VerbGiven, change: Change, event: object) -> bool:
+    if isinstance(event, ClientDid) and event.by_server:
+        return False
     if change.kind in _SERVER_COMMANDS:
         return given.verb in _SERVER_COMMANDS[change.kind]
     return change.kind not in REQUESTS or given.verb == "do"
@@ -373,7 +395,7 @@ def _other_change(
             return _fault_change(event)
         case lab.FaultHealed(why="outside") if lab.disconnected_node(event) is not None:
             return Change("heal")
-        case client_events.ClientDid() if event.client != "async":
+        case ClientDid() if event.client != "async":
             return _request_change(event)
         case lab.RecipeDone(how=how, clients=clients):
             return recipe_change(how, clients)
@@ -397,7 +419,7 @@ def _commanded_change(given: lab.VerbGiven, cluster: ClusterState) -> Change | N
     return Change(verb, frozenset(sids if verb in ("add", "remove") else ()))
 
 
-def _request_change(request: client_events.ClientDid) -> Change:
+def _request_change(request: ClientDid) -> Change:
     server = frozenset([request.node])
     if request.op not in WRITES:
         return Change(READ, server, request.op, request.path)

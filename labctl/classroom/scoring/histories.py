@@ -11,19 +11,41 @@ from node.events import Record
 
 def lost_ack(records: Iterable[Record]) -> tuple[str, ...]:
     """Return the ids of an acknowledged create and the first read that missed it."""
+    operations = _client_operations(records)
+    deletes: dict[
+        str, list[ClientDid]
+    ] = {}  # by outside clients, which run in parallel
+    for _, operation in operations:
+        if operation.by_server and operation.op in ("delete", "multi"):
+            for path in {operation.path, *operation.path.split(" ")}:
+                deletes.setdefault(path, []).append(operation)
     creates_by_path: dict[str, Record] = {}
-    for record, operation in _client_operations(records):
+    for record, operation in operations:
+        path = operation.path
         if operation.op == "create" and _succeeded(operation):
-            creates_by_path[operation.path] = record
+            if not (operation.by_server and operation.ephemeral):
+                creates_by_path[operation.created or path] = record
         elif operation.op == "delete" and operation.result != "NO_NODE":
-            creates_by_path.pop(operation.path, None)
-        elif (
-            operation.op in ("get", "exists")
-            and operation.result == "NO_NODE"
-            and operation.path in creates_by_path
-        ):
-            return creates_by_path[operation.path].id, record.id
+            creates_by_path.pop(path, None)
+        elif operation.op in ("get", "exists") and operation.result == "NO_NODE":
+            create = creates_by_path.get(path)
+            if create and not _may_miss(operation, create.event, deletes.get(path, ())):
+                return create.id, record.id
     return ()
+
+
+def _may_miss(read: ClientDid, create: ClientDid, deletes: Iterable[ClientDid]) -> bool:
+    """Return whether a read overlapped a create, or a delete may lie between them."""
+    if (read.by_server or create.by_server) and read.began_ms < _ended_ms(create):
+        return True
+    return any(
+        _ended_ms(delete) >= create.began_ms and delete.began_ms <= _ended_ms(read)
+        for delete in deletes
+    )
+
+
+def _ended_ms(operation: ClientDid) -> float:
+    return operation.began_ms + operation.took_ms
 
 
 def lost_write(records: Iterable[Record], cluster: ClusterState) -> tuple[str, ...]:
@@ -53,7 +75,7 @@ class _AckedWrites:
 
     def add(self, record: Record, operation: ClientDid) -> None:
         self.records.append(record)
-        insort(self.ack_times_ms, operation.began_ms + operation.took_ms)
+        insort(self.ack_times_ms, _ended_ms(operation))
         self.newest[operation.value] = len(self.records)
 
     def required_count(self, at_ms: float) -> int:
@@ -63,8 +85,11 @@ class _AckedWrites:
 
 def stale_read(records: Iterable[Record]) -> tuple[str, ...]:
     """Return the ids of an acknowledged write and the first later read without it."""
+    operations = _client_operations(records)
+    if any(operation.by_server for _, operation in operations):
+        return _stale_read_by_zxid(operations)
     written: dict[str, _AckedWrites] = {}
-    for record, operation in _client_operations(records):
+    for record, operation in operations:
         if operation.op in ("create", "set") and _succeeded(operation):
             written.setdefault(operation.path, _AckedWrites()).add(record, operation)
         elif operation.op == "delete" and operation.result != "NO_NODE":
@@ -77,6 +102,23 @@ def stale_read(records: Iterable[Record]) -> tuple[str, ...]:
                 and writes.newest.get(operation.value, 0) >= required_count
             ):
                 return writes.records[required_count - 1].id, record.id
+    return ()
+
+
+def _stale_read_by_zxid(
+    operations: Iterable[tuple[Record, ClientDid]],
+) -> tuple[str, ...]:
+    """Compare zxids: clients that run in parallel are recorded in any order."""
+    writes: dict[str, list[Record]] = {}
+    for record, operation in operations:
+        if operation.op in ("create", "set") and _succeeded(operation):
+            writes.setdefault(operation.created or operation.path, []).append(record)
+        elif operation.op == "get" and operation.zxid > 0:
+            for write in reversed(writes.get(operation.path, ())):
+                if _ended_ms(write.event) <= operation.began_ms:
+                    if operation.zxid < write.event.zxid:
+                        return write.id, record.id
+                    break
     return ()
 
 

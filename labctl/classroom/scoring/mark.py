@@ -19,7 +19,7 @@ class Mark(NamedTuple):
     predicted: str = ""
     correct_answer: str = ""
     timing: str = ""  # of a prediction
-    reply: Bilingual | None = None  # to a known misconception
+    reply: Bilingual | None = None  # to a known misconception, or on a check
     question: Question | None = None
     recorded: str = ""  # what the recording shows: passed | failed | unreached
     rerun: str = ""  # what the rerun shows

@@ -1,4 +1,4 @@
-"""Narrates client faults, and the writes and watches of traced clients."""
+"""Narrates client faults."""
 
 from labctl.narration.narrator.narration import (
     Narration,
@@ -7,7 +7,7 @@ from labctl.narration.narrator.narration import (
     story,
     turning,
 )
-from node import client_events, fault_events
+from node import fault_events
 from node.wire.operations import WRITE_OP_NAMES
 
 
@@ -30,14 +30,6 @@ def _narrate_reply_lost(event: fault_events.ReplyLost) -> Narration:
     return turning("ReplyLost", reason_key)
 
 
-def _narrate_client_wrote(event: client_events.ClientWrote) -> Narration:
-    request = f"{event.op} {event.path}"
-    if event.value:
-        request += f" {event.value!r}"
-    text_key = "ClientWrote.unknown" if event.result == "unknown" else "ClientWrote"
-    return detail(text_key, request=request)
-
-
 NARRATORS: Narrators = {
     fault_events.ClientFaultSet: detail("ClientFaultSet"),
     fault_events.ClientFaultCleared: detail(
@@ -51,7 +43,4 @@ NARRATORS: Narrators = {
     fault_events.MessageDelayed: _narrate_message_delayed,
     fault_events.RequestLost: turning("RequestLost", "RequestLost.why"),
     fault_events.ReplyLost: _narrate_reply_lost,
-    client_events.ClientWrote: _narrate_client_wrote,
-    client_events.WatchRequested: detail("WatchRequested"),
-    client_events.WatchFired: detail("WatchFired"),
 }

@@ -13,7 +13,8 @@ from labctl.narration.narrator.narration import (
     story,
     turning,
 )
-from node import client_events
+from labctl.narration.narrator.requests import narrate_request
+from node.client_events import ClientDid
 
 
 def _narrate_lab_opened(event: lab_events.LabOpened) -> Narration:
@@ -90,12 +91,6 @@ def _narrate_fault_healed(
     return story("FaultHealed", "FaultHealed.{why}", kind=fault.kind)
 
 
-def _client_request(event: client_events.ClientDid) -> Narration:
-    if event.result == "unknown" and not event.took_ms:  # its wait was not timed
-        return detail("ClientDid.unanswered")
-    return detail("ClientDid", took=f"{event.took_ms:.0f}")
-
-
 def _guarantee_broken(event: lab_events.GuaranteeBroken) -> Narration:
     return turning("GuaranteeBroken", guarantee_text(event))
 
@@ -116,7 +111,7 @@ NARRATORS: Narrators = {
     lab_events.NodeWiped: story("NodeWiped.{what}"),
     lab_events.FaultSet: _fault_set,
     lab_events.FaultHealed: StatefulNarrator(_narrate_fault_healed),
-    client_events.ClientDid: _client_request,
+    ClientDid: narrate_request,
     lab_events.GuaranteeBroken: _guarantee_broken,
     lab_events.QuorumRuleChanged: detail("QuorumRuleChanged"),
     lab_events.BugHidden: detail("BugHidden"),

@@ -3,6 +3,7 @@
 Every event that a node or the lab can publish has an entry; a test counts them.
 """
 
+from collections.abc import Callable
 from typing import Any
 
 from labctl.console.line import Line
@@ -12,6 +13,7 @@ from labctl.events.cluster_state import (
     with_nodes,
     with_voter_count,
 )
+from labctl.events.requests import client_of
 from labctl.i18n.text import Text, text_or_literal
 from labctl.narration.narrator import (
     client_faults,
@@ -21,6 +23,7 @@ from labctl.narration.narrator import (
     lab,
     process,
     reconfig,
+    requests,
     student_zab,
     zab,
 )
@@ -44,6 +47,7 @@ NARRATORS: Narrators = {
     **clients.NARRATORS,
     **faults.NARRATORS,
     **client_faults.NARRATORS,
+    **requests.NARRATORS,
     **lab.NARRATORS,
     events.MessageTapped: StatefulNarrator(narrate_captured_message),
 }
@@ -61,7 +65,12 @@ _HEX_FIELDS = frozenset(  # session ids and zxids
 )
 
 
-def narrate(cluster: ClusterState, record: events.Record) -> Line | None:
+NameOf = Callable[[int], str]  # a session's short name; "" if it is not known
+
+
+def narrate(
+    cluster: ClusterState, record: events.Record, name_of: NameOf | None = None
+) -> Line | None:
     """Return the line for a record; None if its node is not in the lab."""
     narrator = NARRATORS.get(type(record.event))
     is_lab_event = type(record.event) in lab.NARRATORS
@@ -87,6 +96,13 @@ def narrate(cluster: ClusterState, record: events.Record) -> Line | None:
         **_fields(event),
         **narration.params,
     }
+    session = getattr(event, "session", 0)
+    client = name_of(session) if name_of and session else ""
+    if isinstance(event, ClientDid):
+        client = client_of(event) or client
+        params["session"] = event.client or params["session"]  # such as `call`
+    if client:
+        params |= {"session": client, "id": show(session)}
     return Line(
         record.at_ms,
         _subject_sid(cluster, event) if is_lab_event else record.node,
@@ -97,6 +113,7 @@ def narrate(cluster: ClusterState, record: events.Record) -> Line | None:
         turning=narration.turning,
         routine=narration.routine,
         event=event,
+        client=client,
     )
 
 

@@ -5,7 +5,7 @@ from collections.abc import Mapping
 
 from labctl.events import lab_events
 from labctl.events.fault_kinds import ClientFault
-from labctl.events.requests import request_of
+from labctl.events.requests import request_of, shortened
 from labctl.faults.client_targets import CLIENT_NAME_PATTERN
 from labctl.i18n.text import Text
 from labctl.pictures.client_view.frame import Frame, Notice
@@ -52,7 +52,7 @@ def _already_notified(frame: Frame, sessions: SessionsById) -> list[str]:
     return [
         session.name
         for session in sessions.values()
-        if session.is_named and session.notice in notices and not session.watches
+        if session.is_lasting and session.notice in notices and not session.watches
     ]
 
 
@@ -100,7 +100,7 @@ def session_caption(before: SessionsById, after: SessionsById) -> Caption | None
             name = "expired" if session.end == "unnoticed" else "refused"
             why = "crashed" if session.has_crashed else ""
             return caption(f"clients.{name}", why, client=session.name)
-        if session.server != old.server and not session.end and session.is_named:
+        if session.server != old.server and not session.end and session.is_lasting:
             name = "disconnected" if session.server is None else "moved"
             return caption(f"clients.{name}", client=session.name, node=session.server)
     return None
@@ -156,7 +156,7 @@ def _late_write_caption(session: Session) -> Caption:
     result = caption("clients.late-write", client=session.name)
     if not session.late_write:
         return result
-    request = request_of(session.late_write)[:_REQUEST_MAX]
+    request = shortened(request_of(session.late_write), _REQUEST_MAX)
     params = {"client": session.name, "request": request}
     return result._replace(what=Text("caption.clients.late-write.known", params))
 
@@ -167,11 +167,11 @@ def _reply_caption(
     params = {
         "client": session.name,
         "node": reply.node,
-        "request": session.asked[:_REQUEST_MAX],
+        "request": shortened(session.asked, _REQUEST_MAX),
     }
     if reply.result == "unknown":
         return caption("clients.unanswered", **params)
-    what = Text("caption.clients.reply", params) if session.is_named else usual.what
+    what = Text("caption.clients.reply", params) if session.is_lasting else usual.what
     return Caption(what, _reply_reason(reply, session) or usual.why)
 
 
@@ -201,7 +201,7 @@ def _reply_reason(reply: client_events.ClientDid, session: Session) -> Text | No
         return Text("caption.clients.numbered", params)
     if session.created in dict(session.owned):
         return Text("caption.clients.owned", params)
-    if session.is_named and acknowledged_zxid(reply):  # this picture shows no zxids
+    if session.is_lasting and acknowledged_zxid(reply):  # this picture shows no zxids
         return Text("caption.client.why", {"reply": "ok"})
     return None
 

@@ -10,7 +10,7 @@ from typing import Literal, NamedTuple
 Status = Literal["", "new", "running", "waiting", "sleeping", "returned", "crashed"]
 Link = Literal["", "connected", "disconnected", "cut-off", "lagging", "closed"]
 Outcome = Literal["ok", "error", "refused", "lost-request", "lost-reply", "event"]
-Unrecorded = Literal["", "tree", "writes", "java", "watches", "crowd"]
+Unrecorded = Literal["", "tree", "writes", "java", "watches", "requests", "crowd"]
 STORAGE = "storage"  # in place of a path: the storage that fencing protects
 
 

@@ -11,6 +11,7 @@ from functools import cached_property
 from labctl.events.cluster_state import ClusterState
 from labctl.events.ensemble import links_of
 from labctl.events.fault_kinds import Hold
+from labctl.events.requests import shortened
 from labctl.pictures.client_view.frame import (
     Claim,
     Client,
@@ -308,7 +309,7 @@ class Scene:
             return Znode(path, "missing" if is_missing else "")
         data = stat.data
         if data == OMITTED_DATA:
-            data = _shorten(self.values.get(stat.mzxid, data))
+            data = shortened(self.values.get(stat.mzxid, data), _TEXT_MAX)
         owner = self._name_of(stat.owner) if stat.owner else ""
         return Znode(path, "", data, stat.version, owner)
 
@@ -378,24 +379,20 @@ def _lineage(path: str) -> list[str]:
 def _last_call(session: Session) -> str:
     reply = session.reply
     if session.request:
-        return f"{_shorten(session.request)} …"
+        return f"{shortened(session.request, _TEXT_MAX)} …"
     if reply is None:
         return ""
-    request = _shorten(session.asked)
+    request = shortened(session.asked, _TEXT_MAX)
     if reply.result == "unknown":
         return request
     if not reply.result.startswith("ok"):
         return f"{request} → {reply.result}"
     if reply.op == "get":
-        return f'{request} → "{_shorten(reply.value)}"'
+        return f'{request} → "{shortened(reply.value, _TEXT_MAX)}"'
     if session.czxid:
         return f"{request} → czxid {session.czxid:#x}"
     if reply.children:
-        return f"{request} → {reply.children}"
+        return f"{request} → {shortened(reply.children, _TEXT_MAX)}"
     if session.created not in ("", reply.path):
-        return f"create → {session.created}"
+        return f"create → {shortened(session.created, _TEXT_MAX)}"
     return f"{request} ✓"
-
-
-def _shorten(text: str) -> str:
-    return text if len(text) <= _TEXT_MAX else text[: _TEXT_MAX - 1] + "…"

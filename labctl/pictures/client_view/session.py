@@ -2,11 +2,11 @@
 
 from typing import Literal, NamedTuple
 
-from labctl.events.requests import request_of
+from labctl.events.requests import WRITE_OPS, command_of
 from labctl.pictures.client_view.frame import Notice
 from labctl.pictures.client_view.trees import Stat, Tree, Trees, parent_of
-from labctl.pictures.writes import WRITE_OPS, acknowledged_zxid
-from node.client_events import ClientDid, WatchFired, WatchRequested
+from labctl.pictures.writes import acknowledged_zxid
+from node.client_events import ClientDid, ClientUnrecorded, WatchFired, WatchRequested
 
 _WATCHES_MAX = 200  # of one session; the newest
 
@@ -45,6 +45,7 @@ class Session(NamedTuple):
     server: int | None  # None while it has no connection
     name: str = ""  # "" until it does something
     is_named: bool = False  # by `do --client`; the others get numbers
+    is_outside: bool = False  # its client is not labctl
     number: int = 1  # among the sessions of a named client
     silent_since_ms: float | None = None  # since when the leader cannot hear it
     is_expiring: bool = False  # the leader has decided to end it
@@ -63,6 +64,11 @@ class Session(NamedTuple):
     notice: Notice | None = None  # since its last request
     owned: tuple[tuple[str, int], ...] = ()  # as it believes: path and czxid
     ahead: frozenset[str] = frozenset()  # older siblings, until a listing lacks them
+
+    @property
+    def is_lasting(self) -> bool:
+        """Whether its client is one to follow, unlike the session of a single `do`."""
+        return self.is_named or self.is_outside
 
     @property
     def late_write(self) -> ClientDid | None:
@@ -112,8 +118,8 @@ class Session(NamedTuple):
             request="",
             reply=reply,
             previous_reply=self.reply,
-            asked=self.request or request_of(reply),
-            created="",
+            asked=self.request or command_of(reply),
+            created=reply.created,
             czxid=0,
             notice=None,
             is_stale=_is_stale(reply, trees),
@@ -129,7 +135,9 @@ class Session(NamedTuple):
             stat = trees.on(reply.node).znodes.get(reply.path, Stat())
             earlier = trees.earlier_czxid(reply.path, stat.czxid)
             session = session._replace(czxid=stat.czxid, earlier_czxid=earlier)
-        watches = tuple(watch._replace(is_confirmed=True) for watch in self.watches)
+        removed = reply.path if reply.op == "removeWatches" else None
+        kept = (watch for watch in self.watches if watch.path != removed)
+        watches = tuple(watch._replace(is_confirmed=True) for watch in kept)
         session = session._replace(watches=watches)
         if reply.result == "NO_NODE" and reply.op != "multi":
             return session.disowning(reply.path)
@@ -186,6 +194,12 @@ class Session(NamedTuple):
             owned=(),
         )
 
+    def with_gap(self, gap: ClientUnrecorded) -> "Session":
+        """Forget what a gap in the recording may have outdated."""
+        if gap.what == "watches":
+            return self._replace(watches=())
+        return self._replace(reply=None, owned=(), ahead=frozenset())
+
     def told_of_expiry(self) -> "Session":
         """Apply a server's answer that the session has expired."""
         return self.ended()._replace(end="expired", owned=())
@@ -205,6 +219,8 @@ def _is_stale(reply: ClientDid, trees: Trees) -> bool:
     """Return whether a read missed a committed change of what it asked for."""
     status, _, zxid = reply.result.partition(" ")
     if reply.op not in ("get", "exists", "children") or status not in ("ok", "NO_NODE"):
+        return False
+    if reply.times > 1:  # a count of repeats is recorded later than they were answered
         return False
     if zxid == hex(trees.decided.zxid):  # its server has yet to record that commit
         return False

@@ -14,7 +14,7 @@ from labctl.events.settled import blocked_links
 from labctl.pictures.client_view.session import Session
 from labctl.pictures.client_view.trees import Tree, Trees
 from node import client_events, events, fault_events, service_events
-from node.client_events import ClientDid
+from node.client_events import ClientDid, ClientUnrecorded
 from node.zxid import show
 
 _SESSIONS_MAX = 100  # further ones are only counted, unless they are named
@@ -48,18 +48,22 @@ class SessionTracker:
                 pass
         session_id = self.subject_of(event)
         if isinstance(event, events.SessionOpened):
-            self._open(event, record.node, names.names.get(session_id, ""))
+            is_named = session_id in names.named
+            self._open(event, record.node, names.names[session_id] if is_named else "")
         elif isinstance(event, events.SessionClosed) and not (peer and peer.serving):
             pass  # a server that stops serving also applies what was never committed
+        elif isinstance(event, ClientUnrecorded) and session_id in self.by_id:
+            self.by_id[session_id] = self.by_id[session_id].with_gap(event)
         elif session_id in self.by_id:
             self.by_id[session_id] = self._after(record, session_id, trees)
-        elif isinstance(event, ClientDid) and session_id:  # as on a Java server
+        elif isinstance(event, ClientDid) and session_id and not event.by_server:
+            # A Java server records no session.
             self._add(session_id, Session(0, event.node).with_reply(event, trees))
         if isinstance(event, ClientDid) and client_of(event):
             self._name(session_id, event.client)
         if trees.decided is not self._decided:
             self._commit(trees.decided)
-        self._number_active(trees.decided, names)
+        self._number_active(event, trees.decided, names)
         self._delays = {
             key: ms for key, ms in self._delays.items() if key[1] in state.faults
         }
@@ -128,7 +132,9 @@ class SessionTracker:
                 timeout_ms=event.timeout_ms, is_expiring=False
             )
         elif name or len(self.by_id) < _SESSIONS_MAX:
-            self._add(event.session, Session(event.timeout_ms, sid))
+            is_outside = event.recorded_by == client_events.BY_SERVER
+            session = Session(event.timeout_ms, sid, is_outside=is_outside)
+            self._add(event.session, session)
             # Anybody may connect during a named client's command; its reply will tell.
             if name and all(s.end or s.name != name for s in self.by_id.values()):
                 self._name(event.session, name)
@@ -162,15 +168,21 @@ class SessionTracker:
                 session = session._replace(number=other.number + bool(other.end))
         self.by_id[session_id] = session._replace(name=name, is_named=True)
 
-    def _number_active(self, tree: Tree, names: Sessions) -> None:
+    def _number_active(self, event: object, tree: Tree, names: Sessions) -> None:
+        """Name the sessions that have done something, so that they are drawn."""
         unnamed = {key: s for key, s in self.by_id.items() if not (s.name or s.end)}
         if not unnamed:
             return
-        owners = {stat.owner for stat in tree.znodes.values()}
+        active = {stat.owner for stat in tree.znodes.values()}
+        if isinstance(event, events.TxnsProposed):
+            writes = zip(event.sessions, event.requests, strict=False)
+            active.update(key for key, request in writes if request)
         for key, session in unnamed.items():
-            if any(s.name == names.names.get(key) for s in self.by_id.values()):
-                del names.names[key]  # that name belongs to another session
-            if session.reply or session.watches or key in owners or key in names.names:
+            is_taken = any(s.name == names.name_of(key) for s in self.by_id.values())
+            if is_taken and key in names.named:
+                names.renumber(key)
+            is_active = session.reply or session.watches or key in active
+            if is_active or session.is_outside or key in names.named:
                 self.by_id[key] = session._replace(name=names.name_of(key))
 
     def _after(self, record: events.Record, session_id: int, trees: Trees) -> Session:

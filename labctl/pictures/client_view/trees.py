@@ -4,7 +4,7 @@ A leader records what each of its proposals changes, and every server records wh
 zxids it has committed. A server's tree is the result of those changes, in order.
 """
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from typing import NamedTuple
 
 from labctl.events.cluster_state import ClusterState
@@ -68,7 +68,9 @@ class Trees:
 
     def earlier_czxid(self, path: str, czxid: int) -> int:
         """Return the czxid of the path's previous znode; 0 if none is known."""
-        earlier = self._changes_in(spans_up_to(self.decided.applied, czxid - 1))
+        earlier = _changes_in(
+            self.changes, spans_up_to(self.decided.applied, czxid - 1)
+        )
         creations = [at for at, it in earlier if it.op == "create" and it.path == path]
         return max(creations, default=0)
 
@@ -113,27 +115,59 @@ class Trees:
             tree = Tree()
         znodes, sessions = dict(tree.znodes), set(tree.sessions)
         is_complete = tree.is_complete
-        for zxid, change in self._changes_in(subtract_spans(applied, tree.applied)):
+        for zxid, change in _changes_in(
+            self.changes, subtract_spans(applied, tree.applied)
+        ):
             is_full = change.op == "create" and len(znodes) > _ZNODES_MAX
-            if change == UNKNOWN or is_full:
+            if change.op == UNKNOWN.op or is_full:
                 is_complete = False
             else:
                 _apply(change, zxid, znodes, sessions)
         return Tree(znodes, frozenset(sessions), applied, is_complete)
 
-    def _changes_in(self, spans: Spans) -> Iterator[tuple[int, Change]]:
-        zxids: list[int] = []
-        for first, last in spans:
-            span = range(first, last + 1)
-            if last - first < len(self.changes):
-                zxids += [zxid for zxid in span if zxid in self.changes]
-            else:
-                zxids += sorted(zxid for zxid in self.changes if zxid in span)
-        if len(zxids) < count(spans):
-            yield 0, UNKNOWN
-        for zxid in zxids:
-            for change in self.changes[zxid]:
-                yield zxid, change
+
+def final_znodes(
+    records: Iterable[events.Record], state: ClusterState
+) -> tuple[dict[str, Stat], set[str]]:
+    """Return the znodes that a lab has committed, of any number.
+
+    The set has the roots of the subtrees in which not all changes were recorded.
+    """
+    changes: dict[int, tuple[Change, ...]] = {}
+    for record in records:
+        if isinstance(record.event, events.TxnsProposed):
+            decoded = map(decode_changes, record.event.changes)
+            changes.update(enumerate(decoded, record.event.first))
+    peers = state.leaders() or state.peers.values()
+    log = max((peer.log for peer in peers), key=lambda log: log.last_committed)
+    in_snapshot = spans_up_to(state.agreed, log.base)
+    is_older = counter_of(log.base) and not in_snapshot  # than the recording
+    has_no_log = any(peer.is_standalone for peer in state.peers.values())
+    unknown = {"/"} if is_older or has_no_log else set()
+    znodes = dict(Tree().znodes)
+    for zxid, change in _changes_in(changes, union_spans(in_snapshot, log.committed)):
+        if change.op == UNKNOWN.op:
+            unknown.add(change.path or "/")
+        else:
+            _apply(change, zxid, znodes, set())
+    return znodes, unknown
+
+
+def _changes_in(
+    changes: Mapping[int, tuple[Change, ...]], spans: Spans
+) -> Iterator[tuple[int, Change]]:
+    zxids: list[int] = []
+    for first, last in spans:
+        span = range(first, last + 1)
+        if last - first < len(changes):
+            zxids += [zxid for zxid in span if zxid in changes]
+        else:
+            zxids += sorted(zxid for zxid in changes if zxid in span)
+    if len(zxids) < count(spans):
+        yield 0, UNKNOWN
+    for zxid in zxids:
+        for change in changes[zxid]:
+            yield zxid, change
 
 
 def _apply(

@@ -4,6 +4,7 @@ from typing import Any
 
 from labctl.events.cluster_state import ClusterState
 from labctl.events.lab_events import JavaStarted, NodeEnded
+from labctl.events.requests import WRITE_OPS
 from labctl.events.sessions import Sessions
 from labctl.pictures.client_view import captions
 from labctl.pictures.client_view.frame import Frame, Message, Outcome, Unrecorded
@@ -13,10 +14,10 @@ from labctl.pictures.client_view.tracker import SessionTracker
 from labctl.pictures.client_view.trees import Tree, Trees, parent_of
 from labctl.pictures.json_data import to_json
 from labctl.pictures.write_captions import Caption, caption
-from labctl.pictures.writes import WRITE_OPS, Writes, acknowledged_zxid
+from labctl.pictures.writes import Writes, acknowledged_zxid
 from node import client_events, fault_events
 from node.client_events import ClientDid
-from node.events import Record, SessionRefused, TxnsProposed
+from node.events import Record, SessionOpened, SessionRefused, TxnsProposed
 from node.zxid import show
 
 _VALUES_MAX = 200
@@ -31,14 +32,13 @@ class ClientView:
         self.sessions = SessionTracker()
         self.frame = _EMPTY_FRAME
         self.fields: dict[str, Any] = {}  # the frame as JSON, once it shows something
-        self.has_coordination = (
-            False  # a watch was set, or a named client owned a znode
-        )
+        self.has_coordination = False  # a watch was set, or a client kept an ephemeral
         self._earlier = Tree()
         self._closed: frozenset[int] = frozenset()
         self._values: dict[int, str] = {}
         self._has_watches = False
         self._had_java = False
+        self._gaps: set[int] = set()  # the sessions that have had one
         self._inputs: object = None  # of the frame
 
     def update(
@@ -61,7 +61,7 @@ class ClientView:
         if has_changed:
             self._earlier, self._closed = old_tree, old_tree.sessions - tree.sessions
         session = after.get(self.sessions.subject_of(event))
-        if session and (session.watches or (session.owned and session.is_named)):
+        if session and (session.watches or (session.owned and session.is_lasting)):
             self.has_coordination = True
         frame = self._next_frame(state, record.at_ms)
         result = (
@@ -80,7 +80,7 @@ class ClientView:
             self.fields = to_json(frame)
             # The picture of the servers names the targets of faults by these.
             self.fields["names"] = {
-                show(k): s.name for k, s in after.items() if s.is_named
+                show(k): s.name for k, s in after.items() if s.is_lasting
             }
         return result
 
@@ -94,6 +94,10 @@ class ClientView:
                 self.sessions.java.discard(sid)
             case client_events.WatchRequested() | client_events.ClientWrote():
                 self._has_watches = True
+            case SessionOpened() if event.recorded_by:
+                self._has_watches = True
+            case client_events.ClientUnrecorded():
+                self._gaps.add(event.session)
             case ClientDid(op="create" | "set") if zxid := acknowledged_zxid(event):
                 self._values[zxid] = event.value
                 if len(self._values) > _VALUES_MAX:
@@ -139,6 +143,10 @@ class ClientView:
             return "java"
         if any(peer.is_standalone for peer in state.peers.values()):
             return "writes"
+        if any(
+            key in self._gaps and not s.end for key, s in self.sessions.by_id.items()
+        ):
+            return "requests"
         if not self.trees.decided.is_complete:
             return "writes" if self.trees.changes else "tree"
         if self.sessions.skipped:

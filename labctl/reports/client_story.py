@@ -1,0 +1,104 @@
+"""The result of `labctl why` on clients, on one client, or on a znode."""
+
+import re
+from dataclasses import dataclass
+from functools import cached_property
+
+from labctl.console.console import Console
+from labctl.console.results import Json, Result
+from labctl.errors import NO_MATCH, LabError
+from labctl.events.sessions import Sessions
+from labctl.i18n.text import Text
+from labctl.narration.client_findings import findings, omissions
+from labctl.narration.client_timeline import Beat, Subject, beats, steps, story_line
+from labctl.narration.timeline import Timeline
+from labctl.narration.why import Reason
+from labctl.reports.why import document
+from node.zxid import show
+
+_LINES_SHOWN = 50  # the latest, without -v
+_STORY_TARGET = re.compile(r"clients|client:\w+|0x[0-9a-f]{13,}|(owner:)?/.*")
+
+
+def asks_for_story(target: str) -> bool:
+    """Return whether an argument of `why` names clients or a znode, by its form."""
+    return bool(_STORY_TARGET.fullmatch(target))
+
+
+def sessions_named(target: str, sessions: Sessions) -> frozenset[int]:
+    """Return the sessions with this short name or this id."""
+    name = target.removeprefix("client:")
+    return frozenset(
+        session
+        for session, own_name in sessions.names.items()
+        if name in (own_name, show(session))
+    )
+
+
+def client_story(timeline: Timeline, target: str) -> "ClientStory":
+    """Return the story of `clients`, a client or a path; LabError if there is none."""
+    subject, heading = Subject(), Text("story.head.clients")
+    missing = Text("story.no-clients"), Text("story.no-clients.hint")
+    if (path := target.removeprefix("owner:")).startswith("/"):
+        subject, heading = Subject(path=path), Text("story.head.path", {"path": path})
+        missing = Text("story.no-path", {"target": path}), Text("story.hint")
+    elif target != "clients":
+        missing = Text("story.no-client", {"target": target}), Text("story.hint")
+        subject = Subject(sessions_named(target, timeline.sessions))
+        if not subject.sessions:
+            raise LabError(*missing, NO_MATCH)
+        name = timeline.sessions.name_of(min(subject.sessions))
+        heading = Text("story.head.client", {"name": name})
+    story = ClientStory(timeline, subject, heading, beats(timeline, subject))
+    if not (story.beats or story.omissions):
+        raise LabError(*missing, NO_MATCH)
+    return story
+
+
+@dataclass
+class ClientStory(Result):
+    """What clients asked, what they were answered, and what they were told."""
+
+    timeline: Timeline
+    subject: Subject
+    heading: Text
+    beats: list[Beat]
+
+    @cached_property
+    def omissions(self) -> list[Text]:
+        """What the recording lacks."""
+        return list(omissions(self.timeline, self.subject))
+
+    def show(self, console: Console) -> None:
+        """Print the latest lines, and what they lead to."""
+        console.heading(self.heading)
+        console.gap()
+        shown = self.beats if console.is_verbose else self.beats[-_LINES_SHOWN:]
+        if earlier := len(self.beats) - len(shown):
+            console.note(Text("story.earlier", {"count": earlier}))
+        chain = list(steps(self.timeline, shown))
+        if self.beats:
+            console.origin_ms = self.beats[0].record.at_ms
+        client_cells = max((len(step.line.selector) for step in chain), default=0)
+        for step in chain:
+            if console.summarizes:
+                console.narrate_client(story_line(step.line), client_cells)
+            else:
+                console.narrate(step.line, tag=f"e{step.number}")
+        console.gap()
+        for finding in findings(self.timeline, self.beats):
+            console.warning(finding)
+        for omission in self.omissions:
+            console.note(omission)
+
+    def document(self, console: Console) -> Json:
+        """Return the whole story as the chain of one answer."""
+        reason = Reason(
+            sid=None,
+            number=self.beats[-1].number if self.beats else 0,
+            state=self.heading,
+            chain=tuple(steps(self.timeline, self.beats)),
+            failures=(*findings(self.timeline, self.beats), *self.omissions),
+        )
+        answer = document(reason, console.lang, console.lab)
+        return {"run": self.timeline.recording.name, "answers": [answer]}
