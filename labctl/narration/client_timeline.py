@@ -1,6 +1,7 @@
 """Tells a recording from the clients' side: what they asked, and were told."""
 
 from collections.abc import Iterator, Sequence
+from posixpath import dirname
 from typing import NamedTuple
 
 from labctl.console.line import STORY, Line
@@ -22,6 +23,7 @@ from node.client_events import (
 from node.events import Record
 
 READS = ("get", "exists", "children", "watch")
+_OVERTAKING_MS = 100
 _PATH_EVENTS = (
     ClientDid,
     ClientWrote,
@@ -78,7 +80,8 @@ def beats(timeline: Timeline, subject: Subject) -> list[Beat]:
     if not own:
         return []
     has_left = subject.sessions and not subject.sessions & {*timeline.sessions.servers}
-    return _with_repeats_merged(story[own[0] : own[-1] + 1 if has_left else None])
+    story = story[own[0] : own[-1] + 1 if has_left else None]
+    return _with_repeats_merged(_with_writes_first(story))
 
 
 def steps(timeline: Timeline, story: Sequence[Beat]) -> Iterator[ChainStep]:
@@ -89,6 +92,7 @@ def steps(timeline: Timeline, story: Sequence[Beat]) -> Iterator[ChainStep]:
                 seconds = f"{(beat.last_ms - beat.record.at_ms) / 1000:.1f}"
                 repeated = {"times": beat.times, "seconds": seconds}
                 line = line._replace(why=Text("story.repeated", repeated))
+            line = line._replace(at_ms=beat.record.at_ms)
             yield ChainStep(beat.number, beat.record, line)
 
 
@@ -161,6 +165,28 @@ def _is_at(event: object, path: str) -> bool:
     prefix = f"{path.rstrip('/')}/"
     candidates = (paths, *paths.split(" "), getattr(event, "created", ""))
     return any(f"{other}/".startswith(prefix) for other in candidates if other)
+
+
+def _with_writes_first(story: Sequence[Beat]) -> list[Beat]:
+    """Put a write before its notifications, which may leave just before its reply."""
+    ordered: list[Beat] = []
+    for beat in story:
+        event, place = beat.record.event, len(ordered)
+        if isinstance(event, ClientDid) and _may_have_changed(event):
+            path = event.created or event.path
+            since_ms = max(event.began_ms, beat.record.at_ms - _OVERTAKING_MS)
+            for index in reversed(range(len(ordered))):
+                earlier = ordered[index].record
+                if earlier.at_ms < since_ms:
+                    break
+                is_news = isinstance(earlier.event, WatchFired)
+                if is_news and earlier.event.path in (path, dirname(path)):
+                    place = index
+        ordered.insert(place, beat)
+        if later := ordered[place + 1 : place + 2]:
+            record = beat.record._replace(at_ms=later[0].record.at_ms)
+            ordered[place] = beat._replace(record=record)
+    return ordered
 
 
 def _with_repeats_merged(story: Sequence[Beat]) -> list[Beat]:

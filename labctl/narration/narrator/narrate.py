@@ -100,7 +100,6 @@ def narrate(
     client = name_of(session) if name_of and session else ""
     if isinstance(event, ClientDid):
         client = client_of(event) or client
-        params["session"] = event.client or params["session"]  # such as `call`
     if client:
         params |= {"session": client, "id": show(session)}
     return Line(

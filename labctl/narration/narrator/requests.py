@@ -1,26 +1,36 @@
 """Narrates what clients ask, what they are answered, and what they are told."""
 
+import re
+
 from labctl.console.glyphs import one_line
-from labctl.events.requests import command_of, format_reply, shortened
+from labctl.events.requests import client_of, command_of, format_reply, shortened
 from labctl.i18n.text import Text, text_or_literal
 from labctl.narration.narrator.narration import Narration, Narrators, detail
 from node import client_events
 from node.client_events import ClientDid
 
 _TEXT_MAX = 72  # characters of a request, or of a reply
+# Libraries put a UUID into the names of their sequential znodes.
+_NAME_MAX, _NAME_KEPT = 24, 8  # characters before the number
+_LONG_NAME = re.compile(
+    rf"([^\s/\[]{{{_NAME_KEPT}}})[^\s/]{{{_NAME_MAX - _NAME_KEPT + 1},}}(\d{{10}})\b"
+)
 
 
 def narrate_request(event: ClientDid) -> Narration:
     """Narrate a request with its reply."""
-    request = shortened(one_line(command_of(event)), _TEXT_MAX)
-    reply: Text | str = shortened(one_line(format_reply(event)), _TEXT_MAX)
+    parent, _, name = event.path.rpartition("/")
+    if event.sequential and len(name) > _NAME_MAX:  # the reply tells such names apart
+        event = event._replace(path=f"{parent}/{name[:_NAME_KEPT]}…")
+    request = _shown(command_of(event))
+    reply: Text | str = _shown(format_reply(event))
     why = "ClientDid.why" if event.result.startswith("ok") else "ClientDid.refused"
     if event.result == "unknown":
         reply, why = Text("ClientDid.no-reply"), "ClientDid.unknown"
     if event.times > 1:
         why = "ClientDid.repeated"
     return detail(
-        "ClientDid",
+        "ClientDid" if event.session or client_of(event) else "ClientDid.sessionless",
         why,
         request=request,
         reply=reply,
@@ -31,9 +41,14 @@ def narrate_request(event: ClientDid) -> Narration:
 
 def notification_text(event: client_events.WatchFired) -> Text:
     """Say what a notification reports."""
-    path = shortened(one_line(event.path), _TEXT_MAX)
+    path = _shown(event.path)
     key = f"WatchFired.{event.change}"
     return text_or_literal(key, f"{event.change} {path}", {"path": path})
+
+
+def _shown(text: str) -> str:
+    brief = _LONG_NAME.sub(lambda name: f"{name[1]}…{int(name[2])}", one_line(text))
+    return shortened(brief, _TEXT_MAX)
 
 
 def _narrate_gap(event: client_events.ClientUnrecorded) -> Narration:
