@@ -2,6 +2,7 @@
 
 from typing import NamedTuple
 
+WRITE_OPS = ("create", "set", "delete", "multi", "setAcl")  # as `ClientDid.op`
 HIDDEN = "…"  # in place of what is private, or too long
 
 # Who records a session's requests. A client of labctl does so itself, since only it

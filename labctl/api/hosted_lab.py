@@ -21,7 +21,6 @@ from labctl.console.results import Json, Status
 from labctl.console.roles import Role
 from labctl.console.values import Output
 from labctl.errors import ENVIRONMENT, USAGE, LabError
-from labctl.events.requests import WRITE_OPS
 from labctl.execution.context import Caller
 from labctl.execution.execute import run_command_line
 from labctl.execution.parser import Invocation, parse, tokenize
@@ -39,7 +38,7 @@ from labctl.operations.rollback import kill_nodes
 from labctl.reports.why import WhyReport
 from labctl.system.home import lab_folder
 from labctl.system.ports import LOOPBACK, is_port_in_use
-from node.client_events import ClientDid
+from node.client_events import WRITE_OPS, ClientDid
 from node.config_keys import find_key, nearest_key
 from node.system.packages import install_command
 

@@ -26,7 +26,6 @@ class SessionInfo(NamedTuple):
     address: str  # empty while the client is not connected
     ephemerals: tuple[str, ...]
     known_to: tuple[int, ...]
-    client: str = ""  # its short name
 
 
 def _query_all(lab: OpenLab, name: str) -> dict[int, dict[str, Any]]:
@@ -54,7 +53,6 @@ def sessions(lab: OpenLab) -> list[SessionInfo]:
                 connections[session] = (sid, conn["remote_socket_address"])
                 if sid in lab.topology.java and sid in dumps:
                     timeouts[session][sid] = conn["session_timeout"]
-    name_of = read_sessions(lab.runtime).name_of
     return sorted(
         SessionInfo(
             show(int(session)),
@@ -62,7 +60,6 @@ def sessions(lab: OpenLab) -> list[SessionInfo]:
             *connections.get(session, (0, "")),
             ephemerals=tuple(sorted(ephemerals[session])),
             known_to=tuple(sorted(by_node)),
-            client=name_of(int(session)),
         )
         for session, by_node in timeouts.items()
     )
@@ -74,6 +71,7 @@ class SessionList(Result):
 
     sessions: list[SessionInfo]
     faults: Sequence[Fault]
+    names: Mapping[str, str]  # the short ones, by session id
     is_known: bool = True  # False: no server is serving
 
     def is_isolated(self, info: SessionInfo) -> bool:
@@ -99,7 +97,7 @@ class SessionList(Result):
         if self.is_isolated(info):
             node = Text("data.sessions.isolated", {"node": node})
         return {
-            "client": info.client or "-",
+            "client": self.names.get(info.session, "-"),
             "session": info.session,
             "timeout": f"{info.timeout_ms} ms",
             "node": node,
@@ -108,7 +106,14 @@ class SessionList(Result):
 
     def document(self, console: Console) -> Json:
         """Return the sessions as JSON."""
-        rows = [{**s._asdict(), "isolated": self.is_isolated(s)} for s in self.sessions]
+        rows = [
+            {
+                **s._asdict(),
+                "client": self.names.get(s.session),
+                "isolated": self.is_isolated(s),
+            }
+            for s in self.sessions
+        ]
         return {"sessions": rows, "known": self.is_known}
 
 
@@ -117,7 +122,7 @@ class WatchList(Result):
     """The watches that each node holds."""
 
     watches: dict[int, dict[str, list[str]]]  # session ids, by node and path
-    names: Mapping[str, str]  # of their clients, by session id
+    names: Mapping[str, str]  # the short ones, by session id
 
     def show(self, console: Console) -> None:
         """Print one row for each watched path and node."""
@@ -156,5 +161,9 @@ def list_watches(lab: OpenLab) -> WatchList:
         }
         for sid, document in _query_all(lab, "wchp").items()
     }
-    names = read_sessions(lab.runtime).names
-    return WatchList(watches, {show(key): name for key, name in names.items()})
+    return WatchList(watches, short_names(lab))
+
+
+def short_names(lab: OpenLab) -> dict[str, str]:
+    """Return the short name of each session, by its id."""
+    return {show(key): name for key, name in read_sessions(lab.runtime).names.items()}

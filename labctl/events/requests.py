@@ -8,7 +8,6 @@ from functools import partial
 
 from node.client_events import ClientDid
 
-WRITE_OPS = ("create", "set", "delete", "multi", "setAcl")
 _SEQUENTIAL_NAME = re.compile(r"([^\s/\[]*)(\d{10})(?![\w-])")
 _SHORT_NUMBER = re.compile(r"…\d+")
 _COMMAND_BY_OP = {"children": "ls"}

@@ -8,11 +8,11 @@ from collections.abc import Sequence
 from typing import Any
 
 from labctl.events.lab_events import NodeEnded
-from labctl.events.requests import WRITE_OPS, client_of, request_of
+from labctl.events.requests import client_of, request_of
 from labctl.events.sessions import Sessions
 from labctl.pictures.alarms import Alarm
 from labctl.pictures.writes import Write, acknowledged_zxid, label_of
-from node.client_events import ClientDid, ClientUnrecorded
+from node.client_events import WRITE_OPS, ClientDid, ClientUnrecorded
 from node.events import Record
 from node.zxid import epoch_of
 

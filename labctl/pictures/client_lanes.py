@@ -13,7 +13,6 @@ from labctl.console.glyphs import escape_controls
 from labctl.events.lab_events import FaultHealed
 from labctl.events.recording import Recording
 from labctl.events.requests import (
-    WRITE_OPS,
     client_of,
     command_of,
     format_reply,
@@ -24,7 +23,7 @@ from labctl.narration.timeline import start_state
 from labctl.pictures.messages import Arrow
 from labctl.pictures.writes import acknowledged_zxid
 from node import client_events, events, fault_events
-from node.client_events import ClientDid
+from node.client_events import WRITE_OPS, ClientDid
 from node.events import Record
 
 CLIENT = "client"  # the purpose of these arrows

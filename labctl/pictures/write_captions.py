@@ -5,7 +5,6 @@ from typing import NamedTuple
 
 from labctl.events.cluster_state import ClusterState
 from labctl.events.requests import (
-    WRITE_OPS,
     client_of,
     format_reply,
     request_of,
@@ -15,6 +14,7 @@ from labctl.events.states import LEADING
 from labctl.i18n.text import Text
 from labctl.pictures.writes import Write, Writes, acknowledged_zxid, label_of
 from node import client_events, events
+from node.client_events import WRITE_OPS
 from node.zxid import counter_of, epoch_of, show
 
 _TEXT_MAX = 80  # characters of a request or a reply

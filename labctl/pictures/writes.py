@@ -17,9 +17,9 @@ from labctl.events.log_comparison import (
     spans_up_to,
     stored,
 )
-from labctl.events.requests import WRITE_OPS, request_of, shortened
+from labctl.events.requests import request_of, shortened
 from node import events
-from node.client_events import ClientDid
+from node.client_events import WRITE_OPS, ClientDid
 from node.zxid import epoch_of
 
 BLOCKS_MAX = 5  # per server and per message; the newest

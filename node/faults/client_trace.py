@@ -10,13 +10,14 @@ their own, so they are recorded in such a gap too.
 """
 
 from collections.abc import Callable, Iterable
-from typing import Protocol
+from typing import NamedTuple, Protocol
 
 from node.budgets import Budget, Rate
 from node.client_events import (
     BY_CLIENT,
     BY_NOBODY,
     BY_SERVER,
+    WRITE_OPS,
     ClientDid,
     ClientUnrecorded,
     WatchFired,
@@ -28,6 +29,7 @@ from node.effects import EXTERNAL_CAUSE, Note, note
 from node.faults.client_messages import reply_xid, split_frames, summarize_event
 from node.faults.client_records import describe, shown_paths
 from node.faults.trace_limits import Gap, Repeats
+from node.tree.znodes import Tree
 from node.wire.client import (
     NAME_PREFIX,
     RECORDS_ITSELF,
@@ -37,7 +39,6 @@ from node.wire.client import (
     Xid,
 )
 from node.wire.jute import INT, LONG
-from node.wire.operations import WRITE_OP_NAMES
 
 REQUESTS, WATCHES = "requests", "watches"
 _LOOKS = "looks"  # requests that are compared, also the repeats
@@ -52,6 +53,14 @@ _RECORDERS = {RECORDS_ITSELF: BY_CLIENT, RECORDS_NOTHING: BY_NOBODY}
 _EVENT_XID = INT.pack(Xid.EVENT)
 _AFTER_XID = 2 * INT.size  # in a request; before it are the length and the xid
 _AFTER_ZXID = _AFTER_XID + LONG.size  # in a reply
+
+
+class _Exchange(NamedTuple):
+    """A request whose reply has not left yet."""
+
+    request: bytes
+    began_ms: float  # wall clock
+    answered: ClientDid | None = None  # if a fault keeps its reply waiting
 
 
 class TraceOwner(Protocol):
@@ -111,8 +120,7 @@ class ConnectionTrace:
         }
         self._gaps: dict[str, Gap] = {}
         self._repeats = Repeats()
-        # By xid: each unanswered request, and the wall clock when it arrived.
-        self._unanswered: dict[int, tuple[bytes, float]] = {}
+        self._unanswered: dict[int, _Exchange] = {}  # by xid
         self._notes: list[Note] = []  # the service does no I/O, so these wait
         self._has_greeted = False
 
@@ -130,7 +138,7 @@ class ConnectionTrace:
     def requested(self, xid: int, frame: bytes) -> None:
         """Keep a request until its reply; pings and logins have negative xids."""
         if xid >= 0 and self._is_within_budget(_LOOKS, REQUESTS):
-            self._unanswered[xid] = frame, self._traces.wall_s() * 1000
+            self._unanswered[xid] = _Exchange(frame, self._traces.wall_s() * 1000)
 
     def skipped(self, count: int) -> None:
         """Count requests in a gap."""
@@ -140,7 +148,9 @@ class ConnectionTrace:
     def watch_set(self, op: str, path: str) -> None:
         """Note a new watch."""
         if self._is_within_budget(WATCHES, WATCHES):
-            self._note(WatchRequested(self._conn.session, op, self._shown(path)))
+            self._note(
+                WatchRequested(self._conn.session, op, shown_paths(self._tree, [path]))
+            )
 
     # --- from the client port and the proxy -----------------------------------------
 
@@ -152,7 +162,9 @@ class ConnectionTrace:
                     self._has_greeted = True
                 elif reply_xid(frame) == Xid.EVENT:
                     self._note_notification(frame)
-                elif not self.is_proxied:
+                elif self.is_proxied:
+                    self._describe_early(frame)
+                else:
                     self._note_reply(frame)
         if self._notes:
             self._publish()
@@ -166,9 +178,9 @@ class ConnectionTrace:
         """Record the counts, and the requests that will get no reply."""
         self._note_requests(self._repeats.end())
         while self._unanswered:
-            request, began_ms = self._unanswered.pop(next(iter(self._unanswered)))
-            if event := self._event(request, began_ms, None):
-                self._note_requests([event])
+            exchange = self._unanswered.pop(next(iter(self._unanswered)))
+            if event := describe(self._tree, exchange.request, None):
+                self._note_requests([self._completed(event, exchange)])
         for what in list(self._gaps):
             self._end_gap(what)
         self._publish()
@@ -193,34 +205,42 @@ class ConnectionTrace:
         self._note_requests(self._repeats.end())
         if self._is_within_budget(WATCHES, WATCHES):
             change, path, *_ = summarize_event(frame)
-            self._note(WatchFired(self._conn.session, change, self._shown(path)))
+            self._note(
+                WatchFired(self._conn.session, change, shown_paths(self._tree, [path]))
+            )
+
+    def _describe_early(self, reply: bytes) -> None:
+        """Describe a reply now; when it is delivered, its znode may be gone."""
+        xid = reply_xid(reply)
+        if exchange := self._unanswered.get(xid):
+            event = describe(self._tree, exchange.request, reply)
+            self._unanswered[xid] = exchange._replace(answered=event)
 
     def _note_reply(self, reply: bytes) -> None:
         _, xid, zxid, _ = REPLY_HEADER.unpack_from(reply)
-        if xid not in self._unanswered:
+        exchange = self._unanswered.pop(xid, None)
+        if exchange is None:
             return
-        request, began_ms = self._unanswered.pop(xid)
         now_ms = self._traces.now_ms()
-        keys = hash(request[_AFTER_XID:]), hash(reply[_AFTER_ZXID:])
-        if self._repeats.fold(keys, now_ms, began_ms, zxid):
+        keys = hash(exchange.request[_AFTER_XID:]), hash(reply[_AFTER_ZXID:])
+        if self._repeats.fold(keys, now_ms, exchange.began_ms, zxid):
             self._traces.counting[self] = None
-        elif event := self._event(request, began_ms, reply):
-            if event.op in WRITE_OP_NAMES.values() and event.result.startswith("ok"):
+        elif event := exchange.answered or describe(
+            self._tree, exchange.request, reply
+        ):
+            event = self._completed(event, exchange)
+            if event.op in WRITE_OPS and event.result.startswith("ok"):
                 earlier = self._repeats.end()
             else:
                 earlier = self._repeats.remember(keys, event, now_ms)
             self._note_requests([*earlier, event])
 
-    def _event(
-        self, request: bytes, began_ms: float, reply: bytes | None
-    ) -> ClientDid | None:
-        service = self._traces.owner.service
-        event = describe(service.tree, request, reply)
-        return event and event._replace(
-            node=service.settings.sid,
+    def _completed(self, event: ClientDid, exchange: _Exchange) -> ClientDid:
+        return event._replace(
+            node=self._traces.owner.service.settings.sid,
             session=self._conn.session,
-            began_ms=round(began_ms, 3),
-            took_ms=round(self._traces.wall_s() * 1000 - began_ms, 3),
+            began_ms=round(exchange.began_ms, 3),
+            took_ms=round(self._traces.wall_s() * 1000 - exchange.began_ms, 3),
         )
 
     def _note_requests(self, events: Iterable[ClientDid]) -> None:
@@ -228,8 +248,9 @@ class ConnectionTrace:
             if self._is_within_budget(REQUESTS, REQUESTS, event.times):
                 self._note(event)
 
-    def _shown(self, path: str) -> str:
-        return shown_paths(self._traces.owner.service.tree, [path])
+    @property
+    def _tree(self) -> Tree:
+        return self._traces.owner.service.tree
 
     def _note(self, event: object) -> None:
         self._notes.append(note(event, EXTERNAL_CAUSE))

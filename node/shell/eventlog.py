@@ -18,7 +18,7 @@ from node.events import (
 )
 from node.members import JoinProgress
 
-# Written once per group commit: these are not flushed one by one.
+# Written once per group commit: only the commit is flushed at once.
 _FREQUENT_EVENTS = (TxnsProposed, TxnsLogged, TxnsCommitted)
 
 
@@ -67,6 +67,8 @@ class EventLog:
             self.store(record)
             if type(note.event) not in _FREQUENT_EVENTS:
                 self.progress = advance_progress(self.progress, record)
+                self.flush()
+            elif type(note.event) is TxnsCommitted:  # a check may follow at once
                 self.flush()
         return event_id
 

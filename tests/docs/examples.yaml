@@ -53,6 +53,8 @@ simulated:
   labctl expire *: {after: *holder}
   labctl disconnect *: {after: *holder}
   labctl why clients: {after: [up, do --client A "create -e /lock A", expire clients]}
+  labctl why client:1: {after: [up, do "ls /"]}
+  labctl why /config: {after: [up, do "create /config"]}
   labctl why 0x…: {after: *holder, with: {"0x…": "0x1000000047f0000"}}
 
   labctl doctor *zoo1.cfg*: {after: [], exit: 1, files: {zoo1.cfg: docs/doctor/zoo1.cfg,

@@ -482,7 +482,7 @@ def test_events_include_only_world_readable_writes_and_only_in_a_lab(
     expected = tuple(summary for _, _, summary in WRITES) if lab else ()
     assert (proposed[-1].txns, proposed[-1].requests) == (len(WRITES), expected)
     changes = [c for text in proposed[-1].changes for c in decode_changes(text)]
-    public = [("/open", "1"), *[("", "")] * 4, ("/pin", ""), ("/pin", "2")]
+    public = [("/open", "1"), *[("/pin", "")] * 5, ("/pin", "2")]  # never /pin/a
     assert [(change.path, change.data) for change in changes] == (public if lab else [])
 
 

@@ -104,7 +104,8 @@ def run_commands(box: Sandbox, lines: Sequence[str]) -> None:
 
 def _label(arrow: Arrow) -> Words:
     """Shorten an export's label: `set x=1` for `set /x 1`, and no zxids."""
-    match arrow.kind, arrow.label.split():
+    words = [word for word in arrow.label.split() if word not in ("-e", "-s", "-w")]
+    match arrow.kind, words:
         case "REQUEST", ["set", "/x", value]:
             return f"set x={value}"
         case "REQUEST", [op, "/x"]:

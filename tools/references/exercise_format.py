@@ -19,6 +19,7 @@ _TITLES = {
     "count": "`count`",
     "before": "`before`",
     "state": "`state`",
+    "tree": "`tree`",
     "code": "`code`",
     "puzzle": "`puzzle`",
     "bug": "`bug`",

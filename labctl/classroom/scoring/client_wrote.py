@@ -2,8 +2,7 @@
 
 from collections.abc import Iterable, Iterator
 
-from labctl.events.requests import WRITE_OPS
-from node.client_events import ClientDid, ClientWrote
+from node.client_events import WRITE_OPS, ClientDid, ClientWrote
 from node.events import Record
 from node.fault_events import ReplyLost
 

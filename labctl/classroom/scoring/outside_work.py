@@ -13,8 +13,7 @@ from labctl.classroom.exercises.matching import (
     field_matches,
     patterns_of,
 )
-from labctl.events.requests import WRITE_OPS
-from node.client_events import BY_SERVER, ClientDid
+from node.client_events import BY_SERVER, WRITE_OPS, ClientDid
 from node.events import Record, SessionOpened
 
 

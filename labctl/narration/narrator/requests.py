@@ -64,7 +64,7 @@ def _narrate_gap(event: client_events.ClientUnrecorded) -> Narration:
 def _narrate_client_wrote(event: client_events.ClientWrote) -> Narration:
     request = one_line(f"{event.op} {event.path} {event.value}".rstrip())
     reply = Text("ClientDid.no-reply") if event.result == "unknown" else event.result
-    return detail("ClientDid", request=request, reply=reply)
+    return detail("ClientWrote", request=request, reply=reply)
 
 
 NARRATORS: Narrators = {

@@ -2,11 +2,17 @@
 
 from typing import Literal, NamedTuple
 
-from labctl.events.requests import WRITE_OPS, command_of
+from labctl.events.requests import command_of
 from labctl.pictures.client_view.frame import Notice
 from labctl.pictures.client_view.trees import Stat, Tree, Trees, parent_of
 from labctl.pictures.writes import acknowledged_zxid
-from node.client_events import ClientDid, ClientUnrecorded, WatchFired, WatchRequested
+from node.client_events import (
+    WRITE_OPS,
+    ClientDid,
+    ClientUnrecorded,
+    WatchFired,
+    WatchRequested,
+)
 
 _WATCHES_MAX = 200  # of one session; the newest
 

@@ -4,7 +4,6 @@ from typing import Any
 
 from labctl.events.cluster_state import ClusterState
 from labctl.events.lab_events import JavaStarted, NodeEnded
-from labctl.events.requests import WRITE_OPS
 from labctl.events.sessions import Sessions
 from labctl.pictures.client_view import captions
 from labctl.pictures.client_view.frame import Frame, Message, Outcome, Unrecorded
@@ -16,7 +15,7 @@ from labctl.pictures.json_data import to_json
 from labctl.pictures.write_captions import Caption, caption
 from labctl.pictures.writes import Writes, acknowledged_zxid
 from node import client_events, fault_events
-from node.client_events import ClientDid
+from node.client_events import WRITE_OPS, ClientDid
 from node.events import Record, SessionOpened, SessionRefused, TxnsProposed
 from node.zxid import show
 

@@ -105,7 +105,8 @@ def test_read_is_retried_on_the_next_server_after_a_disconnect() -> None:
             answer = await servers.do(client, "get /a")
             await client.close()
             assert (answer.node, answer.result) == (2, "NO_NODE")
-            assert [server.request_count for server in servers.servers] == [1, 1]
+            # The second server is asked for the ACL too.
+            assert [server.request_count for server in servers.servers] == [1, 2]
 
     asyncio.run(run_scenario())
 

@@ -67,7 +67,7 @@ def test_recording_may_leave_a_write_unanswered():
 def test_sequential_znodes_are_told_apart_by_their_numbers():
     create = 'do "create -s /long-name- a"'
     recording, last = record(["up"], [create, create])
-    labels = ["long-name-…0=a", "long-name-…1=a"]
+    labels = ["long-…0=a", "long-…1=a"]
     assert [block["label"] for block in last["blocks"][1]] == labels
     assert headings(recording)[-1] == f"The client hears: {labels[1]} is saved."
 
@@ -150,7 +150,7 @@ def test_each_session_is_a_client_of_its_own():
     one_session = 'do --node 1 "create /x 1" "get /x"'
     _, last = record(["up", "kill 3"], [one_session, 'call "get /x"'])
     senders = [(receipt["client"], receipt["node"]) for receipt in last["receipts"]]
-    assert senders == [("1", 1), ("1", 1), ("2", 1), ("3", 2)]
+    assert senders == [("1", 1), ("1", 1), ("", 1), ("", 2)]  # `call` has no session
 
 
 def test_write_is_not_shown_as_pending_if_its_reply_precedes_its_proposal():

@@ -131,4 +131,4 @@ def test_why_accepts_the_short_session_id_of_server_0():
         sandbox.run(["up", "--config", f"{sandbox.home}/zoo*.cfg"])
         sandbox.run("do --node 0 --client A 'create -e /lock'")
         (row,) = json.loads(sandbox.run("sessions --json").out)["sessions"]
-        assert sandbox.run(["why", row["session"]]) == sandbox.run("why clients")
+        assert sandbox.run(["why", row["session"]]) == sandbox.run("why A")

@@ -32,9 +32,9 @@ class Printed:
     def capturing(self):
         """Capture what is said, and discard the output."""
 
-        def narrate_and_keep(cluster, record):
+        def narrate_and_keep(cluster, record, name_of):
             self.narrated_id = record.id
-            self.lines[record.id] = narrate(cluster, record)
+            self.lines[record.id] = narrate(cluster, record, name_of)
             return self.lines[record.id]
 
         def keep(_console, *args, **_options):
