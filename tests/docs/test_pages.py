@@ -137,7 +137,7 @@ REQUIRED_LINES = {
         "10000 ms n2 /master",
         "the connection broke",
         "SESSION_EXPIRED",
-        "the leader proposes to close it",
+        "its session expires",
         "its session has expired",
     ],
     "docs/course/08-watches-and-locks.md": [
@@ -173,8 +173,8 @@ REQUIRED_LINES = {
     "docs/course/13-simulation.md": [
         "✓ no promise was broken\nschedules: 1 · deaths:",
         "check epoch 1 was established by n2, n4",
-        "seed 6: a write to /k4 was saved and is now gone",
-        "PrimaryIntegrity: n3 leads",
+        "seed 7: a write to /k3 was saved and is now gone",
+        "PrimaryIntegrity: n2 leads",
     ],
     "docs/course/15-write-recipes.md": [
         "B waits forever",

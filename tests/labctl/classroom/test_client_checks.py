@@ -190,7 +190,7 @@ def test_tree_check_counts_the_znodes_that_exist_at_the_end(folder):
 
 @pytest.mark.system
 def test_tree_check_is_not_reached_if_writes_were_not_recorded(folder):
-    load = "load --clients 100 --rate 20000 --mix r0w100 --for 1s"
+    load = "load --clients 50 --rate 10000 --mix r0w100 --for 2s"
     checks = [{"tree": {"path": "/a"}}]
     assert passed_checks(folder, checks, "do 'create /a'", load) == [None]
 
