@@ -9,6 +9,7 @@ which makes the longest recording, and the others far exceed it.
 
 import argparse
 import json
+import logging
 import os
 import subprocess
 import tempfile
@@ -113,6 +114,7 @@ def main() -> None:
     parser.add_argument("--minutes", type=float, default=10)
     parser.add_argument("--rounds", type=int, default=11)
     options = parser.parse_args()
+    logging.disable(logging.WARNING)  # kazoo logs each connection that a kill breaks
     with ExitStack() as stack:
         folder = Path(stack.enter_context(tempfile.TemporaryDirectory()))
         tool = build_zkload(folder)

@@ -381,6 +381,13 @@ class ClientFault(FaultKind):
         return self.action if self.action in ("delay", "hold") else "cut"
 
     @property
+    def session(self) -> int:
+        """The signed id of the session that it selects; 0 if it names none by id."""
+        if not re.fullmatch(r"0x[0-9a-f]{1,16}", self.client):
+            return 0
+        return int.from_bytes(int(self.client, 16).to_bytes(8), signed=True)
+
+    @property
     def lost_message(self) -> str:
         """What a `lose` drops, request or reply; "" for the other actions."""
         if self.action != "lose":

@@ -4,6 +4,7 @@ Every event that a node or the lab can publish has an entry; a test counts them.
 """
 
 from collections.abc import Callable
+from dataclasses import replace
 from typing import Any
 
 from labctl.console.line import Line
@@ -13,6 +14,8 @@ from labctl.events.cluster_state import (
     with_nodes,
     with_voter_count,
 )
+from labctl.events.fault_kinds import ClientFault
+from labctl.events.lab_events import FaultSet
 from labctl.events.requests import client_of
 from labctl.i18n.text import Text, text_or_literal
 from labctl.narration.narrator import (
@@ -102,6 +105,8 @@ def narrate(
         client = client_of(event) or client
     if client:
         params |= {"session": client, "id": show(session)}
+    if name_of and isinstance(event, FaultSet):
+        params["detail"] = _with_short_name(event, name_of)
     return Line(
         record.at_ms,
         _subject_sid(cluster, event) if is_lab_event else record.node,
@@ -114,6 +119,14 @@ def narrate(
         event=event,
         client=client,
     )
+
+
+def _with_short_name(event: FaultSet, name_of: NameOf) -> str:
+    """Return a fault's detail, with the name of its session instead of the id."""
+    fault = event.what
+    if isinstance(fault, ClientFault) and (name := name_of(fault.session)):
+        return replace(fault, client=f"client:{name}").detail
+    return event.detail
 
 
 def _fields(event: Any) -> dict[str, Any]:

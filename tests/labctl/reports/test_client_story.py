@@ -78,6 +78,11 @@ def test_a_session_has_one_name_in_all_commands(box):
     assert says(ok(box, "expire", "client:3"), "SessionRevoked", session="3")
 
 
+def test_fault_on_a_session_is_told_with_its_short_name(box):
+    ok(box, "cut", "client:B")
+    assert any("isolate client:B " in row for row in rows(box, "clients"))
+
+
 def test_unknown_client_or_path_is_an_error_with_a_remedy(box):
     for target in ("client:Z", "/absent"):
         result = box.run(["why", target])
