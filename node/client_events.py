@@ -31,6 +31,7 @@ class ClientDid(NamedTuple):
     zxid: int = -1  # of the reply; 0: there was none; -1: not recorded
     times: int = 1  # how many equal requests with this reply it stands for
     by_server: bool = False  # its client is not labctl, so its server recorded it
+    parts: tuple[str, ...] = ()  # a multi's last operations, such as "delete /a"
 
 
 class ClientUnrecorded(NamedTuple):

@@ -290,4 +290,5 @@ def _unanswered(command: Command, node: int, client: str) -> ClientDid:
         watch=command.watch,
         version=command.version,
         zxid=0,
+        parts=tuple(f"{part.kind} {part.path}" for part in command.parts),
     )

@@ -21,6 +21,8 @@ def client_of(event: ClientDid) -> str:
 
 def request_of(event: ClientDid) -> str:
     """Return the request: its operation, its path, and the data of a write."""
+    if event.parts:
+        return f"{event.op} {'; '.join(event.parts)}"
     words = [_COMMAND_BY_OP.get(event.op, event.op), event.path]
     value_is_path = event.op == "create" and event.value.startswith(event.path)
     if event.op in ("create", "set") and not value_is_path:

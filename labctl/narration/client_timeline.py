@@ -106,6 +106,8 @@ def story_line(line: Line) -> Line:
             why = None
         case _:
             pass
+    if isinstance(line.event, events.SessionClosed):  # every server reports it
+        line = line._replace(node=None)
     what = _reworded(line.what) if line.client else shorten(line.what)
     return line._replace(level=STORY, what=what, why=why)
 

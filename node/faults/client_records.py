@@ -25,6 +25,7 @@ from node.wire.operations import listing
 VALUE_MAX = 200  # characters
 _PATH_MAX = 1000  # characters
 _NAMES_READ_MAX = 1000  # of a listing, to find the first ones in sorted order
+_PARTS_MAX = 20  # of a multi
 _SEQUENTIAL_MODES = (2, 3, 6)
 _COMMAND_NAMES = {"getacl": "getAcl", "setacl": "setAcl", "addwatch": "addWatch"}
 # The requests that no fault selects, and whether each begins with a path.
@@ -67,6 +68,11 @@ def describe(tree: Tree, frame: bytes, reply: bytes | None) -> ClientDid | None:
             sequential=parts[0].mode in _SEQUENTIAL_MODES,
             version=parts[0].version,
         )
+    if request.name == "multi":
+        named = (
+            f"{it.name} {shown_paths(tree, [it.path])}" for it in parts[-_PARTS_MAX:]
+        )
+        event = event._replace(parts=tuple(named))
     zxid = tree.processed_zxid if reply is None else REPLY_HEADER.unpack_from(reply)[2]
     is_public = all(_is_public(tree, part, zxid) for part in parts)
     if written := b" ".join(part.data for part in parts if part.data):

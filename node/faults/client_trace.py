@@ -17,6 +17,7 @@ from node.client_events import (
     BY_CLIENT,
     BY_NOBODY,
     BY_SERVER,
+    HIDDEN,
     WRITE_OPS,
     ClientDid,
     ClientUnrecorded,
@@ -36,6 +37,7 @@ from node.wire.client import (
     RECORDS_NOTHING,
     REPLY_HEADER,
     ConnectRequest,
+    Op,
     Xid,
 )
 from node.wire.jute import INT, LONG
@@ -51,6 +53,7 @@ RATES = {
 _RESUME_TOKENS = 5  # so that gaps cannot come and go faster than events
 _RECORDERS = {RECORDS_ITSELF: BY_CLIENT, RECORDS_NOTHING: BY_NOBODY}
 _EVENT_XID = INT.pack(Xid.EVENT)
+_MULTI = INT.pack(Op.MULTI)
 _AFTER_XID = 2 * INT.size  # in a request; before it are the length and the xid
 _AFTER_ZXID = _AFTER_XID + LONG.size  # in a reply
 
@@ -60,6 +63,7 @@ class _Exchange(NamedTuple):
 
     request: bytes
     began_ms: float  # wall clock
+    asked: ClientDid | None = None  # a multi, which may delete the ACL of its paths
     answered: ClientDid | None = None  # if a fault keeps its reply waiting
 
 
@@ -138,7 +142,11 @@ class ConnectionTrace:
     def requested(self, xid: int, frame: bytes) -> None:
         """Keep a request until its reply; pings and logins have negative xids."""
         if xid >= 0 and self._is_within_budget(_LOOKS, REQUESTS):
-            self._unanswered[xid] = _Exchange(frame, self._traces.wall_s() * 1000)
+            is_multi = frame.startswith(_MULTI, _AFTER_XID)
+            asked = describe(self._tree, frame, None) if is_multi else None
+            self._unanswered[xid] = _Exchange(
+                frame, self._traces.wall_s() * 1000, asked
+            )
 
     def skipped(self, count: int) -> None:
         """Count requests in a gap."""
@@ -236,6 +244,8 @@ class ConnectionTrace:
             self._note_requests([*earlier, event])
 
     def _completed(self, event: ClientDid, exchange: _Exchange) -> ClientDid:
+        if (asked := exchange.asked) and HIDDEN in asked.path + "".join(asked.parts):
+            event = event._replace(path=asked.path, parts=asked.parts)
         return event._replace(
             node=self._traces.owner.service.settings.sid,
             session=self._conn.session,

@@ -6,6 +6,7 @@ As in `summary_of`, private znodes and long data are left out.
 
 import json
 from collections.abc import Callable, Iterator
+from posixpath import commonpath, dirname
 from typing import NamedTuple
 
 from node.wire.client import Op
@@ -19,6 +20,7 @@ from node.wire.txn import (
 )
 
 OMITTED_DATA = "…"
+SUBTREE = "*"  # as the data of a delete: the znodes below it go too
 _ENCODED_MAX = 512  # characters of JSON for one transaction
 
 
@@ -42,12 +44,21 @@ UNKNOWN = Change("unknown")
 def encode_changes(entry: bytes, is_public: Callable[[str], bool]) -> str:
     """Return the changes of a transaction; "" if it changes nothing that is drawn."""
     header = header_of(entry)
-    changes = [*_changes(header.type, entry[HEADER_BYTES:], header.session, is_public)]
+    changes = [*_changes(header.type, entry[HEADER_BYTES:], header.session)]
     deleted = {change.path for change in changes if change.op == "delete"}
     if any(change.op != "delete" and change.path in deleted for change in changes):
-        return UNKNOWN.encode()  # `is_public` knows only the last znode of that name
-    text = "\n".join(change.encode() for change in changes)
-    return text if len(json.dumps(text)) <= _ENCODED_MAX else UNKNOWN.encode()
+        return _unknown_around(changes, is_public)  # it knows only a name's last znode
+    # The ACL of a deleted parent is no longer known, so its children are not named.
+    parents = deleted.intersection(map(dirname, deleted))
+    kept = (
+        change._replace(data=SUBTREE) if change.path in parents else change
+        for change in changes
+        if dirname(change.path) not in deleted
+    )
+    text = "\n".join(_shown(change, is_public).encode() for change in kept)
+    if len(json.dumps(text)) > _ENCODED_MAX:
+        return _unknown_around(changes, is_public)
+    return text
 
 
 def decode_changes(text: str) -> tuple[Change, ...]:
@@ -62,9 +73,7 @@ def decode_changes(text: str) -> tuple[Change, ...]:
         return (UNKNOWN,)
 
 
-def _changes(
-    kind: int, body: bytes, session: int, is_public: Callable[[str], bool]
-) -> Iterator[Change]:
+def _changes(kind: int, body: bytes, session: int) -> Iterator[Change]:
     op = COMMAND_NAMES.get(kind)
     if kind == Op.CREATE_SESSION:
         yield Change("open", session=session)
@@ -72,16 +81,25 @@ def _changes(
         yield Change("close", session=session)
     elif op == "multi":
         for part in read(RECORD_TYPES[kind], body, 0)[0].operations:
-            yield from _changes(part.type, part.record, session, is_public)
+            yield from _changes(part.type, part.record, session)
     elif op in ("create", "set", "delete"):
         record, _ = read(RECORD_TYPES[kind], body, 0)
-        parent = record.path.rpartition("/")[0] or "/"
-        if not is_public(parent if op == "delete" else record.path):
-            yield Change(UNKNOWN.op, _private_root(record.path, is_public))
-            return
         owner = session if getattr(record, "ephemeral", False) else 0
         data = _shown_data(getattr(record, "data", None) or b"")
         yield Change(op, record.path, owner, getattr(record, "version", 0), data)
+
+
+def _shown(change: Change, is_public: Callable[[str], bool]) -> Change:
+    path = dirname(change.path) if change.op == "delete" else change.path
+    if not path or is_public(path):
+        return change
+    return Change(UNKNOWN.op, _private_root(change.path, is_public))
+
+
+def _unknown_around(changes: list[Change], is_public: Callable[[str], bool]) -> str:
+    """Return an unknown change of the smallest subtree that has all these changes."""
+    root = _private_root(commonpath([change.path for change in changes]), is_public)
+    return Change(UNKNOWN.op, root if len(root) < _ENCODED_MAX else "").encode()
 
 
 def _private_root(path: str, is_public: Callable[[str], bool]) -> str:

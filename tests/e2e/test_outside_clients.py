@@ -151,3 +151,18 @@ def test_no_client_gets_private_data_into_the_recording(lab_cli):
     assert "secret" not in recorded
     assert own.id.id not in recorded
     assert recorded.count('"value":"public"') == 2
+
+
+@pytest.mark.slow
+def test_retry_says_which_clients_stand_in_for_the_students_own(cli):
+    cli.ok("ex", "start", str(save(cli.home / "exercises", SHEET)), "--student", "Ada")
+    cli.up()
+    cli.ok("ex", "next")
+    with kazoo(cli) as client:
+        client.create("/m")
+    cli.ok("ex", "next", "--skip", "--yes")
+    assert says(cli.ok("ex", "retry", "--yes"), "ex.retry.stand-ins", name="B")
+    cli.ok("ex", "predict", "1")
+    cli.ok("expire", "client:B")
+    cli.ok("do", "--client", "A", "ls /m")
+    cli.ok("ex", "check")

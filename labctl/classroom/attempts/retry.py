@@ -1,5 +1,7 @@
 """`ex retry`: reset the lab to the start of the step. Predictions stay locked."""
 
+from collections.abc import Iterable, Iterator, Sequence
+
 from labctl.classroom.attempts import attempt
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.earned import reporting_loss
@@ -7,10 +9,12 @@ from labctl.classroom.attempts.ownership import Perform
 from labctl.classroom.attempts.step_status import current_status
 from labctl.classroom.exercises.exercise import split_commands
 from labctl.classroom.journal import StepRetried
+from labctl.classroom.scoring.outside_work import outside_records
 from labctl.console.console import Console
 from labctl.console.roles import Role
 from labctl.errors import CONFLICT, LabError
 from labctl.events.lab_events import LabOpened
+from labctl.execution.recorded import shell_invocation
 from labctl.i18n.quoting import join_command
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import open_lab
@@ -42,6 +46,15 @@ def rebuild_step(perform: Perform, console: Console, *, sure: bool) -> None:
                 console.note(Text("ex.retry.runs", {"command": join_command(command)}))
             perform(command[1:], lab=active.lab)
         attempt.note(active, StepRetried(step.id, ready=True, seal=""))
+    names = tuple(dict.fromkeys(_client_names(commands)))
+    if names and outside_records(records, records):
+        console.warning(Text("ex.retry.stand-ins", {"names": names, "name": names[-1]}))
+
+
+def _client_names(commands: Iterable[Sequence[str]]) -> Iterator[str]:
+    for invocation in map(shell_invocation, commands):
+        if invocation.name == "do" and invocation.values.get("client"):
+            yield invocation.values["client"]
 
 
 def _runtime_and_port_options(

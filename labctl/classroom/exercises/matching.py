@@ -36,12 +36,23 @@ def matching(
     """Yield the records that match the pattern, in their order."""
     expected = {name: resolved(value, variables) for name, value in pattern.items()}
     for record in records:
-        if type(record.event).__name__ == expected["event"] and all(
-            field_matches(name, value, field(record, name))
-            for name, value in expected.items()
-            if name != "event"
+        if type(record.event).__name__ == expected["event"] and any(
+            all(
+                field_matches(name, value, field(reading, name))
+                for name, value in expected.items()
+                if name != "event"
+            )
+            for reading in _readings(record)
         ):
             yield record
+
+
+def _readings(record: Record) -> Iterator[Record]:
+    """Yield a record; a multi, such as zkCli's `deleteall`, also as each operation."""
+    yield record
+    for part in getattr(record.event, "parts", ()):
+        op, _, path = part.partition(" ")
+        yield record._replace(event=record.event._replace(op=op, path=path))
 
 
 def patterns_of(steps: Iterable[Step], variables: Variables) -> list[Pattern]:

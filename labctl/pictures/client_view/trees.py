@@ -16,7 +16,7 @@ from labctl.events.log_comparison import (
     union_spans,
 )
 from node import events
-from node.wire.txn_changes import UNKNOWN, Change, decode_changes
+from node.wire.txn_changes import SUBTREE, UNKNOWN, Change, decode_changes
 from node.zxid import counter_of
 
 # Beyond these, a tree counts as incomplete.
@@ -186,6 +186,9 @@ def _apply(
             znodes[path] = Stat(change.data, 0, change.session, zxid, zxid, zxid)
         case "delete":
             znodes.pop(path, None)
+            if change.data == SUBTREE:
+                for below in [p for p in znodes if p.startswith(f"{path}/")]:
+                    del znodes[below]
         case "set" if path in znodes:
             znodes[path] = znodes[path]._replace(
                 data=change.data, version=change.version, mzxid=zxid

@@ -6,6 +6,7 @@ from pathlib import Path
 import pytest
 
 from labctl.classroom.scoring.verdicts import StepState, judge
+from labctl.errors import USAGE
 from labctl.events.cluster_state import initial_state
 from labctl.events.lab_events import JavaStarted, NodeEnded
 from labctl.execution.sandbox import Sandbox
@@ -54,6 +55,18 @@ def verdict(form, *events, earlier=()):
 def test_star_in_a_path_is_any_text_and_nothing_else_is_special(pattern, path, matches):
     form = {"eventually": {**CREATE, "path": pattern}}
     assert verdict(form, did("create", path)).passed is matches
+
+
+def test_multi_matches_as_each_of_its_operations():
+    multi = did("multi", "/a/b /a", parts=("delete /a/b", "set /a"))
+    assert verdict({"eventually": {**DELETE, "path": "/a/b"}}, multi).passed
+    assert verdict({"eventually": {**DELETE, "op": "multi"}}, multi).passed
+    assert not verdict({"eventually": {**DELETE, "path": "/a"}}, multi).passed
+
+
+def test_step_that_no_client_has_begun_says_that_earlier_work_does_not_count():
+    result = verdict({"tree": {"path": "/a"}}, JavaStarted(2), earlier=[did("create")])
+    assert (result.passed, result.remark.key) == (None, "ex.no-client-yet")
 
 
 def test_star_in_a_value_is_still_literal():
@@ -155,7 +168,7 @@ def passed_checks(folder, checks, *commands):
     with Sandbox() as box:
         ok(box, "ex", "start", save(folder, data), "--student", "Ada")
         for command in ("up", *commands):
-            box.run(command, mute=True)
+            assert box.run(command, mute=True).code != USAGE
         ok(box, "ex", "submit", "-o", folder / "ada.sub.gz")
         entry = graded(box, folder / "ada.sub.gz")
     return [mark["passed"] for mark in entry["results"]]
@@ -168,7 +181,7 @@ def test_tree_check_counts_the_znodes_that_exist_at_the_end(folder):
             {"path": "/e/*", "ephemeral": True, "is": 2},
             {"path": "/e/*", "ephemeral": False, "is": 1},
             {"path": "/e", "value": "a value of some length"},
-            {"path": "/gone", "is": 0},
+            {"path": "/gone*", "is": 0},
         ],
         False: [
             {"path": "/e/*", "ephemeral": True, "is": 3},
@@ -179,7 +192,8 @@ def test_tree_check_counts_the_znodes_that_exist_at_the_end(folder):
     results = passed_checks(
         folder,
         [{"tree": spec} for group in specs.values() for spec in group],
-        "do 'create /e old' 'create /e/plain' 'create /gone' 'delete /gone'",
+        "do 'create /e old' 'create /e/plain' 'create /gone' 'create /gone/kid'",
+        """do 'multi "delete /gone/kid" "delete /gone"'""",
         *(f"do --client {name} 'create -e -s /e/n-'" for name in "ABC"),
         "expire client:B",
         "kill leader",
@@ -190,9 +204,13 @@ def test_tree_check_counts_the_znodes_that_exist_at_the_end(folder):
 
 @pytest.mark.system
 def test_tree_check_is_not_reached_if_writes_were_not_recorded(folder):
-    load = "load --clients 50 --rate 10000 --mix r0w100 --for 2s"
-    checks = [{"tree": {"path": "/a"}}]
-    assert passed_checks(folder, checks, "do 'create /a'", load) == [None]
+    creates = " ".join(f'"create /big/child-{number}"' for number in range(40))
+    checks = [{"tree": {"path": path}} for path in ("/big/*", "/a")]
+    commands = (
+        "do 'create /a' 'create /big'",
+        f"do 'multi {creates}'",
+    )
+    assert passed_checks(folder, checks, *commands) == [None, True]
 
 
 @pytest.mark.system

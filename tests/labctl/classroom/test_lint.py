@@ -171,3 +171,32 @@ def test_errors_are_marked_and_end_in_a_verdict(tmp_path):
         path.write_text("steps: [")
         result = box.run(["ex", "lint", str(path)])
         assert (result.code, "labctl ex lint" in result.err) == (2, False)
+
+
+WATCH_SHEET = """
+apiVersion: labctl/v3
+id: mine
+title: Mine
+steps:
+  - id: watch
+    say: Watch and change.
+    solve:
+      - labctl up
+      - labctl do "create /a 1"
+      - labctl do --client B "get -w /a"
+      - labctl do --client A "set /a 2"
+    expect:
+      - {id: w, say: Watched, eventually: {event: ClientDid, op: get, watch: true}}
+      - {id: s, say: Changed, eventually: {event: ClientDid, op: set, client: A}}
+      - {id: n, say: Kept, never: {event: ClientDid, op: rm}}
+"""
+
+
+@pytest.mark.system
+def test_lint_names_patterns_that_zkcli_cannot_match_and_accepts_a_watch(tmp_path):
+    path = tmp_path / "mine.yaml"
+    path.write_text(WATCH_SHEET, encoding="utf-8")
+    assert {it.what.key for it in lint(path, 1)} == {"lint.client-name", "lint.op"}
+    path.write_text(WATCH_SHEET.replace("op: rm", "op: delete"), encoding="utf-8")
+    with Sandbox() as box:
+        assert box.run(["ex", "lint", str(path), "--seeds", "1"]).code == 0

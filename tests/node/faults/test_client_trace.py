@@ -128,6 +128,7 @@ def multi(*parts):
 VAULT = private("/vault", b"")
 CLOSE_VAULT = Op.SET_ACL, pack(SetACLRequest("/vault", OWN_ADDRESS_ONLY, -1))
 DELETE_VAULT = Op.DELETE, pack(DeleteRequest("/vault", -1))
+DELETE_CHILD = Op.DELETE, pack(DeleteRequest("/vault/secret", -1))
 SET_SECRET = Op.SET_DATA, set_data("/vault", b"secret")
 PUBLIC_VAULT = Op.CREATE, create("/vault")
 SECRET_CHILD = Op.CREATE, create("/vault/secret", b"secret")
@@ -147,6 +148,7 @@ SECRET_CHILD = Op.CREATE, create("/vault/secret", b"secret")
             [(Op.EXISTS, read_request("/vault/secret", watch=True))],
             [SECRET_CHILD],
         ],
+        [[VAULT], [SECRET_CHILD], [multi(DELETE_CHILD, DELETE_VAULT)]],
         [[multi(VAULT, SET_SECRET, (Op.CREATE, create("/absent/a")))]],
         [[(Op.AUTH, pack(AuthPacket(0, "digest", b"secret:secret")))], [get("/")]],
         [[private("/vault", b"", (*OPEN_ACL, ACL(31, Id("digest", "secret:x"))))]],

@@ -32,6 +32,7 @@ from labctl.classroom.lint.careless.runs import (
 from labctl.classroom.scoring.marking import Marks, mark
 from labctl.classroom.scoring.predictions import predicted
 from labctl.classroom.solutions import Performance
+from labctl.events.requests import format_reply, request_of
 from labctl.system.parallel import mapped
 from node.events import Record
 
@@ -256,7 +257,7 @@ class _Judge:
             if mark_id not in passed or not cited or "any" in check.form:
                 continue
             if request := truth.failed_request(cited, run, step.id):
-                text = f"{request.op} {request.path}"
+                text = f"{request_of(request)} → {format_reply(request)}"
                 yield self._finding(
                     FAILED_EVENT, mark_id, run, label=check.say, request=text
                 )

@@ -75,4 +75,5 @@ def _story(records: Sequence[Record]) -> object:
 
 
 def _reply(request: ClientDid) -> tuple[str, str, str, str]:
-    return request.op, request.path, request.value, request.result.partition(" ")[0]
+    value = "" if request.watch else request.value  # the watch is what matters
+    return request.op, request.path, value, request.result.partition(" ")[0]
