@@ -50,7 +50,7 @@ COMMANDS_WITHOUT_LAB = {
 # A glossary term, a third-party log, a submission; and a sentence about a command.
 TEXTS_WITHOUT_LAB = (
     *("term.herd-effect", "cause.log-crc.repair", "grade.why", "consent.needed"),
-    "option.do.later",
+    *("option.do.later", "lint.client-name"),
 )
 _SAMPLE_PARAMS = {"lab": " --lab class", "hint": "", "deliver": "", "verb": "kill"}
 
