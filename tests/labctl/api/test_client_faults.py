@@ -121,14 +121,16 @@ def test_why_says_that_a_client_fault_has_been_healed(lab):
     [fault_id] = lab.status().faults
     with pytest.raises(LabError):
         lab.do("create /cut 1")
-    assert not says(lab.why("clients").text, "client.healed-since")
+    assert not says(lab.why("clients").text, "FaultHealed")
     lab.heal("clients")
-    assert says(lab.why("clients").text, "client.healed-since", fault=fault_id)
+    assert says(lab.why("clients").text, "FaultHealed", fault=fault_id)
 
 
-def test_why_rejects_an_owner_selector_and_suggests_labctl_sessions(lab):
-    with pytest.raises(LabError, match="labctl sessions"):
-        lab.why("owner:/lock")
+def test_why_of_a_znodes_owner_tells_the_story_of_that_znode(lab):
+    lab.do("create -e /lock 1", "create /other 2")
+    story = lab.why("owner:/lock").text
+    assert "create -e /lock 1" in story
+    assert "/other" not in story
 
 
 def test_fault_target_that_is_not_a_client_is_rejected(lab):
