@@ -50,7 +50,7 @@ def test_buggy_examples_fail_with_a_timeline_and_fixed_ones_pass(tmp_path):
         assert f"test_{name}[wrong] FAILED" in output
         assert f"test_{name}[right] PASSED" in output
     assert "3 failed, 4 passed" in output
-    assert "create /hits/n-0000000001 → OK" in output
+    assert "create -s /hits/n- → n-0000000001" in output
     page = Path(re.findall(r"\S+\.html", output)[0])
     assert says(output, "testing.page", path=str(page))
     assert "<html" in page.read_text("utf-8")

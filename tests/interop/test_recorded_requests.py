@@ -7,6 +7,7 @@ with a fault of a server or of the clients. A client ends each round with a mark
 import json
 from collections import Counter
 from contextlib import ExitStack
+from itertools import takewhile
 from random import Random
 
 import pytest
@@ -155,6 +156,16 @@ def differences(journal, recording, calm_rounds):
         yield f"recorded, but neither received nor lost: {invented}"
     if not is_subsequence(writes(told), writes(recorded)):
         yield "the writes are in another order"
+    before_faults = [
+        [*takewhile(lambda write: write[1] != "/marks/end-", writes(items))]
+        for items in (told, recorded)
+    ]
+    if before_faults[0] != before_faults[1]:
+        yield "other writes in round 0, which has no fault"
+    yield from _other_notifications(journal, told, recorded, calm_rounds)
+
+
+def _other_notifications(journal, told, recorded, calm_rounds):
     heard, sent = ([it for it in items if len(it) == 2] for items in (told, recorded))
     if not is_subsequence(heard, sent):
         yield "a notification is not recorded, or in another order"
@@ -183,13 +194,17 @@ def planted_mistakes(recording, sessions):
         own = (e for e in recording if e.get("session") in sessions)
         return next(e for e in own if fields.items() <= e.items())
 
+    def first_write(op):
+        own = (e for e in recording if e.get("session") in sessions)
+        return next(e for e in own if e.get("op") == op and e["result"][:2] == "ok")
+
     folded = next(
         e for e in recording if e.get("times", 1) > 1 and e["session"] in sessions
     )
     for event, replacement in [
-        (first(event="ClientDid", op="delete"), []),
+        (first_write("delete"), []),
         (it := first(event="ClientDid", op="children"), [it | {"children": "x"}]),
-        (it := first(event="ClientDid", op="create"), [it, it]),
+        (it := first_write("create"), [it, it]),
         (folded, [folded | {"times": 1}]),
         (first(event="WatchFired"), []),
         (it := first(event="WatchFired"), [it, it]),
