@@ -13,8 +13,9 @@ pytestmark = pytest.mark.slow
 
 def test_its_reports_can_be_written_again(tmp_path):
     desk = Desk(tmp_path / "desk")
-    desk.ok("ex start first-quorum --student Ada", "ex submit -o w.sub.gz")
     old = OldCli(RELEASED_COMMITS[-1], tmp_path / "home")
+    old.ok("ex", "start", "first-quorum", "--student", "Ada")
+    old.ok("ex", "submit", "-o", str(desk.folder / "w.sub.gz"))
     for name in ("class.html", "grades.txt", "grades.csv", "grades.md", "feedback/"):
         old.ok("grade", str(desk.folder / "w.sub.gz"), "-o", f"{desk.folder}/{name}")
         assert (desk.folder / name).exists()

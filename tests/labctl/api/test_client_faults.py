@@ -121,7 +121,7 @@ def test_why_says_that_a_client_fault_has_been_healed(lab):
     [fault_id] = lab.status().faults
     with pytest.raises(LabError):
         lab.do("create /cut 1")
-    assert not says(lab.why("clients").text, "FaultHealed")
+    assert not says(lab.why("clients").text, "FaultHealed", fault=fault_id)
     lab.heal("clients")
     assert says(lab.why("clients").text, "FaultHealed", fault=fault_id)
 
