@@ -1,6 +1,7 @@
 """Checks on the requests of any client: patterns, the tree, gaps, and histories."""
 
 import re
+from itertools import permutations
 from pathlib import Path
 
 import pytest
@@ -10,8 +11,8 @@ from labctl.errors import USAGE
 from labctl.events.cluster_state import initial_state
 from labctl.events.lab_events import JavaStarted, NodeEnded
 from labctl.execution.sandbox import Sandbox
-from node.client_events import ClientDid, ClientUnrecorded, WatchFired
-from node.events import Record, SessionOpened
+from node.client_events import ClientDid, ClientUnrecorded, WatchFired, WatchRequested
+from node.events import Record, SessionClosed, SessionOpened
 from tests.labctl.classroom.own_exercise import graded, ok, save
 from tests.support.messages import says
 
@@ -28,7 +29,7 @@ def did(op, path="/a", result="ok", zxid=5, began_ms=0.0, **fields):
     return event._replace(by_server=True, **fields)
 
 
-def verdict(form, *events, earlier=()):
+def verdict(form, *events, earlier=(), not_before=None):
     """Judge a step with these events; the `earlier` ones precede it."""
     all_events = [OPENED, *earlier, *events]
     records = [
@@ -36,7 +37,10 @@ def verdict(form, *events, earlier=()):
         for number, event in enumerate(all_events)
     ]
     own = records[-len(events) :]
-    return judge(form, StepState(own, initial_state((1,), ()), {}, records))
+    state = StepState(own, initial_state((1,), ()), {}, records)
+    if not_before is not None:
+        state = state._replace(not_before=own[not_before].id)
+    return judge(form, state)
 
 
 @pytest.mark.parametrize(
@@ -114,6 +118,52 @@ def test_gap_of_an_earlier_step_matters_while_it_lasts(earlier, passed):
 def test_notification_alone_reaches_a_check():
     notified = WatchFired(7, "NODE_DELETED", "/a")
     assert verdict({"eventually": {"event": "WatchFired"}}, notified).passed
+
+
+TOLD = WatchFired(8, "NODE_CHILDREN_CHANGED", "/a")
+NOTIFIED = {"event": "WatchFired"}
+CAUSES = [
+    (CREATE, did("create", "/a/n-", created="/a/n-0000000000")),
+    (DELETE, did("multi", "/b /a/n", parts=("delete /b", "delete /a/n"))),
+    ({"event": "SessionClosed"}, SessionClosed(7, 1)),
+]
+
+
+@pytest.mark.parametrize(("pattern", "cause"), CAUSES)
+def test_notification_and_its_cause_match_in_either_order(pattern, cause):
+    for first, then in permutations([pattern, NOTIFIED]):
+        for events in permutations([cause, TOLD]):
+            assert verdict({"sequence": [first, then]}, *events).passed
+            assert verdict({"before": {"first": first, "then": then}}, *events).passed
+
+
+def test_recorded_order_of_a_notification_still_counts():
+    read, cause = {"event": "ClientDid", "op": "get"}, CAUSES[0][1]
+    assert verdict({"sequence": [NOTIFIED, read]}, TOLD, did("get"), cause).passed
+    assert verdict({"sequence": [read, NOTIFIED]}, cause, did("get"), TOLD).passed
+
+
+def test_notification_keeps_its_order_with_other_writes():
+    other = did("create", "/b/n")
+    assert not verdict({"sequence": [CREATE, NOTIFIED]}, TOLD, other).passed
+    earlier, watch = did("create", "/a/n"), WatchRequested(8, "children", "/a")
+    assert not verdict({"sequence": [NOTIFIED, CREATE]}, earlier, watch, TOLD).passed
+
+
+@pytest.mark.parametrize(
+    ("events", "passed"),
+    [
+        ([did("get"), TOLD, CAUSES[0][1]], True),
+        ([did("get"), CAUSES[0][1], TOLD], True),
+        ([CAUSES[0][1], did("get", zxid=6), *[did("exists")] * 300, TOLD], False),
+    ],
+)
+def test_check_after_a_notification_may_be_its_cause_but_nothing_earlier(
+    events, passed
+):
+    result = verdict({"eventually": CREATE}, *events, not_before=events.index(TOLD))
+    assert result.passed is passed
+    assert (result.remark and result.remark.key) == (None if passed else "ex.too-early")
 
 
 def test_unmet_check_says_that_java_records_no_requests():
