@@ -262,6 +262,8 @@ def acknowledged_zxid(event: ClientDid) -> int:
 def label_of(request: str) -> str:
     """Return a block's label: `x=1` for `set /x 1`, `x` for `create /x`."""
     op, _, arguments = request.partition(" ")
+    if op == "multi":
+        return op
     path, _, data = arguments.partition(" ")
     # Sequential znodes differ only at the end, which a narrow block would cut off.
     name = path.rpartition("/")[2] or path or op
