@@ -43,6 +43,7 @@ steps:
       - {id: count, type: number, ask: "How many members?", answer: 1, basis: one}
     solve: [labctl expire client:B]
     expect:
+      - {id: closed, say: B leaves, eventually: {event: SessionClosed}}
       - {id: one, say: There is one, tree: {path: /m/*, is: 1}}
       - id: looked
         say: A lists the members
@@ -92,16 +93,17 @@ def test_exercise_is_done_with_kazoo_alone_and_a_rerun_keeps_its_marks(cli, is_l
         assert told.wait(30)
         cli.ok("ex", "next")
         first.get_children("/m")  # as a program in the background would
-        cli.ok("ex", "predict", "1")
+        if is_late:
+            second.stop()
+        cli.run("ex", "predict", "1")
         second.stop()
         first.get_children("/m")
         cli.ok("ex", "next")
     cli.ok("ex", "submit", "-o", str(cli.home / "ada.sub.gz"))
     result, scores = grade(cli)
     assert result.returncode == 0
-    assert [name for name, score in scores.items() if not score] == [
-        "join/count"
-    ] * is_late
+    lost = [name for name, score in scores.items() if not score]
+    assert lost == (["join/count", "leave/count"] if is_late else [])
     rerun, confirmed = grade(cli, "--rerun")
     assert confirmed == scores
     assert rerun.returncode == 9

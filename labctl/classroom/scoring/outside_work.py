@@ -14,7 +14,7 @@ from labctl.classroom.exercises.matching import (
     patterns_of,
 )
 from node.client_events import BY_SERVER, WRITE_OPS, ClientDid
-from node.events import Record, SessionOpened
+from node.events import Record, SessionClosed, SessionExpired, SessionOpened
 
 
 def outside_records(
@@ -53,17 +53,25 @@ def first_request(
     """Return the outside request with which the student has begun a step, if any.
 
     A request that its session made before the step too belongs to a running program.
+    Closing a session is a request as well, but letting it expire is not.
     """
-    work = work_on(step, variables, records, lab_records)
-    requests = [record for record in work if isinstance(record.event, ClientDid)]
-    if not requests:
+    work = list(work_on(step, variables, records, lab_records))
+    if not work:
         return None
     earlier = {
         _habit(record.event)
         for record in lab_records
         if isinstance(record.event, ClientDid) and record.at_ms < records[0].at_ms
     }
-    return next((it for it in requests if _habit(it.event) not in earlier), None)
+    events = (record.event for record in lab_records)
+    expired = {event.session for event in events if isinstance(event, SessionExpired)}
+    for record in work:
+        match record.event:
+            case ClientDid() as request if _habit(request) not in earlier:
+                return record
+            case SessionClosed(session=session) if session not in expired:
+                return record
+    return None
 
 
 def _habit(request: ClientDid) -> tuple[int, str, str]:
