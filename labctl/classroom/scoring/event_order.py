@@ -4,13 +4,15 @@ One transaction makes both a notification and the write's reply, or a session's 
 Which of them is recorded first is a race, so for a check they happen at the same time.
 """
 
+from bisect import bisect
+from collections import defaultdict
 from collections.abc import Iterator, Sequence
-from itertools import chain, takewhile, zip_longest
 
 from node.client_events import WRITE_OPS, ClientDid, WatchFired, WatchRequested
 from node.events import Record, SessionClosed
 
 _DISTANCE_MAX = 200  # records between a notification and its cause
+_ANY_PATH = ""
 
 
 class EventOrder:
@@ -19,43 +21,50 @@ class EventOrder:
     def __init__(self, records: Sequence[Record]) -> None:
         self.starts = {record.id: index for index, record in enumerate(records)}
         self._ends = dict(self.starts)
-        for index, record in enumerate(records):
-            if isinstance(record.event, WatchFired):
-                near = _nearest_first(records, index)
-                cause = next((it for it in near if _may_fire(it, record.event)), record)
-                span = sorted((index, self.starts[cause.id]))
-                self.starts[record.id], self._ends[record.id] = span
+        for index, cause in _causes(records):
+            record_id = records[index].id
+            self.starts[record_id], self._ends[record_id] = sorted((index, cause))
 
     def allows(self, first_id: str, then: Record) -> bool:
         """Return whether a record can follow another; it can if that one is unknown."""
         return self.starts.get(first_id, 0) <= self._ends[then.id]
 
 
-def _nearest_first(records: Sequence[Record], index: int) -> Iterator[Record]:
-    """Yield the records around a notification, back to where its watch was set."""
-    fired = records[index].event
-
-    def is_after_the_watch(record: Record) -> bool:
+def _causes(records: Sequence[Record]) -> Iterator[tuple[int, int]]:
+    """Yield the index of each notification, and that of the nearest possible cause."""
+    changes: dict[str, list[int]] = defaultdict(list)  # indexes, by path
+    for index, record in enumerate(records):
+        for path in _changed_paths(record.event):
+            changes[path].append(index)
+    watched_at: dict[tuple[int, str], int] = {}
+    for index, record in enumerate(records):
         event = record.event
-        if not isinstance(event, WatchRequested):
-            return True
-        return (event.session, event.path) != (fired.session, fired.path)
+        if isinstance(event, WatchRequested):
+            watched_at[event.session, event.path] = index
+        elif isinstance(event, WatchFired):
+            first = watched_at.get((event.session, event.path), 0)
+            near = [
+                cause
+                for path in (event.path, _ANY_PATH)
+                for cause in _neighbours(changes[path], index)
+                if cause >= first and abs(cause - index) <= _DISTANCE_MAX
+            ]
+            if near:
+                yield index, min(near, key=lambda cause: abs(cause - index))
 
-    earlier = reversed(records[max(0, index - _DISTANCE_MAX) : index])
-    later = records[index + 1 : index + _DISTANCE_MAX]
-    pairs = zip_longest(later, takewhile(is_after_the_watch, earlier))
-    return filter(None, chain.from_iterable(pairs))
+
+def _neighbours(indexes: Sequence[int], index: int) -> Sequence[int]:
+    position = bisect(indexes, index)
+    return indexes[max(0, position - 1) : position + 1]
 
 
-def _may_fire(record: Record, fired: WatchFired) -> bool:
-    """Return whether this write, or this session's end, can explain a notification."""
-    event = record.event
+def _changed_paths(event: object) -> list[str]:
+    """Return the paths whose watches an event may fire."""
     if isinstance(event, SessionClosed):
-        is_deletion = fired.change in ("NODE_DELETED", "NODE_CHILDREN_CHANGED")
-        return is_deletion and event.ephemerals > 0
+        return [_ANY_PATH] if event.ephemerals else []
     if not isinstance(event, ClientDid) or event.op not in WRITE_OPS:
-        return False
+        return []
+    if not event.result.startswith("ok"):
+        return []
     paths = (event.created or event.path).split()  # a multi has several
-    if fired.change == "NODE_CHILDREN_CHANGED":
-        paths = [path.rpartition("/")[0] or "/" for path in paths]
-    return event.result.startswith("ok") and fired.path in paths
+    return [*paths, *(path.rpartition("/")[0] or "/" for path in paths)]
