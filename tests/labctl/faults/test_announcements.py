@@ -75,3 +75,14 @@ def test_exit_on_a_full_disk_is_told_once(box: Sandbox) -> None:
         told = re.findall(r"t\+.* n1 +✕ (.*)", box.run(line).out)
         assert len(told) == exits, told
         assert all("No space left on device" in reason for reason in told)
+
+
+@pytest.mark.parametrize(("duration", "survives"), [("2s", True), ("20s", False)])
+def test_cut_expires_a_session_only_if_it_outlasts_the_timeout(
+    box: Sandbox, duration: str, survives: bool
+) -> None:
+    run(box, "do --client B --session-timeout 10s 'create -e /mine B'")
+    output = run(box, f"cut client:B --for {duration}")
+    assert "if that outlasts its session timeout, the session expires" in output
+    run(box, "wait 25s")
+    assert ("mine" in run(box, "tree")) == survives
