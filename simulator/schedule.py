@@ -1,7 +1,6 @@
 """Runs one random schedule: clients under faults, then the checks of liveness."""
 
 from collections.abc import Iterable
-from errno import ENOSPC
 from random import Random
 from typing import NamedTuple
 
@@ -67,7 +66,7 @@ def play(
     except Violation as violation:
         broken = str(violation)
     except Exception as error:
-        if getattr(error, "errno", 0) == ENOSPC:  # the real disk, under the recording
+        if world.is_own_error(error):
             raise
         broken = f"n?: {type(error).__name__}: {error}"
     checker = world.checker

@@ -103,7 +103,7 @@ class World:
         except Crashed as crash:
             self.crash_and_restart(host, crash.how)
         except OSError as error:
-            if error.errno == ENOSPC:
+            if self.is_own_error(error):
                 raise
             self.crash_and_restart(host, FSYNC_FAILURE)
         except StorageError as error:
@@ -140,6 +140,10 @@ class World:
 
     def report(self, kind: str, *sids: int) -> None:
         """Record a fault that was applied to these servers; subclasses show it."""
+
+    def is_own_error(self, error: Exception) -> bool:
+        """Return whether an error comes from what runs the servers, not from them."""
+        return getattr(error, "errno", 0) == ENOSPC  # the real disk, under a recording
 
     # --- current state --------------------------------------------------------------
 

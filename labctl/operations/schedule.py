@@ -16,6 +16,7 @@ from typing import Any
 from labctl.config.topology import SIM, LabSpec, plan
 from labctl.console.console import Console
 from labctl.console.line import STORY, Line
+from labctl.errors import LabError
 from labctl.events.fault_kinds import (
     ClockSkew,
     Cut,
@@ -118,6 +119,10 @@ class ScheduledLab(World):
             self.remarks += [
                 Line(clock.now_ms(), n, STORY, *words) for n in sids or [None]
             ]
+
+    def is_own_error(self, error: Exception) -> bool:
+        """Return True also if the lab fails to inject or heal a fault."""
+        return isinstance(error, LabError) or super().is_own_error(error)
 
     def heal_oldest(self, key: Hashable) -> None:
         """Heal the oldest fault stored under this key, if there is one."""

@@ -12,6 +12,7 @@ from simulator.drills.steps import (
     move,
     other_voters,
     send_writes,
+    undoing,
     with_leader,
 )
 from simulator.host import Host
@@ -56,11 +57,8 @@ def leader_stands_still(world: World, rng: Random, leader: Host) -> Iterator[Wai
     """Drill: the leader pauses for over a session timeout, but stays leader."""
     leader.pause()
     world.report("pause", leader.sid)
-    try:
+    with undoing(world, leader.resume):
         yield rng.randint(1250, 1500)
-    finally:
-        if not world.faults_over:
-            leader.resume()
 
 
 @with_leader
@@ -98,7 +96,15 @@ def session_sleeps(world: World, rng: Random) -> Iterator[Wait]:
 def reads_under_a_new_leader(world: World, rng: Random, old: Host) -> Iterator[Wait]:
     """Drill: a client sees a new epoch with no writes, then moves to a follower."""
     client = rng.choice(world.clients)
-    try:
+
+    def bring_all_back() -> None:
+        client.busy = True
+        client.disconnect()  # it resumes its requests after reconnecting
+        for other_client in world.clients:
+            other_client.reconnect()
+        world.boot(old)
+
+    with undoing(world, bring_all_back):
         client.busy = False
         for other_client in world.clients:
             other_client.go_offline()
@@ -114,10 +120,3 @@ def reads_under_a_new_leader(world: World, rng: Random, old: Host) -> Iterator[W
         if client.state == OPEN:
             client.sync_and_get("/k0")
         yield rng.randint(10, 20)
-    finally:
-        if not world.faults_over:
-            client.busy = True
-            client.disconnect()  # it resumes its requests after reconnecting
-            for other_client in world.clients:
-                other_client.reconnect()
-            world.boot(old)

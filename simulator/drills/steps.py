@@ -29,16 +29,32 @@ def with_leader(drill: Callable[[World, Random, Host], Iterator[Wait]]) -> Drill
 
 
 @contextmanager
+def undoing(world: World, undo: Callable[..., None], *args: object) -> Iterator[None]:
+    """Undo a drill's fault when the block ends, or when the drill is abandoned.
+
+    An exception ends the run in the middle of a server's step. Nothing is undone then,
+    since that could fail too, and hide the exception.
+    """
+    has_failed = False
+    try:
+        yield
+    except Exception:
+        has_failed = True
+        raise
+    finally:
+        # Once the faults are over, only a repair ends one.
+        if not has_failed and not world.faults_over:
+            undo(*args)
+
+
+@contextmanager
 def held_links(world: World, *pairs: tuple[int, int]) -> Iterator[None]:
     """Hold back the messages on these links while the block runs."""
     cut = list(pairs)
     world.network.cut_links(cut)
     world.report("partition", *sorted({sender for sender, _ in cut}))
-    try:
+    with undoing(world, world.network.restore_links, cut):
         yield
-    finally:
-        if not world.faults_over:  # from then on, only a repair ends a fault
-            world.network.restore_links(cut)
 
 
 @contextmanager
@@ -48,23 +64,21 @@ def links_held_from_packet(
     """Hold back the messages on these links, starting with this packet type."""
     pairs = [(sender.sid, receiver.sid) for sender, receiver in links]
     world.network.hold(pairs, packet)
-    try:
+    with undoing(world, world.network.release, pairs):
         yield
-    finally:
-        if not world.faults_over:
-            world.network.release(pairs)
 
 
 @contextmanager
 def slow_links(world: World, delay_max_ms: int) -> Iterator[None]:
     """Increase the delay of all messages while the block runs."""
+
+    def set_delay(ms: int) -> None:
+        world.network.slow(ms, world.network.loss_probability)
+
     before = world.network.delay_max_ms
-    world.network.slow(delay_max_ms, world.network.loss_probability)
-    try:
+    set_delay(delay_max_ms)
+    with undoing(world, set_delay, before):
         yield
-    finally:
-        if not world.faults_over:
-            world.network.slow(before, world.network.loss_probability)
 
 
 def other_voters(world: World, *hosts: Host) -> list[Host]:

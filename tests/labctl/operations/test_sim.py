@@ -10,7 +10,7 @@ from random import Random
 import pytest
 
 from labctl.console.console import Console
-from labctl.errors import ENVIRONMENT, INTERRUPTED
+from labctl.errors import ENVIRONMENT, INTERRUPTED, LabError
 from labctl.events.cluster_state import initial_state
 from labctl.events.lab_events import FaultHealed
 from labctl.execution.sandbox import Sandbox
@@ -20,6 +20,8 @@ from labctl.narration.narrator.narrate import narrate
 from labctl.operations.schedule import REMARK_KINDS, scheduled_lab
 from labctl.reports import simulation
 from node.events import Record
+from simulator.checkers.violation import Violation
+from simulator.drills.steps import slow_links
 from simulator.faults import KINDS
 from simulator.schedule import Result, play
 from simulator.world import Scenario
@@ -78,6 +80,28 @@ def test_full_host_disk_is_an_environment_error_not_a_violation(
     monkeypatch.setattr("labctl.config.fault_ledger.write_atomically", full)
     with Sandbox() as sandbox:
         assert sandbox.run("sim --faults partition").code == ENVIRONMENT
+
+
+def test_error_of_the_lab_is_not_called_a_violation(monkeypatch):
+    def fail(*_):
+        raise LabError.of("admin.no-admin", ENVIRONMENT, sid=1)
+
+    monkeypatch.setattr("labctl.operations.schedule.set_links", fail)
+    with Sandbox() as sandbox:
+        result = sandbox.run("sim --faults partition")
+    assert result.code == ENVIRONMENT
+    assert says(result.err, "admin.no-admin", sid=1)
+    assert "✗" not in result.out
+
+
+def test_violation_while_a_server_starts_is_not_hidden_by_the_drills_heal(monkeypatch):
+    def object_to_recovery(*_):
+        raise Violation("n1 lost its log")
+
+    with scheduled_lab(1, Scenario(3, 0, 60), Console("en")) as world:
+        monkeypatch.setattr(type(world.checker.spec), "feed", object_to_recovery)
+        with pytest.raises(Violation, match="lost its log"), slow_links(world, 60):
+            world.boot_all()
 
 
 def test_unknown_bug_or_fault_name_lists_the_valid_ones(tmp_path: Path) -> None:
