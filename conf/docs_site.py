@@ -38,7 +38,6 @@ def _language(path: str) -> str:
 def on_page_markdown(markdown: str, page: Any, config: Any, **_: Any) -> str:
     """Adapt a page to the site."""
     source = _DOCS / page.file.src_uri
-    markdown = _with_language_link(markdown, source.name)
     return _with_repository_links(markdown, source.parent, config.repo_url)
 
 
@@ -46,17 +45,6 @@ def on_page_content(html: str, **_: Any) -> str:
     """Unescape `|` in a table's code, as GitHub does, and drop empty table headings."""
     html = _INLINE_CODE.sub(lambda code: code[0].replace(r"\|", "|"), html)
     return _EMPTY_HEADING.sub("", html)
-
-
-def _with_language_link(markdown: str, name: str) -> str:
-    """Link a generated page to its translation; the other pages have the link."""
-    if _language(name) == "zh":
-        link = f"[English]({name.replace('.zh.md', '.md')})"
-    else:
-        link = f"[简体中文]({name.replace('.md', '.zh.md')})"
-    if link in markdown:
-        return markdown
-    return markdown.replace("\n", f"\n\n*{link}*\n", 1)
 
 
 def _with_repository_links(markdown: str, folder: Path, repository: str) -> str:

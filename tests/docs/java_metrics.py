@@ -44,7 +44,7 @@ def unexplained_metrics(names: Iterable[str]) -> set[str]:
 
 def page(language: int) -> Iterator[str]:
     """Yield the lines of docs/reference/metrics.md; 0 is English, 1 is Chinese."""
-    yield from (("# Metrics", "# 指标")[language], "", METRICS_TABLE["intro"][language])
+    yield from (TITLE[language], "", METRICS_TABLE["intro"][language])
     yield from (TABLE_HEADERS[language], "| --- | --- |")
     for name, meaning in OUR_METRICS.items():
         yield f"| `{name}` | {meaning[language]} |"
@@ -54,4 +54,8 @@ def page(language: int) -> Iterator[str]:
         yield " ".join(f"`{name}`" for name in names)
 
 
+TITLE = (
+    "# Metrics\n\n*[简体中文](metrics.zh.md)*",
+    "# 指标\n\n*[English](metrics.md)*",
+)
 TABLE_HEADERS = ("| metric | meaning |", "| 指标 | 含义 |")

@@ -18,7 +18,10 @@ SECTIONS = {
     "no": ("## Missing", "## 不支持的功能"),
     "differs": ("## Different", "## 有差别的功能"),
 }
-TITLE = ("# Compatibility with ZooKeeper", "# 与 ZooKeeper 的兼容性")
+TITLE = (
+    "# Compatibility with ZooKeeper\n\n*[简体中文](compatibility.zh.md)*",
+    "# 与 ZooKeeper 的兼容性\n\n*[English](compatibility.md)*",
+)
 INTRO = (
     "Our server has the features of ZooKeeper 3.9, except as listed here. It uses the "
     "same protocols and files, so it can join an ensemble of Java servers. kazoo, the "

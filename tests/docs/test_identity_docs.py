@@ -1,4 +1,4 @@
-"""The settings shown in the authentication and topology guides parse as documented."""
+"""The settings shown for authentication and topologies parse as documented."""
 
 import re
 from pathlib import Path
@@ -9,7 +9,7 @@ from node.config import load_config
 from node.identity import acl_rules, auth_settings, peer_logins
 from node.quorum import HierarchicalMajority
 
-DOCS = Path(__file__).parents[2] / "docs" / "guides"
+DOCS = Path(__file__).parents[2] / "docs"
 SERVERS = "".join(f"server.{n}=h{n}:2888:3888\n" for n in range(1, 10))
 
 
@@ -19,7 +19,7 @@ def test_config_examples_in_the_guides_load_as_described(
 ) -> None:
     page = "".join(
         (DOCS / f"{name}{suffix}").read_text(encoding="utf-8")
-        for name in ("authentication", "topologies")
+        for name in ("guides/operating", "reference/settings")
     )
     blocks = re.findall(r"^```(\w+)\n(.*?)^```$", page, re.MULTILINE | re.DOTALL)
     (jaas,) = [text for kind, text in blocks if kind == "jaas"]

@@ -1,6 +1,7 @@
 """Static checks of the documentation pages, which run no commands."""
 
 import re
+from pathlib import Path
 
 import pytest
 
@@ -14,7 +15,7 @@ from tools.harness import pages
 # lose one: change the demonstration, or the prose and this table.
 REQUIRED_LINES = {
     "README.md": ["leader n3 · epoch 2"],
-    "docs/course/article.md": [
+    "docs/course/by-hand.md": [
         "n2 ▲ LEADING",
         "n2 already leads, so ids are not compared",
     ],
@@ -46,6 +47,8 @@ REQUIRED_LINES = {
     "docs/guides/inspecting.md": [
         "$ labctl kill leader",
         "n3>n1#1 PROPOSAL",
+    ],
+    "docs/guides/own-files.md": [
         "n1/zoo.cfg: (no server.2)",
         "running, but not serving: n1",
     ],
@@ -277,6 +280,13 @@ def test_index_lists_every_page(index: str) -> None:
     assert english == {
         page for page in pages.PAGES if ".zh" not in page and "README" not in page
     }
+
+
+@pytest.mark.parametrize("page", pages.ENGLISH_PAGES)
+def test_page_and_its_translation_link_to_each_other(page: str) -> None:
+    chinese = pages.chinese_page_of(page)
+    assert f"[简体中文]({Path(chinese).name})" in pages.read(page)
+    assert f"[English]({Path(page).name})" in pages.read(chinese)
 
 
 def test_manual_gives_the_limit_on_recordings() -> None:

@@ -1,4 +1,4 @@
-"""docs/reference/settings.md is generated from the node's settings table.
+"""The tables of docs/reference/settings.md come from the node's settings table.
 
 `pytest tests/docs/test_settings_docs.py --rewrite` writes both pages again.
 """
@@ -12,16 +12,9 @@ from labctl.i18n.settings import meaning_of
 from labctl.i18n.text import CATALOG
 from node.config_keys import KEYS, SUPPORT_LEVELS
 from tests.support.goldens import assert_matches_golden
-from tools.references.markdown import code
+from tools.references.markdown import code, fill
 
 DOCS = Path(__file__).parents[2] / "docs" / "reference"
-TITLE = ("# zoo.cfg settings", "# zoo.cfg 的设置")
-INTRO = (
-    "Every key that ZooKeeper 3.9 knows, and what our node does with it. `labctl "
-    "config explain KEY` gives the meaning and default of any of them.",
-    "ZooKeeper 3.9 的全部配置项，以及本服务器如何处理。`labctl config explain KEY` 可以"
-    "查询任意一项的含义和默认值。",
-)
 SECTIONS = {
     "obeyed": ("Supported", "支持"),
     "ignored": ("Ignored, with a warning", "忽略并警告"),
@@ -41,9 +34,8 @@ CAVEATS_INTRO = (
 )
 
 
-def page(language: int) -> Iterator[str]:
-    """Yield the lines of the page; 0 is English, 1 is Chinese."""
-    yield from (TITLE[language], "", INTRO[language])
+def sections(language: int) -> Iterator[str]:
+    """Yield the lines of the generated part; 0 is English, 1 is Chinese."""
     for support_level in SUPPORT_LEVELS:
         yield from ("", f"## {SECTIONS[support_level][language]}", "")
         if support_level != "obeyed":
@@ -76,4 +68,6 @@ def table(keys, language: int) -> Iterator[str]:
     ("name", "language"), [("settings.md", 0), ("settings.zh.md", 1)]
 )
 def test_settings_page_matches_the_settings_table(name: str, language: int) -> None:
-    assert_matches_golden(DOCS / name, "\n".join(page(language)) + "\n")
+    page = (DOCS / name).read_text(encoding="utf-8")
+    parts = {"settings": "\n".join(sections(language)).strip()}
+    assert_matches_golden(DOCS / name, fill(page, parts))

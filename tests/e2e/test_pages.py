@@ -76,7 +76,7 @@ def test_cli_output_matches_the_docs_exactly(
         assert matches(command.shown, printed), "\n".join([command.line, *printed])
 
 
-@pytest.mark.full(in_system=["*/quick-start.md", "*/article.md"])
+@pytest.mark.full(in_system=["*/quick-start.md", "*/by-hand.md"])
 @pytest.mark.long(in_full=["*/faults.md", "*/clients.md"])
 @pytest.mark.parametrize("page", PROCESS_PAGES)
 def test_documented_verdicts_hold_on_real_processes(

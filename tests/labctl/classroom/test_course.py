@@ -31,7 +31,7 @@ every_language = pytest.mark.parametrize("suffix", SUFFIXES)
 @every_language
 def test_plans_schedule_every_exercise_and_the_levels_of_the_chapters(suffix) -> None:
     text = (ROOT / f"docs/teaching/planning{suffix}").read_text(encoding="utf-8")
-    _, week, units, _, programming, misconceptions = text.split("\n## ")
+    _, week, units, _, programming, misconceptions, _ = text.split("\n## ")
     name_pattern = re.compile(r"`([a-z-]+)`")
     assert set(name_pattern.findall(units)) - set(level_ids()) == set(EXERCISES)
     code_exercises = {path.stem for path in ROOT.glob("conf/exercises/code/*.yaml")}
