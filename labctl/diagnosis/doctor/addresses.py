@@ -1,35 +1,41 @@
 """Resolve the servers' host names, and find out whether one is this machine."""
 
 import socket
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 
-from labctl.diagnosis.doctor.finding import Finding, consider
+from labctl.diagnosis.doctor.finding import Finding, consider, unread
+from labctl.diagnosis.doctor.lookups import Lookups
 from labctl.diagnosis.doctor.model import Config
+from labctl.i18n.text import Text
 from labctl.system.ports import is_loopback
 
-Resolver = Callable[[str], Sequence[str]]
 
-
-def is_on_this_host(config: Config, resolve: Resolver) -> bool:
+def is_on_this_host(config: Config, lookups: Lookups) -> bool:
     """Return whether a config names this host, or puts all servers on localhost."""
     hosts = [member.line.host for member in config.members.values()]
-    local = [host for host in hosts if any(map(_is_local, resolve(host)))]
+    lookups.resolve(hosts)
+    local = [h for h in hosts if any(map(_is_local, lookups.addresses.get(h, ())))]
     named = [h for h in local if not is_loopback(h) and h.strip("0.:[]")]  # not 0.0.0.0
     return bool(named) or len(local) == len(hosts) > 1
 
 
-def check_resolution(configs: Sequence[Config], resolve: Resolver) -> Iterator[Finding]:
+def check_resolution(configs: Sequence[Config], lookups: Lookups) -> Iterator[Finding]:
     """Report hosts that do not resolve, or resolve only to a loopback address."""
+    if lookups.unanswered:
+        names = ", ".join(lookups.unanswered)
+        yield unread(Text("doctor.unread.addresses", {"hosts": names}))
+    addresses = lookups.addresses
     hosts: dict[str, str] = {}
     for config in configs:
         for line, location in config.members.values():
-            hosts.setdefault(line.host, location)
-    if unknown := [host for host in hosts if not resolve(host)]:
+            if line.host in addresses:
+                hosts.setdefault(line.host, location)
+    if unknown := [host for host in hosts if not addresses[host]]:
         yield consider("unresolved", hosts[unknown[0]], hosts=", ".join(unknown))
-    loopback_hosts = [host for host in hosts if any(map(is_loopback, resolve(host)))]
+    loopback_hosts = [host for host in hosts if any(map(is_loopback, addresses[host]))]
     for host in loopback_hosts:
         if len(loopback_hosts) < len(hosts) and not is_loopback(host):
-            address = resolve(host)[0]
+            address = addresses[host][0]
             yield consider("resolves-loopback", hosts[host], host=host, address=address)
 
 

@@ -1,13 +1,15 @@
 """`doctor`'s checks of host names and addresses: containers, pods, remote hosts."""
 
 from pathlib import Path
+from threading import Barrier, Event
 
 import pytest
 
-from labctl.diagnosis.doctor import report
+from labctl.diagnosis.doctor import lookups, report
 from labctl.diagnosis.doctor.finding import FIX, escape_controls
 from labctl.diagnosis.doctor.forms.environment import interpolate
 from labctl.diagnosis.doctor.located import Located, documents
+from labctl.i18n.text import text
 
 LOCAL_IP, REMOTE_IP = "127.0.0.1", "192.0.2.1"
 GENERIC_FINDINGS = {
@@ -204,3 +206,41 @@ def test_container_variables_are_read_from_env_files(tmp_path: Path) -> None:
         == finding_keys(tmp_path)
         == {"even", "my-id-twice", "c-own-other"}
     )
+
+
+def config_naming(folder: Path, *hosts: str) -> Path:
+    lines = ["dataDir=/var/zk", "clientPort=2181", "initLimit=10", "syncLimit=5"]
+    lines += [f"server.{n}={host}:2888:3888" for n, host in enumerate(hosts, 1)]
+    (folder / "zoo.cfg").write_text("\n".join(lines))
+    return folder / "zoo.cfg"
+
+
+def test_names_are_looked_up_side_by_side(tmp_path):
+    all_have_asked = Barrier(3, timeout=30)
+
+    def resolve(host):
+        all_have_asked.wait()
+        return [] if host == "zk3" else [LOCAL_IP]
+
+    findings = report.check_files(
+        [config_naming(tmp_path, "zk1", "zk2", "zk3")], resolve
+    )
+    assert [f.params["hosts"] for f in findings if f.key == "unresolved"] == ["zk3"]
+
+
+def test_lookup_without_an_answer_is_listed_as_unread(tmp_path, monkeypatch):
+    monkeypatch.setattr(lookups, "TIMEOUT_S", 0.3)
+    is_over = Event()
+
+    def resolve(host):
+        if host == "zk3":
+            is_over.wait()
+        return [LOCAL_IP]
+
+    findings = report.check_files(
+        [config_naming(tmp_path, "zk1", "zk2", "zk3")], resolve
+    )
+    is_over.set()
+    assert "unresolved" not in {finding.key for finding in findings}
+    unread = [text(f.what, "en") for f in findings if f.key == "unread"]
+    assert any("zk3 (the lookup did not answer in time)" in line for line in unread)

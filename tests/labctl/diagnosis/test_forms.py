@@ -313,6 +313,15 @@ def test_wurstmeister_image_is_not_mistaken_for_the_official_one(tmp_path):
     assert examine({"compose.yaml": {"services": {"zk": service}}}, tmp_path) == []
 
 
+def test_our_image_is_recognized_without_any_variable(tmp_path):
+    service = {"image": "quorumlab:local", "volumes": ["./my.cfg:/conf/zoo.cfg"]}
+    files = {"compose.yaml": {"services": {"zk": service}}}
+    files["my.cfg"] = "tickTime=2000\ndataDir=/data\n"
+    write(files, tmp_path)
+    findings = report.check_files([tmp_path / "compose.yaml"], list)
+    assert "no-client-port" in {finding.key for finding in findings}
+
+
 @pytest.mark.parametrize(
     ("image", "variables"),
     [("me/zk", {"QUORUMLAB_LAB": "default"}), ("quorumlab:local", {})],

@@ -61,7 +61,7 @@ def is_zookeeper(server: Server) -> bool:
         return True
     if _TOOL_NAME.search(name) or re.search("zkCli|zookeeper-shell", server.script):
         return False
-    return bool(re.search("zookeeper|k8szk", name)) or any(
+    return bool(re.search("zookeeper|k8szk|quorumlab", name)) or any(
         image.my_id in server.variables
         or re.search(r":\d+:\d+", server.variable(image.servers).text)
         or (not name and {image.client_port, *image.keys} & server.variables.keys())
