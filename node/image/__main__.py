@@ -30,6 +30,7 @@ from node.image.variables import (
 )
 from node.properties import decode_settings, parse_properties
 from node.shell.files import Files
+from node.shell.lab_variable import lab_of
 
 EXIT_CONFIG = 2  # as ZooKeeper: invalid invocation or configuration
 UID = GID = 1000  # as in the official image
@@ -51,7 +52,7 @@ def main() -> None:
             _exec(args)
         enter_server_folder()
         environment = resolve_file_variables(os.environ)
-        _drop_root(*folders(environment), *_storage_folders(config_path(environment)))
+        _drop_root(environment)
         config = prepare(environment, gethostname())
     except (ImageError, OSError) as error:
         sys.stderr.write(f"quorumlab: {error}\n")
@@ -102,7 +103,7 @@ def prepare(environment: Mapping[str, str], host: str) -> Path:
             config = _ensure_writable(Path(generated.data_dir) / config.name)
         config = _write(config, generated)
         sid = generated.my_id
-    _check_data_folders(config)
+    _check_data_folders(config, environment)
     if sid and not stored_id:
         _ensure_writable(myid_path).write_text(f"{sid}\n")
     return config
@@ -188,10 +189,16 @@ def _storage_folders(config: Path) -> list[Path]:
     return [Path(folder, "version-2") for folder in named]
 
 
-def _check_data_folders(config: Path) -> None:
+def _event_folders(config: Path, environment: Mapping[str, str]) -> list[Path]:
+    """Return dataDir if this is a lab's server, which records its events there."""
+    storage = _storage_folders(config)
+    return [storage[0].parent] if storage and lab_of(environment) else []
+
+
+def _check_data_folders(config: Path, environment: Mapping[str, str]) -> None:
     """Refuse unwritable folders, and warn of an empty one, which may be a mistake."""
     storage = _storage_folders(config)
-    for folder in storage:
+    for folder in (*storage, *_event_folders(config, environment)):
         _check_writable(folder)
     if storage and not any(storage[0].glob("snapshot.*")):
         data = storage[0].parent
@@ -228,15 +235,18 @@ def _check_writable(folder: Path) -> None:
         )
 
 
-def _drop_root(*folders_to_own: Path) -> None:
+def _drop_root(environment: Mapping[str, str]) -> None:
     """If running as root, chown the data to the node's user and switch to it."""
     if sys.platform == "win32" or os.getuid() != 0:
         return
-    for folder in folders_to_own:
+    config = config_path(environment)
+    for folder in (*folders(environment), *_storage_folders(config)):
         folder.mkdir(parents=True, exist_ok=True)
         for directory, _, files in os.walk(folder):
             for path in [Path(directory), *(Path(directory) / name for name in files)]:
                 os.chown(path, UID, GID, follow_symlinks=False)
+    for folder in _event_folders(config, environment):
+        os.chown(folder, UID, GID)  # but not the user's other files in it
     os.setgroups([])
     os.setgid(GID)
     os.setuid(UID)

@@ -182,7 +182,8 @@ def test_container_started_as_root_can_use_the_data_folder_of_a_mounted_file(
 ) -> None:
     config = tmp_path / "zoo.cfg"
     config.write_text("tickTime=2000\ndataDir=/var/lib/zookeeper\nclientPort=2181\n")
-    name = containers.run("--user", "root", "-v", f"{config}:/conf/zoo.cfg")
+    options = ("--user", "root", "-v", f"{config}:/conf/zoo.cfg")
+    name = containers.run(*options, "-e", "QUORUMLAB_LAB=mounted")  # it records events
     wait_for(lambda: containers.health(name) == "healthy", "healthy")
     assert "Uid:\t1000" in docker("exec", name, "cat", "/proc/1/status")
 
