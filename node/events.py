@@ -572,6 +572,9 @@ class SessionRefused(NamedTuple):
     # expired | saw-newer-zxid | bad-password | too-many-connections | not-read-only |
     # throttled
     why: str
+    seen_zxid: int = 0  # saw-newer-zxid: the client's
+    last_zxid: int = 0  # and the server's
+    limit: int = 0  # too-many-connections: maxClientCnxns, if that was reached
 
 
 class SessionExpired(NamedTuple):

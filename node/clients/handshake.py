@@ -123,7 +123,15 @@ class Handshaker:
             return
         if request.last_zxid_seen > state.tree.processed_zxid:
             # It has seen writes that we do not have: it must not go back in time.
-            self._refuse(conn, request.session, "saw-newer-zxid")
+            refusal = SessionRefused(
+                request.session,
+                conn.address,
+                "saw-newer-zxid",
+                seen_zxid=request.last_zxid_seen,
+                last_zxid=state.tree.processed_zxid,
+            )
+            state.notes.append(refusal)
+            state.close(conn)
             return
         conn.timeout_ms = max(
             settings.min_session_ms, min(request.timeout_ms, settings.max_session_ms)

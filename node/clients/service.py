@@ -191,10 +191,12 @@ class Service:
         conn = Connection(client_address, now_ms)
         limit = self.settings.max_client_cnxns
         max_connections = self.settings.max_cnxns
-        if (max_connections and len(self.connections) >= max_connections) or (
-            limit and self.state.connections_per_host[conn.ip] >= limit
-        ):
-            self.notes.append(SessionRefused(0, client_address, "too-many-connections"))
+        refusal = SessionRefused(0, client_address, "too-many-connections")
+        if max_connections and len(self.connections) >= max_connections:
+            self.notes.append(refusal)
+            return None
+        if limit and self.state.connections_per_host[conn.ip] >= limit:
+            self.notes.append(refusal._replace(limit=limit))
             return None
         self.state.register(conn)
         return conn

@@ -148,17 +148,19 @@ def log_session_refused(_context: LogContext, event: events.SessionRefused) -> L
     thread = f"NIOWorkerThread-{UNKNOWN}"
     match event.why:
         case "too-many-connections":
-            text = f"Too many connections from {where} - max is {UNKNOWN}"
+            limit = event.limit or UNKNOWN
+            text = f"Too many connections from {where} - max is {limit}"
             text = f"Error accepting new connection: {text}"
             yield Line(thread, "NIOServerCnxnFactory", text, "WARN")
         case "not-read-only":
             text = f"Refusing session request for not-read-only client {where}"
             yield Line(thread, "ZooKeeperServer", text)
         case "saw-newer-zxid":
+            seen = last = UNKNOWN  # in an older recording
+            if event.seen_zxid:
+                seen, last = show(event.seen_zxid), show(event.last_zxid)
             text = f"Refusing session request for client {where} as it has seen zxid"
-            text += (
-                f" {UNKNOWN} our last zxid is {UNKNOWN} client must try another server"
-            )
+            text += f" {seen} our last zxid is {last} client must try another server"
             yield Line(thread, "ZooKeeperServer", text)
         case "expired":
             session = show(event.session)

@@ -23,6 +23,7 @@ from node.wording import failures
 from node.wording.line import V3_5, LogContext
 from node.wording.say import FORMATTERS
 from tools.harness.ensemble import ROOT
+from tools.harness.standalone import SETTINGS, Standalone
 
 PEER_RETURNS = events.NotificationReceived(2, "LOOKING", 1, 2, 0, 1, 2, 0, "LOOKING")
 SYSTEM_ERRORS = [
@@ -120,6 +121,18 @@ def test_the_lines_of_every_event_are_understood(kind):
         for later in ((), [PEER_RETURNS])
     ]
     assert sorted({line for log in logs for line in not_understood(log)}) == []
+
+
+def test_read_finds_why_our_server_refuses_clients():
+    server = Standalone(SETTINGS._replace(max_client_cnxns=1))
+    server.connect(last_zxid_seen=0x500000021)
+    for _ in range(3):
+        server.service.connect("127.0.0.1:5000", 0)
+    ahead, *_, too_many = server.service.notes
+    assert "seen zxid 0x500000021 our last zxid is 0x0 " in log_of(ahead)
+    assert "max is 1" in log_of(too_many)
+    for refusal, cause in ((ahead, "client-ahead"), (too_many, "too-many")):
+        assert cause in repr(find(read(log_of(*[refusal] * 5))))
 
 
 FOLDERS = ("ZOO_CONF_DIR", "ZOO_DATA_DIR", "ZOO_DATA_LOG_DIR")

@@ -81,7 +81,7 @@ def test_client_with_a_newer_zxid_is_disconnected_without_a_response() -> None:
     assert conn.closing
     assert take_frames(conn) == []
     assert harness.service.notes == [
-        SessionRefused(0, "127.0.0.1:5000", "saw-newer-zxid")
+        SessionRefused(0, "127.0.0.1:5000", "saw-newer-zxid", seen_zxid=5, last_zxid=0)
     ]
 
 
