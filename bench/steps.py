@@ -10,6 +10,9 @@ Only the allocations vary, by one or two.
     system calls  socket reads and writes, file writes and syncs, thread wake-ups
     turns         of the event loop
 
+A single write is mostly CPU time, and a batch shares much of that work: the leader made
+230 calls for one set that a follower forwards, and 25 for each set in a batch of 32.
+
 In the list of functions, `<lambda>` is the constructor of any NamedTuple.
 """
 

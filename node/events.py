@@ -1,6 +1,6 @@
 """The public event schema: a node reports each event as one line of JSON.
 
-This is the only thing that `labctl` builds on.  Each event says what happened
+`labctl` tells the story of a run from these.  Each event says what happened
 (never prose), and the envelope says where, when and *because of which other
 events*: `cause` holds event ids.  An event that is a message sent to a peer has
 an id that the peer can compute from the wire (the two ends of the connection

@@ -144,7 +144,6 @@ def test_empty_volumes_of_a_renamed_compose_project_are_reported(
 
 
 @pytest.mark.full
-@pytest.mark.long(in_full=["*=lab *"])
 @pytest.mark.parametrize("line", documented_lines("compose"))
 def test_compose_project_name_from_the_docs_prefixes_the_volume_names(
     line: str, project: ComposeProject

@@ -9,7 +9,7 @@ intro:
     metricsProvider.httpPort=7000
     ```
 
-    With `metricsProvider.httpsPort` and the [`metricsProvider.ssl.*` stores](settings.md), metrics are served over TLS, and the HTTP port opens only if `httpPort` is set too.
+    With `metricsProvider.httpsPort` and the [`metricsProvider.ssl.*` stores](settings.md), metrics are served over TLS.
 
     On either port, a time or a size has quantiles, `_count` and `_sum`, and the usual process metrics are exported: `process_cpu_seconds_total`, `process_resident_memory_bytes`, `process_open_fds` and so on. The port accepts any host name, including a service's or a proxy's; so does the AdminServer, for commands that only report status.
   - |
@@ -20,7 +20,7 @@ intro:
     metricsProvider.httpPort=7000
     ```
 
-    设置 `metricsProvider.httpsPort` 和 [`metricsProvider.ssl.*` 的密钥库、信任库](settings.zh.md)后，指标通过 TLS 提供；只有同时设置了 `httpPort`，才会打开 HTTP 端口。
+    设置 `metricsProvider.httpsPort` 和 [`metricsProvider.ssl.*` 的密钥库、信任库](settings.zh.md)后，指标通过 TLS 提供。
 
     在这两个端口上，时间或大小有分位数、`_count` 和 `_sum`；进程本身的指标与其他 exporter 一样：`process_cpu_seconds_total`、`process_resident_memory_bytes`、`process_open_fds` 等。这个端口可以用任何名称访问，包括服务名和代理名；AdminServer 中只说明服务器状态的命令也一样。
 

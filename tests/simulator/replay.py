@@ -1,4 +1,9 @@
-"""Searches seeds for a violated guarantee, or replays one and prints its events."""
+"""Searches seeds for a violated guarantee, or replays one and prints its events.
+
+Five seeds in twelve reconfigure, and two in three aim their faults at the steps of a
+handshake or a reconfig; see `simulator/churn.py`. Their servers save members with the
+node's own code, and a removed one returns by the rule of `labctl add`.
+"""
 
 import argparse
 import sys

@@ -10,7 +10,6 @@ from tools.references.markdown import code, table, translated
 _HEADER = {"en": ("key", "meaning"), "zh": ("键", "含义")}
 _TITLES = {
     "file": "The file",
-    "text": "A text",
     "pattern": "A pattern",
     "step": "A step",
     "question": "An entry of `predict`",
@@ -26,12 +25,14 @@ _TITLES = {
     "misconception": "An entry of `misconceptions`",
     "variant": "An entry of `variants`",
 }
+_LANGUAGE_KEYS = ("en", "zh")  # the page explains them once, above the tables
 _STRUCTURAL_KEYS = ("properties", "additionalProperties", "items", "definitions")
 
 
 def parts(lang: str) -> dict[str, str]:
     schema = json.loads(SCHEMA_PATH.read_bytes())
     del schema["definitions"]["form"]  # repeats the conditions of `expected`
+    del schema["definitions"]["text"]  # has only the keys of the languages
     sections = []
     for name, definition in _object_schemas("file", schema):
         english = _TITLES.get(name, f"An entry of `{name}`")
@@ -55,6 +56,8 @@ def _object_schemas(name: str, schema: Any) -> Iterator[tuple[str, dict[str, Any
 
 def _rows(name: str, definition: dict[str, Any], lang: str) -> Iterator[list[str]]:
     for key, value in definition["properties"].items():
+        if key in _LANGUAGE_KEYS:
+            continue
         label = f"**`{key}`**" if key in definition.get("required", ()) else f"`{key}`"
         meaning = translated(f"exercise.{name}.{key}", value["description"], lang)
         if choices := value.get("items", {}).get("enum"):

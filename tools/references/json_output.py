@@ -13,6 +13,7 @@ from tools.harness.pages import ROOT
 from tools.references.markdown import code, table
 
 _HEADER = {"en": ("command", "fields"), "zh": ("命令", "字段")}
+_AS_IN_STATUS = {"en": "as in `status`", "zh": "同 `status`"}
 _CONFIG_PATH = shlex.quote(str(ROOT / "docs/doctor/zoo3.cfg"))
 _LOG_PATH = shlex.quote(str(ROOT / "docs/logs/unconnected.log"))
 # The keys of these objects are data, so the page shows a placeholder.
@@ -43,7 +44,7 @@ SAMPLE_ARGS_BY_COMMAND = {
 
 def parts(lang: str) -> dict[str, str]:
     rows = [
-        [f"`{name}`", _format_by_parent(paths)]
+        [f"`{name}`", _format_by_parent(name, paths, lang)]
         for name, paths in sorted(fields().items())
     ]
     return {"fields": table(_HEADER[lang], rows)}
@@ -79,11 +80,20 @@ def _field_paths(value: Any, parent: str) -> Iterator[tuple[str, str]]:
             yield from _field_paths(item, f"{parent}.{name}".lstrip("."))
 
 
-def _format_by_parent(paths: list[tuple[str, str]]) -> str:
+def _by_parent(paths: list[tuple[str, str]]) -> dict[str, list[str]]:
     groups: dict[str, list[str]] = {}
     for parent, name in paths:
         groups.setdefault(parent, []).append(name)
-    return "<br>".join(
-        f"**{parent}**: {code(names)}" if parent else code(names)
-        for parent, names in groups.items()
-    )
+    return groups
+
+
+def _format_by_parent(command: str, paths: list[tuple[str, str]], lang: str) -> str:
+    """Format a command's fields; an object that `status` has too is listed there."""
+    of_status = _by_parent(fields()["status"])
+    lines = []
+    for parent, names in _by_parent(paths).items():
+        listed = code(names)
+        if command != "status" and names == of_status.get(parent.rpartition(".")[2]):
+            listed = _AS_IN_STATUS[lang]
+        lines.append(f"**{parent}**: {listed}" if parent else listed)
+    return "<br>".join(lines)

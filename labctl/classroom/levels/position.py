@@ -3,6 +3,8 @@
 Two runs count as one position if they end with the same roles, faults, progress towards
 the goal, and order of epochs and logs. The order is enough while no number is used
 twice. A wiped server can cause that, so a level with wipes keeps the exact numbers.
+Votes for crashed servers count too, but timing does not. A planted bug outside
+`node/rules.py` may change state that no event shows, so `board.py` then merges nothing.
 """
 
 from collections.abc import Hashable, Iterable, Iterator, Sequence
