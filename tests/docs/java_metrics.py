@@ -11,8 +11,8 @@ METRICS_TABLE = yaml.safe_load(
     Path(__file__).with_name("metrics.yaml").read_text("utf-8")
 )
 OUR_METRICS: dict[str, list[str]] = METRICS_TABLE["ours"]
-MISSING_METRICS: list[tuple[list[str], list[str]]] = [
-    (row["why"], row["names"].split()) for row in METRICS_TABLE["missing"]
+MISSING_PATTERNS = [
+    pattern for row in METRICS_TABLE["missing"] for pattern in row["names"].split()
 ]
 STATISTIC_PREFIX = re.compile(r"(avg|min|max|cnt|sum|p\d+)_(?=.)")
 PER_NAMESPACE_SUFFIX = "_per_namespace"
@@ -34,11 +34,10 @@ def unexplained_metrics(names: Iterable[str]) -> set[str]:
     """Return the metric names that metrics.yaml does not list."""
     known_names = {name.removeprefix("zk_") for name in names}
     metrics = {metric_of(name, known_names) for name in known_names}
-    patterns = [pattern for _, row in MISSING_METRICS for pattern in row]
     return {
         name
         for name in metrics - OUR_METRICS.keys()
-        if not any(fnmatchcase(name, pattern) for pattern in patterns)
+        if not any(fnmatchcase(name, pattern) for pattern in MISSING_PATTERNS)
     }
 
 
@@ -48,10 +47,7 @@ def page(language: int) -> Iterator[str]:
     yield from (TABLE_HEADERS[language], "| --- | --- |")
     for name, meaning in OUR_METRICS.items():
         yield f"| `{name}` | {meaning[language]} |"
-    yield from ("", ("## Not here, and why", "## 未提供的指标及原因")[language])
-    for reason, names in MISSING_METRICS:
-        yield from ("", reason[language], "")
-        yield " ".join(f"`{name}`" for name in names)
+    yield from ("", METRICS_TABLE["outro"][language])
 
 
 TITLE = (

@@ -24,6 +24,10 @@ intro:
 
     在这两个端口上，时间或大小有分位数、`_count` 和 `_sum`；进程本身的指标与其他 exporter 一样：`process_cpu_seconds_total`、`process_resident_memory_bytes`、`process_open_fds` 等。这个端口可以用任何名称访问，包括服务名和代理名；AdminServer 中只说明服务器状态的命令也一样。
 
+outro:
+  - "Java's other metrics are missing, mostly because our server has no JVM, reply cache or queues between threads. [An index](../../tests/docs/metrics.yaml) gives the reason for each, under `missing`."
+  - "Java 的其他指标没有提供，多半是因为本服务器没有 JVM、应答缓存和线程之间的队列。每项指标的原因见[索引](../../tests/docs/metrics.yaml)中的 `missing`。"
+
 ours:
   version: ["the ZooKeeper version that clients check, and our own", "客户端查看的版本号，以及本项目的版本号"]
   server_state: ["leader, follower, observer, standalone or read-only", "leader、follower、observer、standalone 或 read-only"]
