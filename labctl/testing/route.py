@@ -10,7 +10,7 @@ from labctl.api.lab import Nodes
 from labctl.console.values import Change
 from labctl.errors import USAGE, LabError
 from labctl.i18n.text import Text
-from labctl.testing.relay import LOOPBACK, Relay
+from labctl.system.relay import LOOPBACK, Relay
 
 T = TypeVar("T")
 
