@@ -561,7 +561,7 @@ class SessionOpened(NamedTuple):
     reattached: bool
     client: str
     recorded_by: str = ""  # of its requests, in a lab: server | client | nobody
-    name: str = ""  # that `do --client` gave a new session
+    name: str = ""  # that `do --client` or `run` gave a new session
 
 
 class SessionRefused(NamedTuple):

@@ -104,6 +104,7 @@ class Trace(Protocol):
     is_proxied: bool  # a fault may delay or lose what the server writes
     recorded_by: str
     name: str
+    tag: int  # the protocol version of its handshake
 
     def greeted(self, request: ConnectRequest) -> None:
         """Note the client's handshake."""

@@ -13,6 +13,7 @@ REQUESTS, REPLIES, EVENTS = "requests", "replies", "events"
 COUNT_MAX = 1000
 PATTERN_MAX = 1000  # characters
 PORT_MAX = 65535
+TAG_MAX = (1 << 31) - 1
 
 
 class ClientFault(NamedTuple):
@@ -32,11 +33,16 @@ class ClientFault(NamedTuple):
     admin_ports: Mapping[int, int] = {}  # by sid: the servers that share the count
     kind: str = ""  # the lab's name for it, for listings
     detail: str = ""
+    tag: int = 0  # of the one program that it affects; see `program_tag`
 
     @property
     def is_selective(self) -> bool:
         """Whether the fault has a filter or a count; if not, it also affects pings."""
         return bool(self.op or self.path or self.count)
+
+    def selects(self, session: int, tag: int) -> bool:
+        """Return whether the fault applies to a connection."""
+        return self.session in (0, session) and self.tag in (0, tag)
 
 
 def parse_client_fault(command: Any) -> ClientFault:
@@ -59,6 +65,7 @@ def parse_client_fault(command: Any) -> ClientFault:
         admin_ports=_parse_admin_ports(fields.get("admin_ports", {})),
         kind=text(fields, "kind"),
         detail=str(fields.get("detail") or "")[: 2 * PATTERN_MAX],
+        tag=number(fields, "tag", TAG_MAX),
     )
     _check_consistent(fault)
     return fault

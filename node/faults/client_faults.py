@@ -90,12 +90,12 @@ class ClientFaults:
         if self.needs_proxies and not isinstance(client.transport, ClientProxy):
             self.proxies[ClientProxy(self, client)] = None
 
-    def for_session(self, session: int) -> list[ClientFault]:
-        """Return the faults that apply to this session's next message."""
+    def for_client(self, session: int, tag: int) -> list[ClientFault]:
+        """Return the faults that apply to this client's next message."""
         return [
             fault
             for fault in self._active.by_id.values()
-            if fault.session in (0, session) and fault.id not in self._used_up_ids
+            if fault.selects(session, tag) and fault.id not in self._used_up_ids
         ]
 
     def is_active(self, fault: ClientFault) -> bool:

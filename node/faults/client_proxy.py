@@ -113,7 +113,9 @@ class ClientProxy(asyncio.Protocol):
         self._is_passthrough = bool(
             self.conn.command
         )  # not the client protocol: it passes
-        self._claimed_session = 0  # by a handshake that the server has yet to see
+        # From the handshake, which the server may have yet to see.
+        self._claimed_session = 0
+        self._tag = self.conn.trace.tag if self.conn.trace else 0
         self._reported_faults: set[str] = (
             set()
         )  # faults that have fired on this connection
@@ -217,13 +219,19 @@ class ClientProxy(asyncio.Protocol):
             frame = bytes(self._unparsed_bytes[:end])
             del self._unparsed_bytes[:end]
             if self._awaits_handshake and not self.inbound:
-                self._claimed_session = _session_in_handshake(frame)
+                self._note_handshake(frame)
             self.inbound.put(frame)
         if self._is_passthrough and self._unparsed_bytes:
             rest = bytes(self._unparsed_bytes)
             self._unparsed_bytes.clear()
             self.inbound.flush()
             self.client.data_received(rest)
+
+    def _note_handshake(self, frame: bytes) -> None:
+        with suppress(MalformedRecord, struct.error):
+            request = unpack_connect_request(frame[INT.size :])
+            self._claimed_session = request.session
+            self._tag = request.protocol_version
 
     # --- as the client port's transport -----------------------------------------
 
@@ -279,7 +287,7 @@ class ClientProxy(asyncio.Protocol):
     def _match_request(self, frame: bytes) -> FaultMatch:
         request = None if self._awaits_handshake else summarize_request(frame)
         match = FaultMatch([], [])
-        for fault in self.table.for_session(self.session):
+        for fault in self._faults():
             if fault.action == ISOLATE or fault.messages == EVENTS:
                 continue
             if not fault.is_selective:
@@ -319,7 +327,7 @@ class ClientProxy(asyncio.Protocol):
         match = FaultMatch([], [])
         if xid in self._faults_by_xid:
             match.definite_faults.extend(self._faults_by_xid[xid][1])
-        for fault in self.table.for_session(self.session):
+        for fault in self._faults():
             if xid != Xid.EVENT:
                 if fault.messages == REPLIES and not fault.is_selective:
                     match.definite_faults.append(fault)
@@ -355,11 +363,14 @@ class ClientProxy(asyncio.Protocol):
 
     # --- effects of the faults --------------------------------------------------
 
+    def _faults(self) -> list[ClientFault]:
+        return self.table.for_client(self.session, self._tag)
+
     def _is_isolated(self) -> bool:
         """Return whether the client is isolated; publish an event the first time."""
         if self._is_passthrough or (self._awaits_handshake and not self.inbound):
             return False  # it may be a four-letter word, which the lab itself needs
-        for fault in self.table.for_session(self.session):
+        for fault in self._faults():
             if fault.action == ISOLATE:
                 if self._is_first_report(fault):
                     event = ClientIsolated(fault.id, self.session)
@@ -421,9 +432,3 @@ class ClientProxy(asyncio.Protocol):
 
 def _loss_fault(faults: list[ClientFault]) -> ClientFault | None:
     return next((fault for fault in faults if fault.action == LOSE), None)
-
-
-def _session_in_handshake(frame: bytes) -> int:
-    with suppress(MalformedRecord, struct.error):
-        return unpack_connect_request(frame[INT.size :]).session
-    return 0

@@ -23,7 +23,7 @@ class FaultTable(Protocol):
     def needs_proxies(self) -> bool:
         """Whether any new message could be affected or traced."""
 
-    def for_session(self, session: int) -> list[ClientFault]:
+    def for_client(self, session: int, tag: int) -> list[ClientFault]:
         """Return the faults that apply to this session's next message."""
 
     def is_active(self, fault: ClientFault) -> bool:

@@ -116,6 +116,7 @@ class ConnectionTrace:
         self.is_proxied = False
         self.recorded_by = ""
         self.name = ""
+        self.tag = 0
         self._traces = traces
         self._conn = conn
         self._budgets = {
@@ -134,6 +135,7 @@ class ConnectionTrace:
         """Learn from the handshake whether the client is one of labctl's."""
         self.recorded_by = _RECORDERS.get(request.protocol_version, BY_SERVER)
         self.wants_requests = self.recorded_by == BY_SERVER
+        self.tag = request.protocol_version
         password = request.password or b""
         name = password.removeprefix(NAME_PREFIX)
         if not request.session and name != password and name.isalnum():

@@ -6,6 +6,7 @@ is an error.  Format: docs/design/protocol/wire.md.
 """
 
 import struct
+import zlib
 from typing import Annotated, NamedTuple
 
 from node.wire.jute import (
@@ -191,6 +192,11 @@ class ConnectRequest(NamedTuple):
 # server checks: the protocol version, and the password of a session that is new.
 RECORDS_ITSELF, RECORDS_NOTHING = 0x6C6101, 0x6C6102
 NAME_PREFIX = b"lab:"
+
+
+def program_tag(name: str) -> int:
+    """Return the protocol version that marks each connection of a program in a lab."""
+    return zlib.crc32(name.encode()) >> 2 | 1 << 30
 
 
 class ConnectResponse(NamedTuple):
