@@ -14,6 +14,7 @@ BENCH_ENV = .venv/python
 #   first_run   `make up` in a fresh clone, on a current Docker engine
 #   simulated   commands in a simulated lab
 #   code_check  `labctl code check`, in a terminal and in a browser
+#   assignments  the tests of the two program assignments, on right programs
 #   lint        `labctl ex lint` of each exercise
 #   feedback    forty feedback pages, beside grading the same submissions
 #   slides      writing the first lesson's slides: time and size
@@ -23,6 +24,7 @@ BENCH_ENV = .venv/python
 SUITE = compare
 SERVER_SUITES = compare pythons scale steps
 OTHER_SUITES = stalls commands long_lab first_run simulated code_check lint feedback \
+  assignments \
   busy_clients class_size slides page site
 ifneq ($(filter $(SERVER_SUITES),$(SUITE)),)
 bench: $(BENCH_ENV)/ready  ## run a benchmark: make bench SUITE=steps ARGS=--help

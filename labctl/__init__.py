@@ -9,7 +9,8 @@ from typing import TYPE_CHECKING
 if TYPE_CHECKING:
     from labctl.api.fault import Fault, FaultNotFiredError
     from labctl.api.lab import Lab
-    from labctl.console.results import NodeStatus, Status
+    from labctl.api.program import NotPrintedError, Program
+    from labctl.console.results import NodeStatus, ProgramStatus, Status
     from labctl.console.values import Change, Event, Explanation, Output, Reply
     from labctl.errors import LabError
 
@@ -22,7 +23,10 @@ __all__ = [
     "Lab",
     "LabError",
     "NodeStatus",
+    "NotPrintedError",
     "Output",
+    "Program",
+    "ProgramStatus",
     "Reply",
     "Status",
 ]
@@ -35,8 +39,9 @@ def __getattr__(name: str) -> object:
 
         return VERSION
     if name in __all__:
-        from labctl.api import fault, lab
+        from labctl.api import fault, lab, program
         from labctl.console import results, values
 
-        return {**vars(results), **vars(values), **vars(fault), **vars(lab)}[name]
+        modules = (results, values, fault, program, lab)
+        return next(vars(module)[name] for module in modules if name in vars(module))
     raise AttributeError(f"module 'labctl' has no attribute {name!r}")

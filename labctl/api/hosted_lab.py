@@ -35,6 +35,7 @@ from labctl.narration.client_findings import findings, omissions
 from labctl.narration.client_timeline import Subject, beats, steps, story_line
 from labctl.narration.timeline import Timeline
 from labctl.operations.rollback import kill_nodes
+from labctl.programs.ending import end_programs
 from labctl.reports.why import WhyReport
 from labctl.system.home import lab_folder
 from labctl.system.ports import LOOPBACK, is_port_in_use
@@ -88,7 +89,12 @@ class HostedLab:
         return up
 
     def run(
-        self, args: Sequence[str], *, wait: bool = True, exclusive: bool = True
+        self,
+        args: Sequence[str],
+        environment: Mapping[str, str] | None = None,
+        *,
+        wait: bool = True,
+        exclusive: bool = True,
     ) -> tuple[Output, str, LabError | None]:
         """Run a command; return its output, the injected fault's id, and any error."""
         out = CaptureStream()
@@ -97,6 +103,7 @@ class HostedLab:
         caller = self.caller._replace(
             out=out,
             settles=wait,
+            environment=environment,
             on_event=lambda line, record: lines.append((line, record)),
         )
         if caller.sandbox and not caller.settles:
@@ -141,6 +148,7 @@ class HostedLab:
         try:
             if (self.folder / "lab.json").exists():
                 lab = self.lab
+                end_programs(self.folder)
                 stop_all(self.folder)
                 kill_nodes(lab, lab.topology.sids)
                 lab.remove()

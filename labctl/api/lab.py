@@ -5,6 +5,7 @@ The commands run in another process (`labctl.api.host`), so a program may have i
 """
 
 import json
+import os
 from collections.abc import Collection, Mapping, Sequence
 from functools import partial
 from secrets import token_hex
@@ -12,6 +13,7 @@ from typing import Any, Self, Unpack, cast
 
 from labctl.api.connection import Host, SwitchedOff
 from labctl.api.fault import Fault, Selection, client_name, is_client, warn_of_unfired
+from labctl.api.program import Program
 from labctl.console.results import Status
 from labctl.console.values import Change, Explanation, Output, Reply
 from labctl.errors import NO_MATCH, USAGE, LabError
@@ -128,6 +130,19 @@ class Lab:
         """Explain the state of these nodes, or of the lab."""
         return cast(Explanation, self.run("why", *nodes))
 
+    def start_program(
+        self, name: str, command: str | Sequence[object], *, wait: bool = True
+    ) -> Program:
+        """Start a program as `labctl run` does, and wait until it has a session.
+
+        In the command, `{connect}` stands for its connection string.
+        """
+        __tracebackhide__ = True
+        if "," in name:
+            raise LabError.of("program.name", USAGE, name=name)
+        self._execute(_command_line("run", [name, command], {}), wait=wait)
+        return Program(self, name, self._request("location"))
+
     def kill(self, *nodes: Nodes, wait: bool = True) -> Change:
         """Kill nodes with SIGKILL."""
         return self._change("kill", *nodes, wait=wait)
@@ -173,11 +188,11 @@ class Lab:
         """Drop connections once; their sessions live on."""
         return self._inject("disconnect", client_name(client))
 
-    def isolate(self, client: Client = "clients") -> Fault:
+    def isolate(self, client: Client = "clients", *, wait: bool = True) -> Fault:
         """Let nothing pass between clients and any server, until healed."""
         if not is_client(client):  # `cut` would take it for a link
             raise LabError.of("client.unknown", USAGE, target=client)
-        return self._inject("cut", client_name(client))
+        return self._inject("cut", client_name(client), wait=wait)
 
     def lose_request(
         self, client: Client = "clients", **selection: Unpack[Selection]
@@ -286,7 +301,8 @@ class Lab:
         self, args: list[str], *, echo: bool = True, **options: bool
     ) -> tuple[Output, str]:
         """Run a command line; return its output and the id of the fault it has set."""
-        output, fault_id, error = self._request("run", args, **options)
+        __tracebackhide__ = True  # pytest then points at the caller
+        output, fault_id, error = self._request("run", args, {**os.environ}, **options)
         if echo:
             self._echo(output.text)
         if error:

@@ -10,6 +10,7 @@ from typing import NamedTuple
 
 from labctl.assignments import show
 from labctl.assignments.check import TRACKS, check
+from labctl.assignments.handouts import HANDOUTS, write_handout
 from labctl.assignments.recipes.constants import SETUP_COMMAND
 from labctl.assignments.report import Failure, Report, Status
 from labctl.assignments.track import filename_of
@@ -38,8 +39,11 @@ ReportCallback = Callable[[Source, Report], None]
 
 def write_starter(ctx: Context, name: str) -> None:
     """Write a starter file into the current folder; never overwrite a file."""
+    if name in HANDOUTS:
+        write_handout(name, ctx.console)
+        return
     if name not in TRACKS:
-        raise LabError.of("code.unknown", USAGE, name=name, names=tuple(TRACKS))
+        raise LabError.of("code.unknown", USAGE, name=name, names=(*TRACKS, *HANDOUTS))
     path = Path(filename_of(name))
     try:
         write_new(path, TRACKS[name].starter(ctx.console.page_lang).encode())

@@ -29,7 +29,8 @@ def run() -> NoReturn:
         from labctl.cli.shell_completion import run_typer
 
         run_typer(is_completing=_COMPLETION_ENV in os.environ)
-    _exit(run_command_line(args, Caller(may_debug=True)).code)
+    caller = Caller(may_debug=True, environment=os.environ)
+    _exit(run_command_line(args, caller).code)
 
 
 def _exit(code: int) -> NoReturn:

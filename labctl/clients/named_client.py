@@ -53,6 +53,7 @@ from labctl.lab.open_lab import OpenLab, open_lab
 from labctl.runtimes.base import wait_until
 from labctl.system import clock
 from labctl.system.processes.local import is_alive
+from labctl.system.program_files import program_names
 from node.wire.client import password_of
 
 _POLL_S = 0.05
@@ -104,6 +105,8 @@ def request(
     """
     if not re.fullmatch(CLIENT_NAME_PATTERN, spec.name):
         raise LabError.of("data.client.name", USAGE, name=spec.name)
+    if spec.name in program_names(lab.folder):
+        raise LabError.of("program.name.program", CONFLICT, name=spec.name)
     path = status_path(lab.folder, NAMED_CLIENT, spec.name)
     if all(client.path != path for client in running(lab.folder)):
         start_client(spec)

@@ -9,7 +9,7 @@ from labctl.console.console import Console
 from labctl.console.content import Content
 from labctl.console.results import Json, Result
 from labctl.console.theme import Mark
-from labctl.events.fault_kinds import ALL_CLIENTS, ClientFault
+from labctl.events.fault_kinds import ClientFault
 from labctl.faults.active import Fault
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
@@ -76,9 +76,12 @@ class SessionList(Result):
 
     def is_isolated(self, info: SessionInfo) -> bool:
         """Return whether a fault fully cuts this client off from the servers."""
-        targets = (info.session, ALL_CLIENTS)
-        isolations = [ClientFault("isolate", target) for target in targets]
-        return any(fault.what in isolations for fault in self.faults)
+        kinds = (fault.what for fault in self.faults)
+        cuts = (
+            k for k in kinds if isinstance(k, ClientFault) and k.action == "isolate"
+        )
+        name = self.names.get(info.session, "")
+        return any(cut.selects(info.session, name) for cut in cuts)
 
     def show(self, console: Console) -> None:
         """Print one row for each session."""

@@ -21,6 +21,8 @@ _ASSIGNMENTS = (
     "reader",
     "server-election",
     "server-replication",
+    "leader-election",
+    "primary-backup",
 )
 
 CODE_GROUP = Command(name="code", example="labctl code new rules", topic="learn")

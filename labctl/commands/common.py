@@ -1,5 +1,6 @@
 """Parameters that several commands share."""
 
+from dataclasses import replace
 from pathlib import Path
 from typing import Annotated
 
@@ -42,6 +43,11 @@ def no_targets() -> LabError:
 NODES = Traits(complete=completers.nodes, names_nodes=True, if_missing=no_targets)
 Targets = Annotated[list[str], typer.Argument(metavar="NODES"), NODES]
 OptionalTargets = Annotated[list[str] | None, typer.Argument(metavar="[NODES]"), NODES]
+_OR_PROGRAMS = replace(NODES, complete=completers.nodes_and_programs)
+NodesOrPrograms = Annotated[list[str], typer.Argument(metavar="NODES"), _OR_PROGRAMS]
+OptionalNodesOrPrograms = Annotated[
+    list[str] | None, typer.Argument(metavar="[NODES]"), _OR_PROGRAMS
+]
 
 RecordingArgument = Annotated[
     str, typer.Argument(metavar="[RUN]"), Traits(complete=completers.recordings)

@@ -28,6 +28,18 @@ def nodes(folder: Path) -> Iterable[str]:
     return (*node_ids(folder), *ROLES)
 
 
+def programs(folder: Path) -> Iterable[str]:
+    """Return the names of the lab's programs."""
+    from labctl.system.program_files import program_names
+
+    return program_names(folder)
+
+
+def nodes_and_programs(folder: Path) -> Iterable[str]:
+    """Return the targets of `kill` and its like."""
+    return (*nodes(folder), *programs(folder))
+
+
 def new_roles(folder: Path) -> Iterable[str]:
     """Return the changes that `reconfig` takes."""
     sids = node_ids(folder)

@@ -83,6 +83,12 @@ def select(
     return tuple(sorted(target_sids))
 
 
+def is_node_selector(word: str) -> bool:
+    """Return whether a single word selects nodes, as `n2` and `leader` do."""
+    is_role = word.removesuffix("s") in _ROLE_PREDICATES
+    return is_role or bool(_ID_RANGE.fullmatch(word))
+
+
 def _match_terms(terms: Iterable[str], nodes: Sequence[SelectableNode]) -> set[int]:
     return {sid for term in terms for sid in _match_term(term.strip(), nodes)}
 

@@ -370,7 +370,7 @@ class ClientFault(FaultKind):
     """A fault between clients and servers; the servers can commit despite it."""
 
     action: str  # isolate | delay | hold | lose
-    client: str  # clients | 0x…; until it is set, any selector such as owner:/path
+    client: str  # clients | 0x… | client:PROGRAM; until it is set, any selector
     messages: str = "requests"  # requests | replies | events
     selection: RequestFilter = _UNFILTERED
     delay: Delay = _NO_DELAY
@@ -386,6 +386,22 @@ class ClientFault(FaultKind):
         if not re.fullmatch(r"0x[0-9a-f]{1,16}", self.client):
             return 0
         return int.from_bytes(int(self.client, 16).to_bytes(8), signed=True)
+
+    @property
+    def program(self) -> str:
+        """The name of the program whose sessions it selects, once it is set; or ""."""
+        _, colon, name = self.client.partition("client:")
+        return name if colon else ""
+
+    @property
+    def stops_pings(self) -> bool:
+        """Whether the servers hear nothing from its clients."""
+        holds_all = self.kind == "hold-requests" and not any(self.selection)
+        return holds_all or self.action == "isolate"
+
+    def selects(self, session: str, name: str) -> bool:
+        """Return whether it applies to the session with this id and short name."""
+        return self.client in (ALL_CLIENTS, session, f"client:{name}")
 
     @property
     def lost_message(self) -> str:

@@ -144,6 +144,45 @@ class FaultHealed(NamedTuple):
     why: str  # asked | time-up | node-gone | outside
 
 
+class ProgramChanged(NamedTuple):
+    """A program of `labctl run` has started, got a signal, or ended."""
+
+    client: str
+    # started | paused | resumed | stopping | killed | exited | failed (to start) |
+    # overgrown (killed for its number of processes)
+    state: str
+    code: int = 0  # of an exit; -N: signal N
+    last_error: str = ""  # from standard error, if it has failed
+
+    @property
+    def is_end(self) -> bool:
+        """Whether its processes are gone."""
+        return self.state in ("killed", "exited", "failed", "overgrown")
+
+
+class ProgramConnected(NamedTuple):
+    """A server has answered a program for the first time since its start."""
+
+    client: str
+
+
+class ProgramPrinted(NamedTuple):
+    """A program has printed a line to its standard output."""
+
+    client: str
+    line: str
+
+
+class OutputUnrecorded(NamedTuple):
+    """A program prints too much to be recorded; its log has the lines."""
+
+    client: str
+    lines: int  # since the last such event
+
+
+PROGRAM_EVENTS = (ProgramChanged, ProgramConnected, ProgramPrinted, OutputUnrecorded)
+
+
 class RecipeDone(NamedTuple):
     """All clients of a recipe have finished; the fields count the cost."""
 

@@ -18,6 +18,7 @@ from node.zxid import epoch_of
 _BATCH_LINES = 10_000  # held at a time
 _RECENT_LINES = 30  # of a batch of writes, these stay as they are
 _STEP = '"event":"ReplicationCodeStep"'
+_PRINTED = '"event":"ProgramPrinted"'
 _NODE_PATTERN = re.compile(r'"node":\d+,|$')
 _STEP_PATTERN = re.compile(r'("action":"\w+"),"first":\d+,"last":\d+(.*)')
 
@@ -48,9 +49,9 @@ def _timed(lines: Iterable[str]) -> Iterator[tuple[float, str]]:
 def condense(lines: Iterable[str]) -> Iterator[str]:
     """Merge each long run of writes into a few lines that lead to the same state.
 
-    What servers have recorded of requests and watches changes no state, so it goes.
+    Requests, watches and the output of programs change no state, so they go.
     """
-    kept = filterfalse(_is_client_traffic, lines)
+    kept = filterfalse(is_client_traffic, lines)
     for is_write, run in groupby(kept, key=_is_about_writes):
         if not is_write:
             yield from run
@@ -61,8 +62,9 @@ def condense(lines: Iterable[str]) -> Iterator[str]:
             yield from batch
 
 
-def _is_client_traffic(line: str) -> bool:
-    return '"by_server":true' in line or '"event":"Watch' in line
+def is_client_traffic(line: str) -> bool:
+    """Return whether a line is an outside client's request, a watch, or output."""
+    return '"by_server":true' in line or '"event":"Watch' in line or _PRINTED in line
 
 
 def _is_about_writes(line: str) -> bool:

@@ -6,9 +6,11 @@ from typing import NamedTuple
 
 from labctl.events.cluster_state import ClusterState
 from labctl.events.lab_events import LAB_EVENTS, LabOpened, NodeAdded, is_lab_event
-from labctl.events.lines import condense
+from labctl.events.lines import condense, is_client_traffic
 from labctl.events.order import causal_order
 from node.events import Record, decode
+
+_TRAFFIC_LINES_MAX = 5000
 
 
 class Recording(NamedTuple):
@@ -55,6 +57,20 @@ def parse_condensed(name: str, lines: Iterable[str]) -> Recording:
 
     kept = list(condense(counted_lines()))
     return parse(name, kept)._replace(left_out=line_count - len(kept))
+
+
+def parse_with_clients(name: str, lines: Iterable[str]) -> Recording:
+    """Parse a condensed recording with all that clients did, unless that is much."""
+    traffic: list[str] = []
+
+    def noting_traffic() -> Iterator[str]:
+        for line in lines:
+            if len(traffic) <= _TRAFFIC_LINES_MAX and is_client_traffic(line):
+                traffic.append(line)
+            yield line
+
+    kept = list(condense(noting_traffic()))
+    return parse(name, kept if len(traffic) > _TRAFFIC_LINES_MAX else kept + traffic)
 
 
 class Parser:

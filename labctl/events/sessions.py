@@ -1,14 +1,19 @@
 """Gives each session of a recording its short name, and tracks its server.
 
-A session has the name that `do --client` gave its client, or else a number. Sessions
-are numbered in the order in which they appear, so all views arrive at the same name.
+A session has the name that `do --client` or `run` gave its client, or else a number.
+Sessions are numbered in the order in which they appear, so all views agree on a name.
 """
 
 from collections.abc import Iterable, Mapping
 
-from labctl.events.lab_events import VerbGiven
+from labctl.events.lab_events import ProgramChanged, VerbGiven
 from node.client_events import BY_NOBODY, BY_SERVER, ClientDid, ClientUnrecorded
 from node.events import Record, SessionClosed, SessionOpened
+
+
+def is_of_program(event: SessionOpened) -> bool:
+    """Return whether a program of `labctl run` has opened a new session."""
+    return bool(event.name) and event.recorded_by == BY_SERVER
 
 
 class Sessions:
@@ -21,6 +26,7 @@ class Sessions:
         self.servers: dict[int, int] = {}  # by open session, the newest last
         self.outside: set[int] = set()  # their clients are not labctl's
         self.unrecorded: set[int] = set()  # their requests are not recorded just now
+        self.programs: set[str] = set()  # their names
         self._given_names: set[str] = set()
         self._numbered = 0
         self._awaited_name = ""  # of the client that the current command is for
@@ -37,6 +43,10 @@ class Sessions:
         """Return a session's short name; "" if the recording lacks the session."""
         return self.names.get(session, "")
 
+    def of_client(self, name: str) -> set[int]:
+        """Return the sessions that have had this short name."""
+        return {session for session, own_name in self.names.items() if own_name == name}
+
     def update(self, record: Record) -> None:
         """Apply one record."""
         match event := record.event:
@@ -48,6 +58,8 @@ class Sessions:
                 if event.session and event.session not in self.names:  # on Java
                     self._add(event.session, self._awaited_name)
                 self._awaited_name = ""
+            case ProgramChanged():
+                self.programs.add(event.client)
             case SessionOpened():
                 self._open(event, record.node)
             case SessionClosed():

@@ -57,6 +57,7 @@ TOPICS: Mapping[str, set[type]] = {
         client_events.ClientWrote,
         client_events.WatchRequested,
         client_events.WatchFired,
+        *lab_events.PROGRAM_EVENTS,
     },
     "fault": {
         fault_events.LinkFaultSet,

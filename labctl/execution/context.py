@@ -40,6 +40,8 @@ class Caller(NamedTuple):
     settings: Mapping[str, str] = {}  # lines of every zoo.cfg of a new lab
     on_event: "ShowLine | None" = None  # gets each event that a change narrates
     may_debug: bool = False  # pdb runs any code, so the input must be the user's own
+    # For programs. None: the command is not the user's own, so it starts none.
+    environment: Mapping[str, str] | None = None
 
 
 class Outcome(NamedTuple):

@@ -4,6 +4,7 @@ import json
 import re
 from collections.abc import Container
 from contextlib import suppress
+from pathlib import Path
 from typing import Any
 
 from labctl.errors import NO_MATCH, USAGE, LabError
@@ -79,10 +80,15 @@ def _query_serving_nodes(lab: OpenLab, command: str) -> dict[int, dict[str, Any]
     return {sid: response for sid, response in responses.items() if response}
 
 
+def named_client_path(lab_folder: Path, name: str) -> Path:
+    """Return the status file of a client of `do --client`."""
+    return lab_folder / "clients" / f"{NAMED_CLIENT}-{name}.json"
+
+
 def _named_client_session(lab: OpenLab, name: str) -> str:
     """Return the session id of a named client, or of the session with this number."""
     with suppress(OSError, ValueError, KeyError):
-        status = (lab.folder / "clients" / f"{NAMED_CLIENT}-{name}.json").read_bytes()
+        status = named_client_path(lab.folder, name).read_bytes()
         return str(json.loads(status)["session"])
     sessions = read_sessions(lab.runtime)
     for session, own_name in sessions.names.items():

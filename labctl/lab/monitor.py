@@ -183,7 +183,7 @@ class EventMonitor:
         deadline = clock.monotonic() + limit_s
         stable_since_s: float | None = None
         while True:
-            self._poll()
+            self.poll()
             now = clock.monotonic()
             if not done(self.cluster):
                 stable_since_s = None
@@ -205,7 +205,7 @@ class EventMonitor:
 
     def narrate_available(self) -> None:
         """Narrate the events that have arrived, without waiting for more."""
-        self._poll()
+        self.poll()
         self._release_records(inf)
 
     def narrate_for(self, seconds: float, poll_s: float = _POLL_S) -> None:
@@ -233,11 +233,14 @@ class EventMonitor:
         self.streams.close()
         self.hooks.on_time(inf)
 
-    def _poll(self) -> None:
-        """Narrate the events that are due, and look for exits and changed faults."""
+    def poll(self, lag_ms: float = 0.0) -> None:
+        """Narrate the events that are due, and look for exits and changed faults.
+
+        With a lag, events are due later, which gives a slow stream more time.
+        """
         pending_since_ms = self.hooks.pending_since_ms()
         self._read()
-        now_ms = min(clock.now_ms(), pending_since_ms)
+        now_ms = min(clock.now_ms() - lag_ms, pending_since_ms)
         detector = self.hooks.detector
         if detector and not self.before:  # a watcher; a command knows what it has done
             unexplained_ms = self.streams.unexplained_since_ms(self.cluster, detector)

@@ -4,20 +4,22 @@ from collections.abc import Iterator, Sequence
 from posixpath import dirname
 
 from labctl.events.gaps import blind_servers
+from labctl.events.lab_events import ProgramChanged
 from labctl.events.sessions import Sessions
 from labctl.i18n.text import Text
 from labctl.narration.client_timeline import READS, Beat, Subject
 from labctl.narration.narrator.requests import notification_text
+from labctl.narration.program_findings import program_findings
 from labctl.narration.timeline import Timeline
 from node.client_events import BY_NOBODY, ClientDid, ClientUnrecorded, WatchFired
-from node.events import SessionOpened
-from node.fault_events import ClientIsolated, MessageDelayed
+from node.events import SessionExpired, SessionOpened
+from node.fault_events import ClientIsolated, MessageDelayed, SessionRevoked
 
 _UNREAD_MAX = 3  # sentences
 
 
 def findings(timeline: Timeline, story: Sequence[Beat]) -> Iterator[Text]:
-    """Yield the story's notifications that no read has followed."""
+    """Yield the story's notifications that no read has followed, or that never came."""
     numbers = {beat.number for beat in story}
     unread = [event for number, event in _unread(timeline) if number in numbers]
     for event in unread[-_UNREAD_MAX:]:
@@ -25,17 +27,25 @@ def findings(timeline: Timeline, story: Sequence[Beat]) -> Iterator[Text]:
         yield Text("story.unread", {"name": name, "news": notification_text(event)})
     if len(unread) > _UNREAD_MAX:
         yield Text("story.unread.more", {"count": len(unread) - _UNREAD_MAX})
+    if timeline.sessions.programs:
+        changes = (beat.record.event for beat in story)
+        names = {it.client for it in changes if isinstance(it, ProgramChanged)}
+        for finding in program_findings(timeline.recording.records[: timeline.end]):
+            if finding.number in numbers or finding.program in names:
+                yield finding.text
 
 
 def _unread(timeline: Timeline) -> list[tuple[int, WatchFired]]:
     """Return the last notification about each znode, if its client has not looked."""
     sessions = Sessions()
     unread: dict[int, dict[str, tuple[int, WatchFired]]] = {}  # by session and path
+    unable: set[int] = set()  # to read: expired, or of a halted program
     for number, record in enumerate(timeline.recording.records[: timeline.end], 1):
         sessions.update(record)
         match event := record.event:
             case WatchFired(session=session) if session not in sessions.unrecorded:
-                if session in sessions.outside or session in sessions.named:
+                is_followed = session in sessions.outside or session in sessions.named
+                if is_followed and session not in unable:
                     unread.setdefault(session, {})[event.path] = number, event
             case ClientDid(session=session) if event.op in READS:
                 paths = unread.get(session, {})
@@ -43,6 +53,13 @@ def _unread(timeline: Timeline) -> list[tuple[int, WatchFired]]:
                     del paths[path]
             case ClientUnrecorded() | ClientIsolated() | MessageDelayed(delay_ms=0):
                 unread.pop(event.session, None)  # it may have read, or not heard
+            case SessionExpired() | SessionRevoked():
+                unable.add(event.session)
+            case ProgramChanged(state="resumed"):
+                unable -= sessions.of_client(event.client)
+            case ProgramChanged():
+                unable |= sessions.of_client(event.client)
+                unread = {key: it for key, it in unread.items() if key not in unable}
             case _:
                 pass
     return sorted(item for paths in unread.values() for item in paths.values())

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 from posixpath import dirname
-from typing import NamedTuple
+from typing import NamedTuple, TypeVar
 
 from labctl.console.line import STORY, Line
 from labctl.events import lab_events
@@ -22,6 +22,8 @@ from node.client_events import (
 )
 from node.events import Record
 
+T = TypeVar("T")
+
 READS = ("get", "exists", "children", "watch")
 _OVERTAKING_MS = 100
 _PATH_EVENTS = (
@@ -33,7 +35,13 @@ _PATH_EVENTS = (
     fault_events.ReplyLost,
 )
 _ENDINGS = (events.SessionExpired, fault_events.SessionRevoked, events.SessionClosed)
+_PROGRAM_EVENTS = (
+    lab_events.ProgramChanged,
+    lab_events.ProgramPrinted,
+    lab_events.OutputUnrecorded,
+)
 _CLIENT_EVENTS = (
+    *_PROGRAM_EVENTS,
     *_PATH_EVENTS,
     *_ENDINGS,
     ClientUnrecorded,
@@ -53,13 +61,15 @@ _ENSEMBLE_EVENTS = (
     events.LeaderEstablished,
     events.LeadershipLost,
 )
+_STORY_EVENTS = _CLIENT_EVENTS + _ENSEMBLE_EVENTS
 
 
 class Subject(NamedTuple):
     """Whose story to tell; by default, that of all clients."""
 
-    sessions: frozenset[int] = frozenset()  # of one client
+    sessions: frozenset[int] = frozenset()  # of some clients
     path: str = ""  # a znode, with those below it
+    programs: frozenset[str] = frozenset()  # among those clients
 
 
 class Beat(NamedTuple):
@@ -79,7 +89,8 @@ def beats(timeline: Timeline, subject: Subject) -> list[Beat]:
     ]
     if not own:
         return []
-    has_left = subject.sessions and not subject.sessions & {*timeline.sessions.servers}
+    is_client = subject.sessions or subject.programs
+    has_left = is_client and not subject.sessions & {*timeline.sessions.servers}
     story = story[own[0] : own[-1] + 1 if has_left else None]
     return _with_repeats_merged(_with_writes_first(story))
 
@@ -116,27 +127,47 @@ def _reworded(message: Text) -> Text:
     return message.variant("story.{}") or shorten(message)
 
 
-def _relevant(timeline: Timeline) -> Iterator[Beat]:
-    """Yield each event that matters to clients, unless another one says the same."""
-    sessions = Sessions()
-    closed: set[int] = set()
-    recorded: set[int] = set()  # the sessions whose requests say that they set a watch
-    for number, record in enumerate(timeline.recording.records[: timeline.end], 1):
+class Relevance:
+    """Selects the events that matter to clients, unless another one says the same."""
+
+    def __init__(self) -> None:
+        self._sessions = Sessions()
+        self._closed: set[int] = set()
+        self._recorded: set[int] = set()  # their requests say that they set a watch
+        self._isolations: set[fault_events.ClientIsolated] = set()
+
+    def accepts(self, record: Record) -> bool:
+        """Apply the next record, and return whether it belongs in a story."""
         event = record.event
-        if not isinstance(event, _CLIENT_EVENTS + _ENSEMBLE_EVENTS):
-            continue
-        sessions.update(record)
+        if not isinstance(event, _STORY_EVENTS):
+            return False
+        self._sessions.update(record)
         match event:
             case events.SessionOpened() if event.recorded_by:
-                recorded.add(event.session)
+                self._recorded.add(event.session)
             case events.SessionClosed():  # every server reports it
-                if event.session in closed:
-                    continue
-                closed.add(event.session)
-            case WatchRequested() if event.session in recorded:
-                if event.session not in sessions.unrecorded:
-                    continue
-        yield Beat(number, record)
+                return _is_first(event.session, self._closed)
+            case fault_events.ClientIsolated():  # of each attempt to connect
+                return _is_first(event, self._isolations)
+            case WatchRequested() if event.session in self._recorded:
+                return event.session in self._sessions.unrecorded
+            case _:
+                pass
+        return True
+
+
+def _is_first(item: T, seen: set[T]) -> bool:
+    """Add an item to a set; return whether it is new."""
+    is_new = item not in seen
+    seen.add(item)
+    return is_new
+
+
+def _relevant(timeline: Timeline) -> Iterator[Beat]:
+    relevance = Relevance()
+    for number, record in enumerate(timeline.recording.records[: timeline.end], 1):
+        if relevance.accepts(record):
+            yield Beat(number, record)
 
 
 def _about(
@@ -149,7 +180,10 @@ def _about(
         event = beat.record.event
         if subject == Subject() or not isinstance(event, _CLIENT_EVENTS):
             yield beat
-        elif subject.sessions:
+        elif isinstance(event, _PROGRAM_EVENTS):
+            if event.client in subject.programs:
+                yield beat
+        elif not subject.path:
             is_its_request = isinstance(event, ClientDid) and client_of(event) in names
             if event.session in subject.sessions or is_its_request:
                 yield beat

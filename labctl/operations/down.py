@@ -34,6 +34,7 @@ from labctl.operations.prune import (
     remove_resources,
 )
 from labctl.operations.rollback import await_exit, running_boots
+from labctl.programs.ending import end_programs
 from labctl.runtimes import servers
 from labctl.runtimes.base import PAUSED, UP, Runtime
 from labctl.runtimes.owner import OWNER_FILE
@@ -145,6 +146,7 @@ def _take_down(
     record = None
     try:
         with waiting_for_engine(lab, Text("down.waiting")):
+            end_programs(folder)
             end_helpers(folder)
             running = _running_nodes(lab)
             record = _stop_and_archive(lab, running)

@@ -25,14 +25,21 @@ def asks_for_story(target: str) -> bool:
     return bool(_STORY_TARGET.fullmatch(target))
 
 
-def sessions_named(target: str, sessions: Sessions) -> frozenset[int]:
-    """Return the sessions with this short name or this id."""
-    name = target.removeprefix("client:")
-    return frozenset(
+def clients_named(target: str, sessions: Sessions) -> Subject:
+    """Return the clients with these short names or session ids, as in `A,B`.
+
+    If one of them is unknown, the subject is empty.
+    """
+    names = {name.removeprefix("client:") for name in target.split(",")}
+    known = {*sessions.programs, *sessions.names.values(), *map(show, sessions.names)}
+    if not names <= known:
+        return Subject()
+    own_sessions = frozenset(
         session
         for session, own_name in sessions.names.items()
-        if name in (own_name, show(session))
+        if own_name in names or show(session) in names
     )
+    return Subject(own_sessions, programs=frozenset(names & sessions.programs))
 
 
 def client_story(timeline: Timeline, target: str) -> "ClientStory":
@@ -44,11 +51,12 @@ def client_story(timeline: Timeline, target: str) -> "ClientStory":
         missing = Text("story.no-path", {"target": path}), Text("story.hint")
     elif target != "clients":
         missing = Text("story.no-client", {"target": target}), Text("story.hint")
-        subject = Subject(sessions_named(target, timeline.sessions))
-        if not subject.sessions:
+        subject = clients_named(target, timeline.sessions)
+        if subject == Subject():
             raise LabError(*missing, NO_MATCH)
-        name = timeline.sessions.name_of(min(subject.sessions))
-        heading = Text("story.head.client", {"name": name})
+        names = {*subject.programs, *map(timeline.sessions.name_of, subject.sessions)}
+        if len(names) == 1:
+            heading = Text("story.head.client", {"name": names.pop()})
     story = ClientStory(timeline, subject, heading, beats(timeline, subject))
     if not (story.beats or story.omissions):
         raise LabError(*missing, NO_MATCH)

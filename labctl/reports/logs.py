@@ -1,4 +1,4 @@
-"""`labctl logs`: the servers' own logs, merged in order of time."""
+"""`labctl logs`: the logs of servers or of programs, merged in order of time."""
 
 import heapq
 import re
@@ -11,6 +11,7 @@ from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.status import select_sids
 from labctl.system import clock
+from labctl.system.program_log import KEEPER, LogLine, LogTail
 
 _POLL_S = 0.05
 # Our servers and Java's write the local time, with different separators.
@@ -36,6 +37,34 @@ def show_logs(lab: OpenLab, targets: list[str], *, last: int, follow: bool) -> N
     finally:
         for tail in tails.values():
             tail.close()
+
+
+def show_program_logs(
+    lab: OpenLab, names: Sequence[str], *, last: int, follow: bool
+) -> None:
+    """Print the last lines of both streams; with `follow`, also all later ones."""
+    console = lab.console
+    tails = {name: LogTail(lab.folder, name) for name in names}
+    logs = {name: tail.read() for name, tail in tails.items()}
+    ends = {name: lines[-last:] if last else [] for name, lines in logs.items()}
+    _print_program_logs(console, ends)
+    if longer := tuple(name for name, lines in logs.items() if 0 < last < len(lines)):
+        params = {"nodes": longer, "count": last, "more": max(1000, 10 * last)}
+        console.remark(Text("logs.cut", params))
+    for name, lines in logs.items():
+        if lines and last >= len(lines) and lines[0].stream != KEEPER:
+            console.remark(Text("program.log.deleted", {"name": name}))
+    while follow and not console.gone and lab.folder.exists():
+        _print_program_logs(console, {name: it.read() for name, it in tails.items()})
+        clock.sleep(_POLL_S)
+
+
+def _print_program_logs(console: Console, logs: Mapping[str, list[LogLine]]) -> None:
+    console.has_printed_data = True
+    timed = ([(line.time, f"{name} | {line}") for line in logs[name]] for name in logs)
+    for _, line in heapq.merge(*timed, key=itemgetter(0)):
+        console.raw(line)
+    console.pipe.flush()
 
 
 def _print_logs(console: Console, logs: Mapping[int, Sequence[str]]) -> None:

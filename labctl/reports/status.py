@@ -9,7 +9,7 @@ from labctl.config.capabilities import Adopted, VirtualTime, has
 from labctl.config.topology import DOCKER_RUN
 from labctl.console.console import Console
 from labctl.console.content import Content, state
-from labctl.console.results import Json, Result, Status
+from labctl.console.results import Json, ProgramStatus, Result, Status
 from labctl.console.roles import Role
 from labctl.console.theme import Mark
 from labctl.events.lab_events import GuaranteeBroken, network_fault
@@ -29,6 +29,7 @@ from labctl.lab.status import (
 )
 from labctl.narration.guarantees import guarantee_text, timed_verdicts
 from labctl.operations.config_problems import config_remarks
+from labctl.programs.listing import print_programs, program_states
 from labctl.runtimes.base import UP
 from labctl.runtimes.exits import (
     EXIT_REFUSED,
@@ -50,6 +51,7 @@ class StatusReport(Result):
     active: Sequence[Fault]
     broken: list[tuple[float, GuaranteeBroken]]  # each with its time in seconds
     diverged: dict[int, int]  # by node, the zxid of its digest mismatch
+    programs: Sequence[ProgramStatus] = ()
 
     @property
     def value(self) -> Status:
@@ -57,7 +59,8 @@ class StatusReport(Result):
         status = status_of(self.lab.topology, self.views, self.lab.changed_rule())
         nodes = {sid: node for sid, node in status.nodes.items() if sid in self.sids}
         diverged = {sid: show(zxid) for sid, zxid in self.diverged.items()}
-        status = replace(status, diverged=diverged)
+        programs = {program.name: program for program in self.programs}
+        status = replace(status, diverged=diverged, programs=programs)
         return replace(status, nodes=nodes, faults=[fault.id for fault in self.active])
 
     def show(self, console: Console) -> None:
@@ -76,6 +79,8 @@ class StatusReport(Result):
         lab.print_alarms(self._alarms())
         console.gap()
         active = self._print_nodes(console)
+        console.gap()
+        print_programs(console, self.programs)
         console.gap()
         if console.shows(Role.CONNECTION):
             self._print_lab(console)
@@ -152,6 +157,7 @@ class StatusReport(Result):
         fields["diverged"] = [
             {"node": sid, "zxid": show(zxid)} for sid, zxid in self.diverged.items()
         ]
+        fields["programs"] = [*map(vars, self.programs)]
         if self.broken:
             fields["verdicts"] = [_verdict_to_json(e, console) for _, e in self.broken]
         return fields
@@ -168,7 +174,8 @@ def status_report(lab: OpenLab, targets: Sequence[str] = ()) -> StatusReport:
     is_simulated = has(lab.topology.runtime, VirtualTime)  # only sim has a monitor
     broken = timed_verdicts(lab.folder) if is_simulated else []
     diverged = mismatches(lab.runtime, views)
-    return StatusReport(lab, views, sids, faults(lab), broken, diverged)
+    programs = program_states(lab.folder)
+    return StatusReport(lab, views, sids, faults(lab), broken, diverged, programs)
 
 
 def _remarks(lab: OpenLab, views: Sequence[NodeView]) -> list[Text]:

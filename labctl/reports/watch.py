@@ -11,6 +11,7 @@ from labctl.console.glyphs import GLYPHS
 from labctl.console.json_console import JsonConsole
 from labctl.console.line import STORY, WIRE, Line
 from labctl.events.cluster_state import ClusterState
+from labctl.events.lab_events import OutputUnrecorded, ProgramChanged, ProgramPrinted
 from labctl.events.recording import parse_condensed
 from labctl.events.topics import topic_of
 from labctl.i18n.text import Text
@@ -29,7 +30,14 @@ from node.events import Record
 
 _TIME_COLUMN_WIDTH = 9
 _VERDICT_STEADY_S = 1.0  # longer than an ordinary election, whose steps have their rows
-_CLIENT_NEWS = (ClientDid, WatchFired, ClientUnrecorded)
+_CLIENT_NEWS = (
+    ClientDid,
+    WatchFired,
+    ClientUnrecorded,
+    ProgramChanged,
+    ProgramPrinted,
+    OutputUnrecorded,
+)
 _CLIENT_ROWS = Rate(burst=40, per_s=1)
 _CLIENT_CELLS = len("client:1")
 _QUIET_S = 2.0  # then omitted rows are counted without waiting for the next
@@ -148,7 +156,8 @@ class Watch:
 
     def _print_client_row(self, line: Line) -> None:
         """Print what a client did, unless so many rows would bury the servers' own."""
-        if not self.client_rows.take(int(line.at_ms)):
+        is_routine = not isinstance(line.event, ProgramChanged)
+        if is_routine and not self.client_rows.take(int(line.at_ms)):
             self.omitted_rows += 1
             self.omitted_s = clock.monotonic()
             return

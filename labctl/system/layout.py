@@ -47,6 +47,7 @@ LAB = Layout(
         r"stepping|tracing|watches|wire",
         _CLIENT,
         _HISTORY,
+        r"programs/[A-Za-z0-9]+\.(json|\d+\.log)",
         r"sim/(script\.json|still\.json|key|busy|\d+\.(snapshot|zip)|backup/\d+)",
         rf"{_NODE}/zoo\.cfg(\.bak|\.container|\.dynamic\.(next|[0-9a-f]+))?(\.tmp)?",
         rf"{_NODE}/(node\.log|stderr\.log|events\.jsonl|(run|seen|started)\.json)",
@@ -59,7 +60,7 @@ LAB = Layout(
         rf"((lab|{_NODE}/run)(\.json)?|faults|sim/(script|still|\d+))\.new",
         r"(token|web-token|sim/key)\.\d+",
     ),
-    folders=rf"clients|histories|sim(/backup)?|{_NODE}(/java|/data(/version-2)?)?",
+    folders=rf"clients|programs|histories|sim(/backup)?|{_NODE}(/java|/data(/version-2)?)?",
     proofs={
         r"lab\.json": r'\{\s*"v": \d+,\s*"lab": "NAME"',
         r"lab\.jsonl": _EVENT + '"NAME"',

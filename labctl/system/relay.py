@@ -84,10 +84,18 @@ class Relay:
                     side.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
                 await self._loop.sock_connect(server, self._target)
                 async with asyncio.TaskGroup() as directions:
-                    directions.create_task(self._copy(client, server))
-                    directions.create_task(self._copy(server, client))
+                    directions.create_task(self._copy_requests(client, server))
+                    directions.create_task(self._copy_replies(server, client))
             except* OSError:
                 await self._is_whole.wait()  # a reset does not pass a cut either
+
+    async def _copy_requests(
+        self, client: socket.socket, server: socket.socket
+    ) -> None:
+        await self._copy(client, server)
+
+    async def _copy_replies(self, server: socket.socket, client: socket.socket) -> None:
+        await self._copy(server, client)
 
     async def _copy(self, source: socket.socket, target: socket.socket) -> None:
         while data := await self._loop.sock_recv(source, _CHUNK_BYTES):

@@ -17,10 +17,18 @@ if TYPE_CHECKING:
 
     from labctl.testing.lab import ZooKeeperLab
 
+# The labs of a test's fixtures; `funcargs` lacks them if another fixture has failed.
+_LABS = pytest.StashKey["list[ZooKeeperLab]"]()
+
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    """Add the command-line options that inject lost replies."""
+    """Add the command-line options: the program to test, and lost replies."""
     group = parser.getgroup("zookeeper_lab")
+    group.addoption(
+        "--zk-program",
+        metavar="COMMAND",
+        help="the value of the fixture zookeeper_program, as 'java Node {connect}'",
+    )
     group.addoption(
         "--zk-lose-replies",
         action="store_true",
@@ -60,14 +68,28 @@ def zookeeper_lab() -> Iterator[ZooKeeperLab]:
         yield lab
 
 
+@pytest.fixture(scope="session")
+def zookeeper_program(pytestconfig: pytest.Config) -> str:
+    """The command of --zk-program, for `zookeeper_lab.start_program`."""
+    command: str | None = pytestconfig.getoption("zk_program")
+    if not command:
+        example = '--zk-program "python3 my_program.py {connect}"'
+        pytest.exit(f"name the program to test: {example}", pytest.ExitCode.USAGE_ERROR)
+    return command
+
+
 @pytest.hookimpl(hookwrapper=True)
 def pytest_fixture_setup(
     request: pytest.FixtureRequest,
 ) -> Generator[None, Result[object], None]:
-    """Apply the lost-reply options to any fixture that provides a lab."""
+    """Note any fixture that provides a lab, and apply the lost-reply options to it."""
     outcome = yield
+    if outcome.excinfo:
+        return
+    if _is_lab(outcome.get_result()):
+        request.node.stash.setdefault(_LABS, []).append(outcome.get_result())
     option = request.config.option
-    if (option.zk_lose_replies or option.zk_lose_reply) and not outcome.excinfo:
+    if option.zk_lose_replies or option.zk_lose_reply:
         from labctl.testing.reruns import prepare_lab
 
         prepare_lab(outcome.get_result(), request)
@@ -95,8 +117,11 @@ def pytest_runtest_makereport(
     if outcome.excinfo:
         return
     report = outcome.get_result()
-    if report.when == "call" and report.failed:
-        for value in getattr(item, "funcargs", {}).values():
-            # Looked up on the class: a mock would have any attribute.
-            if describe := getattr(type(value), "_failure_report", None):
-                report.sections.append(("ZooKeeper timeline", describe(value)))
+    if report.when != "teardown" and report.failed:
+        values = [*item.stash.get(_LABS, []), *getattr(item, "funcargs", {}).values()]
+        for lab in dict.fromkeys(filter(_is_lab, values)):
+            report.sections.append(("ZooKeeper timeline", lab._failure_report()))  # noqa: SLF001
+
+
+def _is_lab(value: object) -> bool:
+    return hasattr(type(value), "_failure_report")  # a mock itself has any attribute

@@ -116,7 +116,6 @@ groups:
   swarm: [labctl restart all --rolling]
   java: ["labctl swap *", "labctl compare *"]
   by_hand: [python -m node zoo3.cfg]
-  debugger: ["labctl * --break *"]
   ide: ["labctl * --lab ide"]
   server: [python -m node zoo.cfg]
   tour: [labctl play]
@@ -137,6 +136,8 @@ groups:
   tool_install: ["pipx install *", "uv tool install *"]
   tool_path: [uv tool update-shell]
   pip_install: ["pip install *"]
+  programs: ["labctl run *leader-election*", labctl why C, labctl kill A]
+  programs_pytest: ["pytest test_leader.py *"]
   pytest_guide: [pytest test_my_program.py]
   lose_replies: ["pytest *--zk-lose-repl*"]
 
@@ -174,5 +175,6 @@ python:
   docs/teaching/grading.md: tests/labctl/classroom/test_course.py
   docs/guides/client-faults.md: tests/e2e/test_client_faults_guide.py
   docs/guides/clients.md: tests/e2e/test_readme.py
+  docs/guides/programs.md: tests/e2e/test_program_assignments.py
   docs/guides/testing.md: tests/labctl/testing/test_fixture.py
   docs/reference/python-api.md: tests/docs/test_examples.py

@@ -1,11 +1,10 @@
-"""The README's way to a breakpoint, typed into a real terminal."""
+"""A breakpoint in a simulated server, typed into a real terminal."""
 
 import os
 
 import pytest
 
 from labctl.errors import INTERRUPTED
-from tests.docs.examples import documented_lines
 from tests.docs.shell import with_venv_on_path
 from tests.e2e.terminal import Terminal
 from tests.support.messages import says
@@ -13,8 +12,9 @@ from tests.support.messages import says
 pytestmark = [pytest.mark.e2e, pytest.mark.terminal]
 
 
-def test_readme_stops_at_the_deciding_comparison(tmp_path):
-    up, kill = documented_lines("debugger")
+def test_kill_stops_at_the_deciding_comparison(tmp_path):
+    up = "labctl up --runtime sim --lab sim"
+    kill = 'labctl kill 2 --lab sim --break "vote_beats@1"'
     variables = {"LABCTL_HOME": str(tmp_path / "home"), "LABCTL_LANG": "en"}
     with Terminal(tmp_path, with_venv_on_path(os.environ | variables)) as terminal:
         assert terminal.run(up)[0] == 0

@@ -18,6 +18,7 @@ from labctl.classroom.grader.limits import CpuLimitExceeded, cpu_limit
 from labctl.clients.background import running
 from labctl.system.lock import locked
 from labctl.system.processes.local import is_alive
+from labctl.system.processes.table import is_paused
 from labctl.testing.lab import ZooKeeperLab
 from node.shell.files import Files
 from tests.support.messages import says
@@ -82,6 +83,26 @@ def test_fixture_partition_and_pause_each_cause_a_failover(zookeeper_lab):
         lab.wait(f"n{before}=FOLLOWING", 300)
     with connected(lab.connection) as client:
         assert client.create("/after") == "/after"
+
+
+def test_fixture_pauses_and_kills_a_program_with_its_child(zookeeper_lab):
+    code = """if True:
+        import os, subprocess, sys, time
+        from kazoo.client import KazooClient
+        client = KazooClient(os.environ["ZK_CONNECT"], timeout=4)
+        client.start(timeout=None)
+        client.create("/mine", ephemeral=True)
+        child = subprocess.Popen([sys.executable, "-c", "import time; time.sleep(600)"])
+        print("进程", os.getpid(), child.pid)
+        time.sleep(600)
+    """
+    program = zookeeper_lab.start_program("A", [sys.executable, "-c", code], wait=False)
+    pids = [int(pid) for pid in program.wait_for(r"进程 (\d+) (\d+)", 300).groups()]
+    with program.pause(wait=False):
+        wait_for(lambda: all(map(is_paused, pids)), "both processes are paused")
+        program.kill()
+    assert not any(map(is_alive, pids))
+    assert zookeeper_lab.do("sync /", "get /mine")[1].result == "NO_NODE"
 
 
 def test_server_accepts_more_clients_than_the_select_fd_limit():

@@ -28,21 +28,34 @@ export function clientCard(client, frame, { harm, nowMs, control }) {
   };
   const session = status && !client.lease ? recipeSessionTags(client) : recordedSessionTags(client, nowMs);
   return el("li", attributes,
-    el("div", { class: "who" }, el("b", { class: "badge" }, name), claimTag(client), statusTag(client, harm)),
+    el("div", { class: "who" }, el("b", { class: "badge" }, name), claimTag(client), statusTag(client, harm), pauseTag(client)),
     el("div", { class: "facts" }, ...session),
     el("div", { class: "news" }, ...newsTags(client)),
+    outputRow(client),
     control);
 }
 
 /** @param {Client} client */
-function claimTag({ claim }) {
+function pauseTag({ program, status }) {
+  return program?.isPaused && !status ? el("span", { class: "tag trouble" }, t("clients.paused")) : null;
+}
+
+/** @param {Client} client The last line that a program has printed. */
+function outputRow({ program, status }) {
+  if (!program?.lastLine || status) return null;
+  return el("div", { class: "news output" }, el("code", { title: program.lastLine }, `› ${program.lastLine}`));
+}
+
+/** @param {Client} client */
+function claimTag({ claim, program }) {
   if (!claim) return null;
   let key = `clients.claim.${claim.kind}`;
   if (claim.isOutdated) key += ".outdated";
   else if (claim.kind === "queued" && claim.value === "1") key += ".first";
   const symbol = { holds: icon("lock"), leads: icon("crown") }[claim.kind];
   const token = claim.kind === "holds" && claim.value ? ` · ${t("clients.token", claim)}` : "";
-  return el("span", { class: "tag claim" }, symbol, t(key, claim) + token);
+  const text = t(key, claim) + token;
+  return el("span", { class: "tag claim" }, symbol, program ? shortNumbers(text) : text); // a program's card has one row more
 }
 
 /**

@@ -19,6 +19,7 @@
  * @property {boolean} isUnanswered
  * @property {number | null} staleOn
  * @property {string[]} faults
+ * @property {{name: string, isPaused: boolean, lastLine: string} | null} [program]
  * @property {{target: string, cutBy: string, release: string, look: string} | null} [handle]
  */
 

@@ -181,6 +181,8 @@ byId("main").append(stage.element, el("section", { id: "panel", "data-label": "s
   data.controls && controls(), earlier, new EventList(stage).element));
 player.addEventListener("change", () => {
   earlier.hidden = player.timeline.first === 0;
+  const clients = player.timeline.latest.clients?.clients ?? [];
+  if (clients.some((client) => client.program)) stage.suggestSubject("clients", data.boot);
 });
 onLanguageChange(() => {
   setTitle(t("title.live", data));

@@ -15,7 +15,7 @@ from labctl.events.cluster_state import (
     with_voter_count,
 )
 from labctl.events.fault_kinds import ClientFault
-from labctl.events.lab_events import FaultSet
+from labctl.events.lab_events import PROGRAM_EVENTS, FaultSet
 from labctl.events.requests import client_of
 from labctl.i18n.text import Text, text_or_literal
 from labctl.narration.narrator import (
@@ -25,6 +25,7 @@ from labctl.narration.narrator import (
     faults,
     lab,
     process,
+    programs,
     reconfig,
     requests,
     student_zab,
@@ -51,6 +52,7 @@ NARRATORS: Narrators = {
     **faults.NARRATORS,
     **client_faults.NARRATORS,
     **requests.NARRATORS,
+    **programs.NARRATORS,
     **lab.NARRATORS,
     events.MessageTapped: StatefulNarrator(narrate_captured_message),
 }
@@ -60,6 +62,7 @@ _ENSEMBLE_EVENTS = {*election.NARRATORS, *zab.NARRATORS, events.StateChanged} - 
     events.TxnsLogged,
     events.TxnsCommitted,
 }
+_LAB_EVENTS = frozenset({*lab.NARRATORS, *programs.NARRATORS})
 _HEX_FIELDS = frozenset(  # session ids and zxids
     """
     session zxid old_zxid new_zxid last_zxid snapshot_zxid oldest was
@@ -76,7 +79,7 @@ def narrate(
 ) -> Line | None:
     """Return the line for a record; None if its node is not in the lab."""
     narrator = NARRATORS.get(type(record.event))
-    is_lab_event = type(record.event) in lab.NARRATORS
+    is_lab_event = type(record.event) in _LAB_EVENTS
     if narrator is None or not (is_lab_event or record.node in cluster.peers):
         return None
     record = with_voter_count(cluster, with_nodes(cluster, record))
@@ -105,6 +108,8 @@ def narrate(
         client = client_of(event) or client
     if client:
         params |= {"session": client, "id": show(session)}
+    if isinstance(event, PROGRAM_EVENTS):
+        client = event.client
     if name_of and isinstance(event, FaultSet):
         params["detail"] = _with_short_name(event, name_of)
     return Line(

@@ -7,7 +7,7 @@ from labctl.events import lab_events
 from labctl.events.fault_kinds import ClientFault
 from labctl.events.requests import request_of, shortened
 from labctl.faults.client_targets import CLIENT_NAME_PATTERN
-from labctl.i18n.text import Text
+from labctl.i18n.text import Text, text_or_literal
 from labctl.pictures.client_view.frame import Frame, Notice
 from labctl.pictures.client_view.session import Session
 from labctl.pictures.write_captions import Caption, caption
@@ -118,6 +118,8 @@ def event_caption(
             return _request_caption(name, line)
         case lab_events.VerbGiven(verb="disconnect") if session:
             return caption("clients.crashed", client=session.name)
+        case lab_events.ProgramChanged() | lab_events.ProgramPrinted():
+            return _program_caption(event)
         case events.TxnsProposed() if session and session.name:
             return _late_write_caption(session)
         case events.SessionRefused(why="saw-newer-zxid") if session and session.name:
@@ -134,15 +136,35 @@ def event_caption(
         case fault_events.ReplyLost() if session:
             return caption("clients.lost-reply", client=session.name)
         case lab_events.FaultSet(what=ClientFault() as fault):
-            names = [s.name for key, s in sessions.items() if show(key) == fault.client]
-            if any(names):
-                kind = Text(f"page.fault.{fault.kind}")
-                what = Text("caption.clients.fault", {"client": names[0], "kind": kind})
-                return Caption(what, None)
+            return _fault_caption(fault, sessions) or usual
         case _:
             pass
     is_shown = lab_events.is_lab_event(event) or isinstance(event, _STRIP_EVENTS)
     return usual if is_shown else None
+
+
+def _fault_caption(fault: ClientFault, sessions: SessionsById) -> Caption | None:
+    names = (s.name for key, s in sessions.items() if show(key) == fault.client)
+    if not (name := next(names, fault.program)):
+        return None
+    kind = Text(f"page.fault.{fault.kind}")
+    return Caption(Text("caption.clients.fault", {"client": name, "kind": kind}), None)
+
+
+def _program_caption(
+    event: lab_events.ProgramChanged | lab_events.ProgramPrinted,
+) -> Caption:
+    params = event._asdict()
+    if isinstance(event, lab_events.ProgramPrinted):
+        params["line"] = shortened(event.line, _REQUEST_MAX)
+        what = Text("caption.program.printed", params)
+        return Caption(what, None, series=f"printed {event.client}")
+    if event.state in ("killed", "overgrown"):
+        return caption("clients.crashed", **params)
+    if event.state == "paused":
+        return caption("program.paused", **params)
+    key = f"caption.program.{event.state}"
+    return Caption(text_or_literal(key, event.state, params), None)
 
 
 def _request_caption(name: str, line: str) -> Caption | None:

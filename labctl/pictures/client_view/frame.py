@@ -60,6 +60,14 @@ class Handle(NamedTuple):
     look: str = ""  # the request that lists that znode's queue
 
 
+class Program(NamedTuple):
+    """What only a client of `labctl run` has."""
+
+    name: str
+    is_paused: bool = False
+    last_line: str = ""  # of its output
+
+
 class Client(NamedTuple):
     """A client and its session."""
 
@@ -79,6 +87,7 @@ class Client(NamedTuple):
     stale_on: int | None = None  # the server that answered it from an old copy
     faults: tuple[str, ...] = ()  # their kinds
     handle: Handle | None = None
+    program: Program | None = None
 
 
 class Znode(NamedTuple):

@@ -137,7 +137,7 @@ class Scene:
 
     def _client(self, key: int, session: Session) -> Client:
         reply = None if session.request else session.reply
-        faults = [] if session.end == "closed" else faults_of(key, self.state)
+        faults = [] if session.end == "closed" else faults_of(key, session, self.state)
         return Client(
             session.name,
             status="crashed" if session.has_crashed else "",
@@ -154,18 +154,19 @@ class Scene:
             stale_on=reply.node if reply and session.is_stale else None,
             faults=tuple(fault.kind for fault in faults if fault.action != "isolate"),
             handle=self._handle(key, session),
+            program=session.program,
         )
 
     def _handle(self, key: int, session: Session) -> Handle | None:
         if session.has_crashed or session.end in ("closed", "expired"):
             return None
-        cut_by = next(iter(cuts_of(key, self.state)), "")
+        cut_by = next(iter(cuts_of(key, session, self.state)), "")
         if session.end:
             return Handle("", cut_by)
         if not session.is_named:
             return Handle(show(key), cut_by)
         handle = Handle(f"client:{session.name}", cut_by)
-        if not session.owned:
+        if session.program or not session.owned:  # a program sends its own requests
             return handle
         path, _ = session.owned[0]
         return handle._replace(
@@ -178,7 +179,7 @@ class Scene:
             return "closed"
         if session.has_crashed:
             return ""
-        if is_cut_off(key, self.state):
+        if is_cut_off(key, session, self.state):
             return "cut-off"
         if session.server is None:
             return "" if self.has_java else "disconnected"

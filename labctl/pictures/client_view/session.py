@@ -3,7 +3,7 @@
 from typing import Literal, NamedTuple
 
 from labctl.events.requests import command_of
-from labctl.pictures.client_view.frame import Notice
+from labctl.pictures.client_view.frame import Notice, Program
 from labctl.pictures.client_view.trees import Stat, Tree, Trees, parent_of
 from labctl.pictures.writes import acknowledged_zxid
 from node.client_events import (
@@ -50,7 +50,7 @@ class Session(NamedTuple):
     timeout_ms: int
     server: int | None  # None while it has no connection
     name: str = ""  # "" until it does something
-    is_named: bool = False  # by `do --client`; the others get numbers
+    is_named: bool = False  # by `do --client` or `run`; the others get numbers
     is_outside: bool = False  # its client is not labctl
     number: int = 1  # among the sessions of a named client
     silent_since_ms: float | None = None  # since when the leader cannot hear it
@@ -70,11 +70,22 @@ class Session(NamedTuple):
     notice: Notice | None = None  # since its last request
     owned: tuple[tuple[str, int], ...] = ()  # as it believes: path and czxid
     ahead: frozenset[str] = frozenset()  # older siblings, until a listing lacks them
+    program: Program | None = None  # that has opened it
 
     @property
     def is_lasting(self) -> bool:
         """Whether its client is one to follow, unlike the session of a single `do`."""
         return self.is_named or self.is_outside
+
+    @property
+    def coordinates(self) -> bool:
+        """Whether it is a program's, has a watch, or keeps an ephemeral znode."""
+        return bool(self.program or self.watches or (self.owned and self.is_lasting))
+
+    @property
+    def is_paused(self) -> bool:
+        """Whether its program is paused."""
+        return self.program is not None and self.program.is_paused
 
     @property
     def late_write(self) -> ClientDid | None:

@@ -2,15 +2,17 @@
 
 from collections import Counter
 from fnmatch import fnmatchcase
+from itertools import count
 from math import inf
 
 from labctl.events.cluster_state import ClusterState
 from labctl.events.ensemble import links_of
-from labctl.events.fault_kinds import ALL_CLIENTS, ClientFault, Hold
-from labctl.events.lab_events import VerbGiven
+from labctl.events.fault_kinds import ClientFault, Hold
+from labctl.events.lab_events import ProgramChanged, ProgramPrinted, VerbGiven
 from labctl.events.requests import client_of
-from labctl.events.sessions import Sessions
+from labctl.events.sessions import Sessions, is_of_program
 from labctl.events.settled import blocked_links
+from labctl.pictures.client_view.frame import Program
 from labctl.pictures.client_view.session import Session
 from labctl.pictures.client_view.trees import Tree, Trees
 from node import client_events, events, fault_events, service_events
@@ -32,6 +34,7 @@ class SessionTracker:
         self._decided = Tree()
         self._requests: dict[str, str] = {}  # by client: the last one, as typed
         self._restarts: Counter[str] = Counter()  # by client, after a crash
+        self._programs: dict[str, Program] = {}  # by name
         self.skipped: set[int] = set()  # open sessions beyond the limit
 
     def update(
@@ -44,6 +47,8 @@ class SessionTracker:
             case VerbGiven(verb="do", words=("--client", name, request)):
                 self._requests[name] = request
                 self._set_aside_crashed(name)
+            case ProgramChanged() | ProgramPrinted():
+                self._update_program(event)
             case _:
                 pass
         session_id = self.subject_of(event)
@@ -79,6 +84,8 @@ class SessionTracker:
                 return self._session_of(name)
             case VerbGiven(verb="disconnect", words=(target, "--crash")):
                 return self._session_of(target.removeprefix("client:"))
+            case ProgramChanged(client=name) | ProgramPrinted(client=name):
+                return self._session_of(name)
             case events.TxnsProposed():
                 return self._refused_session(event)
             case _:
@@ -104,6 +111,28 @@ class SessionTracker:
     def _session_of(self, name: str) -> int:
         keys = (key for key, s in self.by_id.items() if s.is_named and s.name == name)
         return next(keys, 0)
+
+    def _update_program(self, event: ProgramChanged | ProgramPrinted) -> None:
+        """Apply an event to every session of the program's present run."""
+        name = event.client
+        program = self._programs.get(name, Program(name))
+        has_ended = False
+        if isinstance(event, ProgramPrinted):
+            program = program._replace(last_line=event.line)
+        elif event.state == "started":
+            self._set_aside_crashed(name)
+            self._programs[name] = Program(name)
+            return
+        else:
+            program = program._replace(is_paused=event.state == "paused")
+            has_ended = event.is_end
+        self._programs[name] = program
+        for key, session in self.by_id.items():
+            is_its_own = session.program and session.program.name == name
+            if is_its_own and not session.has_crashed:
+                updated = session._replace(program=program)
+                is_crash = has_ended and session.end != "closed"
+                self.by_id[key] = updated.crashed() if is_crash else updated
 
     def _set_aside_crashed(self, name: str) -> None:
         """Free the name of a crashed client that starts again; A's card becomes A#1."""
@@ -134,6 +163,8 @@ class SessionTracker:
         elif name or len(self.by_id) < _SESSIONS_MAX:
             is_outside = event.recorded_by == client_events.BY_SERVER
             session = Session(event.timeout_ms, sid, is_outside=is_outside)
+            if is_of_program(event):
+                session = session._replace(program=self._programs.get(name))
             self._add(event.session, session)
             # Anybody may connect during a named client's command; its reply will tell.
             if name and all(s.end or s.name != name for s in self.by_id.values()):
@@ -179,11 +210,20 @@ class SessionTracker:
             active.update(key for key, request in writes if request)
         for key, session in unnamed.items():
             is_taken = any(s.name == names.name_of(key) for s in self.by_id.values())
+            if is_taken and session.program:  # it has several sessions at once
+                label = self._free_label(session.program.name)
+                self.by_id[key] = session._replace(name=label)
+                continue
             if is_taken and key in names.named:
                 names.renumber(key)
             is_active = session.reply or session.watches or key in active
             if is_active or session.is_outside or key in names.named:
                 self.by_id[key] = session._replace(name=names.name_of(key))
+
+    def _free_label(self, name: str) -> str:
+        taken = {session.name for session in self.by_id.values()}
+        labels = (f"{name}.{number}" for number in count(2))
+        return next(label for label in labels if label not in taken)
 
     def _after(self, record: events.Record, session_id: int, trees: Trees) -> Session:
         session = self.by_id[session_id]
@@ -221,7 +261,7 @@ class SessionTracker:
         session = self.by_id[session_id]
         tree = trees.on(session.server)
         sent = [watch for watch in session.watches if watch.is_on_its_way(tree)]
-        if not sent or is_cut_off(session_id, state):
+        if not sent or session.is_paused or is_cut_off(session_id, session, state):
             return
         for watch in sent:
             if now_ms - watch.fired_ms >= self._delay_ms(session_id, watch.path, state):
@@ -233,29 +273,32 @@ class SessionTracker:
         delays = [ms for (key, _), ms in self._delays.items() if key == session_id]
         delays += [
             fault.delay.ms
-            for fault in faults_of(session_id, state)
+            for fault in faults_of(session_id, self.by_id[session_id], state)
             if fault.messages == "events"
             and fnmatchcase(path, fault.selection.path or "*")
         ]
         return inf if 0 in delays else max(delays, default=-inf)
 
 
-def faults_of(session_id: int, state: ClusterState) -> list[ClientFault]:
+def faults_of(
+    session_id: int, session: Session, state: ClusterState
+) -> list[ClientFault]:
     """Return the active faults between a client and the servers."""
     kinds = (fault.what for fault in state.faults.values())
-    targets = (ALL_CLIENTS, show(session_id))
-    return [k for k in kinds if isinstance(k, ClientFault) and k.client in targets]
+    client_faults = (kind for kind in kinds if isinstance(kind, ClientFault))
+    name = session.program.name if session.program else ""
+    return [fault for fault in client_faults if fault.selects(show(session_id), name)]
 
 
-def cuts_of(session_id: int, state: ClusterState) -> list[str]:
+def cuts_of(session_id: int, session: Session, state: ClusterState) -> list[str]:
     """Return the ids of the faults that isolate a client."""
-    cuts = [f for f in faults_of(session_id, state) if f.action == "isolate"]
+    cuts = [f for f in faults_of(session_id, session, state) if f.action == "isolate"]
     return [name for name, fault in state.faults.items() if fault.what in cuts]
 
 
-def is_cut_off(session_id: int, state: ClusterState) -> bool:
+def is_cut_off(session_id: int, session: Session, state: ClusterState) -> bool:
     """Return whether nothing passes between a client and any server."""
-    return bool(cuts_of(session_id, state))
+    return bool(cuts_of(session_id, session, state))
 
 
 def _with_connection(
@@ -270,23 +313,22 @@ def _with_connection(
         if not (peer and peer.up) or (stops and record.node == session.server):
             session = session.connected_to(None)
     since_ms = session.silent_since_ms
-    if _is_heard(session_id, session.server, state):
+    if _is_heard(session_id, session, state):
         return session if since_ms is None else session._replace(silent_since_ms=None)
     if since_ms is None or isinstance(record.event, events.LeaderEstablished):
         return session._replace(silent_since_ms=record.at_ms)
     return session
 
 
-def _is_heard(session_id: int, sid: int | None, state: ClusterState) -> bool:
+def _is_heard(session_id: int, session: Session, state: ClusterState) -> bool:
     """Return whether a client's pings reach the leader."""
-    if sid is None or state.peers[sid].paused:
+    sid = session.server
+    if sid is None or state.peers[sid].paused or session.is_paused:
         return False
     if not state.faults:
         return True
-    for fault in faults_of(session_id, state):
-        holds_pings = fault.kind == "hold-requests" and not any(fault.selection)
-        if holds_pings or fault.action == "isolate":
-            return False
+    if any(fault.stops_pings for fault in faults_of(session_id, session, state)):
+        return False
     leader = state.leader()
     if leader is None:
         return True

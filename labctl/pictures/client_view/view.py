@@ -31,7 +31,7 @@ class ClientView:
         self.sessions = SessionTracker()
         self.frame = _EMPTY_FRAME
         self.fields: dict[str, Any] = {}  # the frame as JSON, once it shows something
-        self.has_coordination = False  # a watch was set, or a client kept an ephemeral
+        self.has_coordination = False  # some session has coordinated with others
         self._earlier = Tree()
         self._closed: frozenset[int] = frozenset()
         self._values: dict[int, str] = {}
@@ -60,7 +60,7 @@ class ClientView:
         if has_changed:
             self._earlier, self._closed = old_tree, old_tree.sessions - tree.sessions
         session = after.get(self.sessions.subject_of(event))
-        if session and (session.watches or (session.owned and session.is_lasting)):
+        if session and session.coordinates:
             self.has_coordination = True
         frame = self._next_frame(state, record.at_ms)
         result = (

@@ -182,6 +182,7 @@ IN_PLACE = {
     "system/atomic.py": "it implements the safe writes",
     "system/folder_copy.py": "a temporary folder",
     "system/lock.py": "the name of a lock's holder",
+    "system/program_log.py": "a program's output",
 }
 
 

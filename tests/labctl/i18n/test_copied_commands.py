@@ -70,7 +70,8 @@ def fill_sample_values(sentence: str) -> str:
             else _SAMPLE_PARAMS.get(name, f"<{name}>")
         )
 
-    return re.sub(r"\{([\w ]+)\}", sample_value, sentence)
+    filled = re.sub(r"(?<!\{)\{([\w ]+)\}", sample_value, sentence)
+    return filled.replace("{{", "{").replace("}}", "}")
 
 
 def catalog_commands() -> Iterator[tuple[str, str]]:
