@@ -63,6 +63,11 @@ class Ballots(NamedTuple):
     seen: frozenset[tuple[int, int, int]] | None = None
     code: str = ""  # the student's file that runs this election
 
+    @property
+    def only_listens(self) -> bool:
+        """Whether it began without a vote, as an observer or with weight 0."""
+        return bool(self.changes) and self.changes[0].vote.candidate is None
+
     def never_received(self, sid: int, votes: Iterable[int]) -> tuple[int, ...]:
         """Return the voters whose current vote never reached node `sid`."""
         if self.seen is None or self.vote is None:

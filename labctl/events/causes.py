@@ -95,6 +95,15 @@ def inferred_cause(records: Sequence[Record], index: int) -> int | None:
     return fallback
 
 
+def end_of_fault(records: Sequence[Record], index: int, stop: int) -> int | None:
+    """Return the index, below `stop`, of the end of a record's fault or pause."""
+    if not _is(records[index], lab_events.FaultSet, lab_events.NodePaused):
+        return None
+    state = _begun_state(records[index])
+    later = range(index + 1, stop)
+    return next((i for i in later if state in _ended_states(records[i])), None)
+
+
 def _start_of_silence(records: Sequence[Record], latest: int, index: int) -> int:
     """Of overlapping causes of a timeout, return the first: it hid the later ones."""
     loss = records[index]

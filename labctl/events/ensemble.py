@@ -169,6 +169,8 @@ class Ensemble:
 
     def _too_slow(self, leader: int, follower: int) -> list[FaultSet]:
         """Return the faults that together make a follower's ACK miss the timeout."""
+        if follower == leader:  # it waits for its own disk without a timeout
+            return []
         total_ms, causes = self._ack_delay(leader, follower)
         if total_ms >= self.limit_ms:
             return causes

@@ -79,9 +79,9 @@ def _suspects(cluster: ClusterState, sid: int, loss: object) -> set[str | int]:
 def _describe_detection(event: Any, sync_limit_s: float, cluster: ClusterState) -> Text:
     params: dict[str, object] = {"limit": f"{sync_limit_s:g}"}
     if isinstance(event, events.LeadershipLost):
-        if event.why in _UNESTABLISHED:
-            return Text("rule.unestablished", {"need": event.need})
         need = event.need if cluster.quorum.is_plain else need_text(cluster.quorum)
+        if event.why in _UNESTABLISHED:
+            return Text("rule.unestablished", {"need": need})
         params |= {"have": len(event.synced), "need": need}
         return text_or_literal(f"rule.{event.why}", event.why, params)
     params["peer"] = event.leader if isinstance(event, events.LeaderLost) else event.sid
@@ -146,6 +146,8 @@ def print_sides(lab: OpenLab, cluster: ClusterState) -> None:
         quorum = cluster.quorum.during(peer.proposal for peer in peers)
         if not (leader or quorum.is_plain):
             state = Text("side.mute.by-rule", {**params, "need": need_text(quorum)})
+        elif quorum.groups:
+            state = Text("side.leads.groups", params)
         lab.console.field("sides", state)
 
 

@@ -13,7 +13,8 @@ def answer_lines(reason: Reason, timeline: Timeline) -> list[Text]:
     else:
         lines = [reason.state]
         if reason.tally and not reason.grounds.has_joined:
-            lines.append(Text("why.count", {"sid": reason.sid, "count": reason.tally}))
+            counter = timeline.record(reason.number).node
+            lines.append(Text("why.count", {"sid": counter, "count": reason.tally}))
     lines += _merged_comparisons(reason)
     lines += map(shorten, reason.grounds.remarks)
     if reason.headline:

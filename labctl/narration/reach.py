@@ -27,8 +27,9 @@ def minority_text(cluster: ClusterState, sid: int) -> Text | None:
         "reached": reached,
         "need": cluster.need,
     }
-    key = "why.reach.count" if reached else "why.reach.none"
-    count = count_text(cluster, Text(key, params), reached)
+    count = Text("why.reach.none", params)
+    if reached:
+        count = count_text(cluster, Text("why.reach.count", params), reached)
     return Text("why.reach", {"sid": sid, "count": count})
 
 

@@ -10,6 +10,7 @@ from labctl.console.theme import NOTE, Mark
 from labctl.events.ballots import VoteChange
 from labctl.events.cluster_state import ClusterState
 from labctl.events.participants import last_election
+from labctl.events.quorum import need_text
 from labctl.i18n.text import CATALOG, Text
 from labctl.narration.counting import count_text
 from labctl.narration.deviations import deviation, with_deviation
@@ -96,6 +97,8 @@ def decision_texts(cluster: ClusterState, sid: int) -> list[Text]:
         return []
     params = {**decision._asdict(), "sid": sid, "took": decision.took_ms}
     params |= {"have": len(decision.votes)}
+    if cluster.quorum.groups:
+        params["need"] = need_text(cluster.quorum)
     key = (
         "votes.decided" if decision.leader in decision.votes else "votes.decided-others"
     )

@@ -7,6 +7,7 @@ from typing import NamedTuple
 from labctl.console.glyphs import state_label
 from labctl.console.line import STORY, Line
 from labctl.events.ballots import Ballot
+from labctl.events.causes import end_of_fault
 from labctl.events.cluster_state import ClusterState, NodeState, with_voter_count
 from labctl.events.findings import Absence, Undecided
 from labctl.events.lab_events import (
@@ -129,7 +130,7 @@ def explain_node(timeline: Timeline, sid: int) -> Reason:
     if not number:
         return _with_verdict(Reason(sid, 0, state), cluster)
     reason = explain_event(timeline, number, sid)
-    chain = (*reason.chain, *_consequences(timeline, sid, number))
+    chain = _with_ends((*reason.chain, *_consequences(timeline, sid, number)), timeline)
     if _is_handover(timeline.recording.records[number - 1].event):
         reason = reason._replace(
             grounds=Grounds(_handover_rules(timeline, sid, number))
@@ -151,8 +152,21 @@ def _with_events(reason: Reason, timeline: Timeline, numbers: Iterable[int]) -> 
     added = {cause for number in numbers for cause in timeline.chain(number)}
     added -= {step.number for step in reason.chain}
     steps = [step for number in added if (step := _chain_step(timeline, number))]
-    chain = sorted((*reason.chain, *steps), key=lambda step: step.number)
-    return reason._replace(chain=tuple(chain))
+    return reason._replace(chain=_with_ends((*reason.chain, *steps), timeline))
+
+
+def _with_ends(steps: Iterable[ChainStep], timeline: Timeline) -> tuple[ChainStep, ...]:
+    """Sort a history, and add the end of each of its faults that ended within it."""
+    records = timeline.recording.records
+    by_number = {step.number: step for step in steps}
+    last = max(by_number, default=0)
+    for number in list(by_number):
+        if (end := end_of_fault(records, number - 1, last)) is None:
+            continue
+        for added in timeline.chain(end + 1):
+            if step := _chain_step(timeline, added):
+                by_number[added] = step
+    return tuple(by_number[number] for number in sorted(by_number))
 
 
 def _with_outage_events(reason: Reason, timeline: Timeline) -> Reason:
@@ -269,7 +283,7 @@ def explain_event(timeline: Timeline, number: int, sid: int | None = None) -> Re
         votes=received_votes(cluster, record.node) if is_election else (),
         tally=_describe_tally(cluster, record),
         grounds=vote_comparisons(cluster, record.node) if is_election else Grounds(),
-        chain=tuple(steps),
+        chain=_with_ends(steps, timeline),
         election=event if _is_ordinary_election(cluster, record) else None,
     )
     if isinstance(event, events.ElectionDecided) and event.how == "vote":
@@ -365,7 +379,8 @@ def received_votes(cluster: ClusterState, sid: int) -> tuple[CastVote, ...]:
         first_vote = peer.ballots.changes[0].vote
         if peer.sid in rows and first_vote.leader == peer.sid:
             rows[peer.sid] = rows[peer.sid]._replace(own=first_vote)
-    return tuple(rows[peer] for peer in cluster.voters if peer in rows)
+    cast = (rows[peer] for peer in cluster.voters if peer in rows)
+    return tuple(row for row in cast if row.vote.candidate is not None)  # weight 0
 
 
 def vote_comparisons(cluster: ClusterState, sid: int) -> Grounds:
@@ -376,7 +391,8 @@ def vote_comparisons(cluster: ClusterState, sid: int) -> Grounds:
     decision = election.decided
     if decision is not None and decision.how == "join" and decision.leader != sid:
         params = {"leader": decision.leader, "have": len(decision.votes)}
-        joined = Text("why.joined", {**params, "need": decision.need})
+        key = "why.joined.groups" if cluster.quorum.groups else "why.joined"
+        joined = Text(key, {**params, "need": decision.need})
         return Grounds((joined,), has_joined=True)
     best = election.vote
     if best is None or best.leader not in cluster.peers:
@@ -474,7 +490,7 @@ def _consequences(timeline: Timeline, sid: int, number: int) -> tuple[ChainStep,
             step = _chain_step(timeline, later_number)
             if step is not None and step.line.level == STORY:
                 consequences.append(step)
-    return tuple(consequences[:6])
+    return tuple(consequences)
 
 
 def _chain_step(timeline: Timeline, number: int) -> ChainStep | None:

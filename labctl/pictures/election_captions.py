@@ -120,7 +120,7 @@ class ElectionCaptions:
                 return None  # the same election repeats until something changes
             case events.ElectionStarted():
                 return self._looking_caption(sid)
-            case events.VoteChanged():
+            case events.VoteChanged() if not self.state.peers[sid].ballots.only_listens:
                 return self._vote_change_caption(sid, event, writes)
             case events.ElectionDecided(state=state) if state == LEADING:
                 self.reported = frozenset()

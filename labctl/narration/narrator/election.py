@@ -21,6 +21,7 @@ from labctl.narration.narrator.narration import (
 from labctl.narration.student_election import failure_text, support_text
 from node import events, service_events
 from node.groups import parse_groups
+from node.zxid import show
 
 Notification = events.NotificationSent | events.NotificationReceived
 
@@ -44,13 +45,14 @@ def _narrate_election_started(
 
 def _narrate_notification(event: Notification) -> Narration:
     key = "ballot.none" if event.leader == NO_VOTE else "ballot"
-    return detail(type(event).__name__, vote=Text(key, {"leader": event.leader}))
+    vote = Text(key, event._asdict() | {"zxid": show(event.zxid)})
+    return detail(type(event).__name__, vote=vote)
 
 
 def _vote_changed(
-    _cluster: ClusterState, sid: int, event: events.VoteChanged
+    cluster: ClusterState, sid: int, event: events.VoteChanged
 ) -> Narration:
-    if event.old_leader == NO_VOTE:
+    if event.old_leader == NO_VOTE or cluster.peers[sid].ballots.only_listens:
         return routine("VoteChanged.observer", "VoteChanged.observer.why")
     if event.because == events.BY_CODE:
         why = (

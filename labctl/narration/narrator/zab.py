@@ -1,6 +1,7 @@
 """Narrates Zab: discovery, synchronization, broadcast, and how an epoch ends."""
 
 from labctl.events.cluster_state import ClusterState
+from labctl.events.quorum import need_text
 from labctl.events.states import FOLLOWING, OBSERVING
 from labctl.i18n.text import Text, text_or_literal
 from labctl.narration.counting import FollowerCount, count_text
@@ -166,16 +167,27 @@ def _learner_lost(
     if problem := deviation(cluster, sid, event):
         count = Text("LearnerLost.count", {**event._asdict(), **params})
         return turning("LearnerLost", with_deviation(cluster, count, problem), **params)
+    rest = {sid, *cluster.peers[sid].learners} - {event.sid}
+    if cluster.quorum.groups:
+        why = _weighted_count(cluster, event, rest.intersection(cluster.voters))
+        return turning("LearnerLost", why, need=need_text(cluster.quorum), **params)
     joiners = _joining_voters(cluster, sid) - {event.sid}
     if joiners and event.have >= event.need:  # the event counts them, a tick may not
         return turning("LearnerLost", "LearnerLost.joining", joiners=joiners, **params)
     # "Enough" draws no conclusion: the next follower may be lost in the same instant.
     key = "LearnerLost.enough" if event.have >= event.need else "LearnerLost.few"
     why = FollowerCount(key, {**event._asdict(), **params})
-    rest = {sid, *cluster.peers[sid].learners} - {event.sid}
     if cluster.quorum.proposed:  # an observer acknowledges no proposal
         rest -= {p.sid for p in cluster.peers.values() if p.state == OBSERVING}
     return turning("LearnerLost", count_text(cluster, why, sorted(rest)), **params)
+
+
+def _weighted_count(
+    cluster: ClusterState, event: events.LearnerLost, rest: set[int]
+) -> Text | str:
+    """Weigh the voters that remain, if we know all that the leader has counted."""
+    key = "LearnerLost.by-rule"
+    return count_text(cluster, key, sorted(rest)) if len(rest) == event.have else key
 
 
 def _joining_voters(cluster: ClusterState, leader: int) -> frozenset[int]:
@@ -192,7 +204,12 @@ def _narrate_leadership_lost(
     if problem := deviation(cluster, sid, event):
         count_params = _describe_count(event.synced, cluster.voter_count, event.need)
         return turning("LeadershipLost", with_deviation(cluster, count_params, problem))
-    count = {"have": len(event.synced), "voters": cluster.voter_count}
+    count: dict[str, object] = {
+        "have": len(event.synced),
+        "voters": cluster.voter_count,
+    }
+    if cluster.quorum.groups:
+        count["need"] = need_text(cluster.quorum)
     reason: str | Text = "LeadershipLost.{why}"
     if event.why == "no-quorum":
         reason = count_text(cluster, reason, event.synced)

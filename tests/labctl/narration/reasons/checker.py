@@ -21,6 +21,7 @@ from labctl.pictures.entries import Entries
 from labctl.reports.why import document
 from tests.labctl.narration.reasons import (  # noqa: F401  (they register their claims)
     closing_claims,
+    group_claims,
     peer_claims,
     summary_claims,
 )
@@ -32,6 +33,9 @@ from tests.labctl.narration.reasons.claims import (
     was_sent,
 )
 from tests.labctl.narration.reasons.facts import Facts, Vote
+
+_GAP_PATTERN = re.compile(r"None\b|-9223372036854775808")  # the latter is NO_VOTE
+_VOTING_PATTERN = re.compile(r"^votes? (for )?n\d")
 
 
 class Checker:
@@ -51,6 +55,7 @@ class Checker:
         self.checked_counts = Counter()  # reasons, by source
         self.scene = {}
         self.number = 0
+        self._check_for_gaps("closing", *printed.sentences)
 
     def check(self, command_end_times_ms):
         """Check every record; run `why` and `votes` at the end of each command."""
@@ -78,6 +83,19 @@ class Checker:
         self.checked_counts[source] += 1
         self.sentences.append(sentence)
         self.findings += [f"e{self.number} {source}: {sentence!r}: {f}" for f in faults]
+        self._check_for_gaps(source, sentence)
+
+    def _check_for_gaps(self, source, *sentences):
+        """Report the sentences that were given a missing value."""
+        for sentence in filter(_GAP_PATTERN.search, map(str, sentences)):
+            self.findings.append(f"e{self.number} {source}: {sentence!r}: has a gap")
+
+    def _check_subject(self, source, what, context):
+        """Check what a row says that its server does."""
+        sentence = text(what, "en")
+        self._check_for_gaps(source, sentence)
+        if _VOTING_PATTERN.search(sentence):
+            self._expect(source, sentence, is_true=self.facts.can_lead(context.sid))
 
     def _expect(self, source, sentence, *, is_true):
         self._report(source, sentence, () if is_true else ["false"])
@@ -94,15 +112,20 @@ class Checker:
 
     def _check_summary(self, context):
         line = self.timeline.line(self.number)
-        if line is None or line.level != STORY:
+        if line is None:
+            return
+        self._check_subject("narration", line.what, context)
+        if line.level != STORY:
             return
         is_signal = context.kind in ("NodeEnded", "NodePaused")
         cluster = self.timeline.at(self.number - 1 if is_signal else self.number)
         self.summary.add(line, cluster)
         self.summary.flush()
         while self.rows:
-            if reason := self.rows.pop().why:
-                sentence = text(reason, "en")
+            row = self.rows.pop()
+            self._check_subject("summary", row.what, context)
+            if row.why:
+                sentence = text(row.why, "en")
                 self._report("summary", sentence, errors_in_decision(sentence, context))
                 if context.kind == "VoteChanged":
                     self._expect("summary", sentence, is_true=_is_current(context))
@@ -169,6 +192,7 @@ class Checker:
                 current_context = Context(self.facts, reason.sid, None)
                 self._report("why", sentence, errors_in(sentence, current_context))
             self._check_short_answer(reason, timeline)
+            self._check_for_gaps("why", answer["waiting"] or "")
         cluster = timeline.at(self.number)
         rows = vote_rows(cluster)
         for row in rows:
@@ -193,6 +217,7 @@ class Checker:
         record = self.run.records[reason.number - 1]
         context = Context(self.facts, record.node, record.event)
         lines = answer_lines(reason, timeline)
+        self._check_for_gaps("why", *(text(line, "en") for line in lines))
         short_lines = (line for line in lines if line.key.startswith("short."))
         for line in (*short_lines, *reason.failures):
             sentence = text(line, "en")
@@ -216,7 +241,22 @@ class Checker:
             self._report(source, sentence, errors_in(sentence, context))
         for row in answer["votes"]:
             self._expect(source, row, is_true=_is_ballot(row, context))
+        for fault in _faults_without_their_end(reason.chain, self.run.records):
+            self._report(source, f"how it came to this: {fault}", ["omits the heal"])
         return answer
+
+
+def _faults_without_their_end(chain, records):
+    """Return the faults that a history shows as lasting, although they were healed."""
+
+    def faults_in(records, *kinds):
+        events = [r.event for r in records if type(r.event).__name__ in kinds]
+        return {event.fault.partition(">")[0] for event in events}
+
+    shown = [step.record for step in chain]
+    past = records[: chain[-1].number] if chain else ()
+    healed = faults_in(shown, "FaultSet") & faults_in(past, "FaultHealed")
+    return healed - faults_in(shown, "FaultHealed", "LinkFaultCleared")
 
 
 def _is_current(context):
@@ -289,6 +329,8 @@ def _is_vote_change(sentence, facts):
             Vote(int(own_vote_match[1]), int(own_vote_match[2], 0), node.sid)
             in node.own_votes
         )
+    if "cannot be elected" in sentence:
+        return not facts.can_lead(node.sid)
     if join_match := re.search(r"hears that n(\d+) leads already", sentence):
         decision = election.decision
         return (decision.how, decision.leader) == ("join", int(join_match[1]))

@@ -137,12 +137,14 @@ def broken_rules(context):
     """Return the protocol rules that the server violated in this event."""
     event = context.event
     majority = context.facts.majority
+    is_quorum = context.facts.is_quorum
+    has_wrong_need = majority is not None and getattr(event, "need", 0) != majority
     broken = set()
     if context.kind == "LearnerLost":
-        is_wrong = event.need != majority and event.have < event.voters
+        is_wrong = has_wrong_need and event.have < event.voters
         return {"need"} if is_wrong and not event.observer else set()
     if context.kind == "LeadershipLost":
-        if event.why == "no-quorum" and len(event.synced) >= majority:
+        if event.why == "no-quorum" and is_quorum(event.synced):
             broken.add("gives up")
         if not event.why.endswith(("quorum", "acks")):
             return broken
@@ -150,11 +152,11 @@ def broken_rules(context):
         counted_sids, eligible_sids = counted_and_eligible(context)
         if counted_sids - eligible_sids:
             broken.add("unproven")
-        if len(counted_sids) < majority:
+        if not is_quorum(counted_sids):
             broken.add("too few")
     else:
         return broken
-    return broken | ({"need"} if event.need != majority else set())
+    return broken | ({"need"} if has_wrong_need else set())
 
 
 _QUORUM_DECISIONS = (
@@ -255,7 +257,7 @@ def reaches_a_minority(c, sid, *numbers):
     expected = {voter for voter in running if facts.can_exchange_votes(sid, voter)}
     sizes = (len(expected), len(facts.voters), facts.majority)
     is_right = reached == expected and (count, voters, majority) == sizes
-    return is_right and count < majority
+    return is_right and not facts.is_quorum(reached)
 
 
 @claim("<N> reaches none of the <#> voters")
@@ -309,7 +311,12 @@ def joined_newer_round(c, sender, round_):
 def observer_heard(c, sender, leader):
     last = c.election.received[-1]
     was_heard = (last.sender, last.vote.leader) == (sender, leader)
-    return was_heard and c.sid not in c.facts.voters
+    return was_heard and not c.facts.can_lead(c.sid)
+
+
+@claim(r"votes for itself \(epoch <#>, zxid <Z>\);")
+def is_own_weighted_vote(c, epoch, zxid):
+    return c.election.vote == Vote(epoch, zxid, c.sid)
 
 
 @claim(r"votes for itself \(epoch <#>, zxid <Z>\): 1 of <#>, needs <#>")
@@ -424,7 +431,7 @@ def lost_majority(c):
 @claim(r": a majority\.?$")
 def is_majority(c):
     counted_sids, eligible_sids = counted_and_eligible(c)
-    return len(counted_sids & eligible_sids) >= c.facts.majority
+    return c.facts.is_quorum(counted_sids & eligible_sids)
 
 
 @claim(
@@ -434,7 +441,7 @@ def is_majority(c):
     "too few servers joined it in time",
 )
 def too_few_synced(c):
-    return len(c.event.synced) < c.facts.majority
+    return not c.facts.is_quorum(c.event.synced)
 
 
 @claim(
@@ -511,7 +518,7 @@ def joined_existing_leader(c, leader):
     return (
         leader_confirms
         and election.vote.leader == leader
-        and len(supporters) >= c.facts.majority
+        and c.facts.is_quorum(supporters)
     )
 
 
@@ -520,7 +527,7 @@ def joined_with_higher_id(c, leader):
     return joined_existing_leader(c, leader) and c.sid > leader
 
 
-@claim("<#> of <#> decide")
+@claim("(?<!: )<#> of <#> decide(?!, each)")
 def is_majority_of_new_voters(c, need, voters):
     return voters == len(c.event.voters) and need == voters // 2 + 1
 
@@ -663,6 +670,16 @@ def client_is_ahead(c):
     return c.event.why == "saw-newer-zxid"
 
 
+@claim("answered in <#> ms")
+def took_so_long(c, ms):
+    return abs(ms - c.event.took_ms) <= 0.5
+
+
+@claim(r"session <#>\b")
+def is_the_events_session(c, number):
+    return number == c.facts.sessions.index(c.event.session) + 1
+
+
 @claim(r"; for [\d.]+ s$")
 def has_duration(c):
     return c.event.for_ms > 0
@@ -682,21 +699,22 @@ def is_following(c, sid, leader, epoch):
     return node.serving and (node.leader, node.epoch) == (leader, epoch)
 
 
-def _serving_count(c, leader):
+def _serving_supporters(c, leader):
     """A follower that is still synchronizing is not part of the quorum."""
-    return sum(c.facts.nodes[sid].serving for sid in c.facts.supporters_of(leader))
+    return {sid for sid in c.facts.supporters_of(leader) if c.facts.nodes[sid].serving}
 
 
 @claim("quorum: yes · <N> leads epoch <#>")
 def quorum(c, leader, epoch):
-    has_quorum = _serving_count(c, leader) >= c.facts.majority
+    has_quorum = c.facts.is_quorum(_serving_supporters(c, leader))
     return is_leading(c, leader, epoch) and has_quorum
 
 
 @claim("quorum: no")
 def no_quorum(c):
-    need = max(c.facts.majority, c.facts.need)  # a changed rule may ask for more
-    return all(_serving_count(c, sid) < need for sid in c.facts.leaders())
+    sides = [_serving_supporters(c, sid) for sid in c.facts.leaders()]
+    # A changed rule may ask for more.
+    return not any(c.facts.is_quorum(side) and c.facts.suffice(side) for side in sides)
 
 
 @claim("<#> of <#> voters up, need <#>")
@@ -716,7 +734,7 @@ def living_count_matches(c, available, voters):
     "Enough voters are up",
 )
 def enough_running(c):
-    return len(c.facts.running() & c.facts.voters) >= c.facts.need
+    return c.facts.suffice(c.facts.running())
 
 
 @claim(
@@ -755,7 +773,7 @@ def is_cut_off_from_its_voters(c, candidate, voters):
 
 @claim("can count only the votes of <L>")
 def reaches_too_few(c, sids):
-    return sids <= c.facts.running() and len(sids) < c.facts.need
+    return sids <= c.facts.running() and not c.facts.suffice(sids)
 
 
 @claim("This server follows a changed rule. By epoch, then log, then id, <N> would win")
@@ -813,6 +831,13 @@ def _batch_zxids(c):
     return [zxid for zxid in c.facts.requests if c.event.first <= zxid <= c.event.last]
 
 
+def _holders_of_count(c, available, voters):
+    """Return the holders of each write of the batch that is on so many disks."""
+    holders = map(c.facts.holders, _batch_zxids(c))
+    sizes = (available, voters)
+    return [sids for sids in holders if (len(sids), len(c.facts.voters)) == sizes]
+
+
 def _named_writes(c, pattern):
     labels = re.search(pattern, c.text)[1].split(", ")
     return [c.facts.zxids_of(label) for label in labels]
@@ -820,22 +845,12 @@ def _named_writes(c, pattern):
 
 @claim(r"It is on <#> of <#> disks: a majority\.")
 def write_is_on_a_majority(c, available, voters):
-    copies_match = any(
-        c.facts.copy_count(zxid) == available for zxid in _batch_zxids(c)
-    )
-    return (
-        copies_match and voters == len(c.facts.voters) and available >= c.facts.majority
-    )
+    return any(map(c.facts.is_quorum, _holders_of_count(c, available, voters)))
 
 
 @claim(r"It is on <#> of <#> disks\. The block stays hollow until a majority has it")
 def write_is_on_a_minority(c, available, voters):
-    copies_match = any(
-        c.facts.copy_count(zxid) == available for zxid in _batch_zxids(c)
-    )
-    return (
-        copies_match and voters == len(c.facts.voters) and available < c.facts.majority
-    )
+    return not all(map(c.facts.is_quorum, _holders_of_count(c, available, voters)))
 
 
 @claim("A client asks <N> to ", "<N> passes it to the leader")
@@ -845,7 +860,7 @@ def was_requested_at(c, sid):
 
 @claim("A majority has confirmed that it is on disk")
 def committed(c):
-    return any(c.facts.copy_count(zxid) >= c.facts.majority for zxid in _batch_zxids(c))
+    return any(c.facts.is_quorum(c.facts.holders(zxid)) for zxid in _batch_zxids(c))
 
 
 @claim(r"drops .+\. It was never committed")
@@ -857,8 +872,8 @@ def dropped_writes_were_not_committed(c):
 @claim(r"drops .+\. It was on a majority of disks")
 def dropped_write_had_majority(c):
     writes = _named_writes(c, r"drops (.+?)\. It")
-    majority = c.facts.majority
-    return any(c.facts.copy_count(z) >= majority for zxids in writes for z in zxids)
+    holders = (c.facts.holders(zxid) for zxids in writes for zxid in zxids)
+    return any(map(c.facts.is_quorum, holders))
 
 
 @claim(
@@ -867,7 +882,7 @@ def dropped_write_had_majority(c):
     "A majority has joined it",
 )
 def majority_adopted(c):
-    return len({c.sid, *c.node.acks} & c.facts.voters) >= c.facts.majority
+    return c.facts.is_quorum({c.sid, *c.node.acks})
 
 
 @claim(r"majorities overlap in <L>\. <L> stored \S+; <L> elected the leader")
@@ -897,7 +912,7 @@ def leader_unharmed(c, leader):
     heard_sids = {
         s for s in c.facts.supporters_of(leader) if not c.facts.is_cut(s, leader)
     }
-    return leader in c.facts.leaders() and len(heard_sids) >= c.facts.majority
+    return leader in c.facts.leaders() and c.facts.is_quorum(heard_sids)
 
 
 @claim(r"The leader, <N>, is down\. Nothing can be written until there is a new one")
@@ -930,7 +945,7 @@ def chose_leader(c, sid, leader):
 @claim("<N> sends a proposal, but a majority has joined a newer epoch")
 def proposed_after_replacement(c, sid):
     sides = [c.facts.supporters_of(rival) for rival in c.facts.nodes if rival != sid]
-    return sid == c.sid and any(len(side) >= c.facts.majority for side in sides)
+    return sid == c.sid and any(map(c.facts.is_quorum, sides))
 
 
 @claim(r"The voters are now <L>\.")
@@ -954,7 +969,7 @@ def disjoint_quorums(c, first, second):
 
 @claim(r"a majority \(<L>\) is up and connected but has not served for 30 s")
 def is_stalled(c, sids):
-    has_quorum = len(sids & c.facts.voters & c.facts.running()) >= c.facts.majority
+    has_quorum = c.facts.is_quorum(sids & c.facts.running())
     connected = not any(c.facts.is_cut(a, b) for a in sids for b in sids)
     return has_quorum and connected and no_quorum(c)
 

@@ -34,7 +34,7 @@ def quorum_line(c, count, voters, leader, epoch):
 @claim(r"\(<#>/<#> voters serving, need <#>\)")
 def too_few_serve(c, count, voters, need):
     expected = (_largest_service(c), len(c.facts.voters), c.facts.majority)
-    return (count, voters, need) == expected and count < need
+    return (count, voters, need) == expected and no_quorum(c)
 
 
 @claim(r"\(<#>/<#> voters serving, at most <#> under one leader;")
@@ -120,7 +120,7 @@ def voters_up(c, count, voters, need=None):
 
 @claim("; they must also reach each other and agree")
 def enough_are_up(c):
-    return len(c.facts.running() & c.facts.voters) >= c.facts.majority
+    return c.facts.is_quorum(c.facts.running())
 
 
 @claim("^<L>: <#> of <#> voters, need <#>")

@@ -5,6 +5,7 @@ from itertools import product
 from typing import NamedTuple
 
 _HOLDS_OF_VOTES = ("", "from NOTIFICATION")
+_SYNC_LIMIT_MS = 10_000
 
 
 class Vote(NamedTuple):
@@ -85,6 +86,8 @@ class Facts:
         self.voters = set(voters)
         self.majority = len(self.voters) // 2 + 1
         self.need = self.majority  # the quorum size in use
+        self.groups = {}  # each member's weight, by group; then no number is a majority
+        self.slow_disks = {}  # (server, fault): the delay of an fsync, in ms
         self.nodes = {sid: Node(sid) for sid in (*voters, *observers)}
         self.faults = {}
         self.held_commits = set()  # (fault, link): all later messages wait behind one
@@ -93,6 +96,7 @@ class Facts:
         self.logged_ranges = []  # (server, first zxid, last zxid)
         self.committed_ranges = []  # (first zxid, last zxid)
         self.session_servers = {}  # session: the server that it last connected to
+        self.sessions = []  # in the order in which they appeared, which numbers them
         self.requests = {}  # zxid: the write that its leader proposed
 
     @property
@@ -110,6 +114,42 @@ class Facts:
         if voters != self.voters:
             self.voters = voters
             self.need = self.majority = len(voters) // 2 + 1
+
+    def _set_groups(self, lines):
+        settings = dict(line.split("=") for line in lines.split())
+        groups = {
+            int(key.removeprefix("group.")): {
+                int(sid): int(settings.get(f"weight.{sid}", 1))
+                for sid in members.split(":")
+            }
+            for key, members in settings.items()
+            if key.startswith("group.")
+        }
+        self.groups = {n: group for n, group in groups.items() if any(group.values())}
+        self.need = self.majority = None
+
+    def groups_won(self, sids):
+        return {
+            number
+            for number, weights in self.groups.items()
+            if 2 * sum(weights.get(sid, 0) for sid in sids) > sum(weights.values())
+        }
+
+    def is_quorum(self, sids):
+        """Return whether these servers are a quorum by ZooKeeper's rule."""
+        if self.groups:
+            return 2 * len(self.groups_won(sids)) > len(self.groups)
+        return len(self.voters.intersection(sids)) >= self.majority
+
+    def suffice(self, sids):
+        """Return whether they are a quorum by the rule in use, which may be changed."""
+        if self.groups:
+            return self.is_quorum(sids)
+        return len(self.voters.intersection(sids)) >= self.need
+
+    def can_lead(self, sid):
+        weights = (group.get(sid) for group in self.groups.values())
+        return any(weights) if self.groups else sid in self.voters
 
     def running(self):
         return {s for s, node in self.nodes.items() if node.up and not node.paused}
@@ -151,16 +191,26 @@ class Facts:
             for sid in self.running() & self.voters
             if self.nodes[sid].serving and self.nodes[sid].leader == leader
             if not {f"{leader}>{sid}", f"{sid}>{leader}"} & blocked
+            if sid == leader or self._fsync_ms(sid) < _SYNC_LIMIT_MS
         }
 
-    def can_commit(self):
-        return any(len(self.acknowledgers(sid)) >= self.need for sid in self.leaders())
+    def _fsync_ms(self, sid):
+        return sum(ms for (owner, _), ms in self.slow_disks.items() if owner == sid)
 
-    def copy_count(self, zxid):
+    def _track_disk(self, sid, name, event):
+        if name == "NodeFaultSet" and event.action == "fsync-delay":
+            self.slow_disks[sid, event.fault] = event.ms
+        elif name == "NodeFaultCleared":
+            self.slow_disks.pop((sid, event.fault), None)
+
+    def can_commit(self):
+        return any(self.suffice(self.acknowledgers(sid)) for sid in self.leaders())
+
+    def holders(self, zxid):
         holders = {
             sid for sid, first, last in self.logged_ranges if first <= zxid <= last
         }
-        return len(holders & self.voters)
+        return holders & self.voters
 
     def was_committed(self, zxid):
         return any(first <= zxid <= last for first, last in self.committed_ranges)
@@ -176,6 +226,8 @@ class Facts:
             self.requests.update(enumerate(event.requests, start=event.first))
         elif name == "SessionOpened":
             self.session_servers[event.session] = sid
+            if event.session not in self.sessions:
+                self.sessions.append(event.session)
         elif name == "TxnsLogged":
             # Under load, a follower may report this before the leader's proposal.
             self.logged_ranges.append((sid, event.first, event.last))
@@ -219,6 +271,9 @@ class Facts:
             _track_learners(node, name, event)
             self._track_writes(node.sid, name, event)
             self._track_held_commits(node, name, event)
+            self._track_disk(node.sid, name, event)
+            if name == "QuorumGrouped":
+                self._set_groups(event.lines)
             if name == "ConfigActivated":
                 self.set_voters(set(event.voters))
             if name == "LinkFaultCleared" and event.why != "asked":
@@ -234,6 +289,8 @@ class Facts:
             self.faults[event.fault] = event
         elif name == "FaultHealed":
             self.faults.pop(event.fault, None)
+            for sid in self.nodes:
+                self.slow_disks.pop((sid, event.fault), None)
 
 
 def _mark_node_down(node):

@@ -27,6 +27,7 @@ class Printed:
         self.lines = {}  # by the record's id
         self.closing_lines = []
         self.narrated_id = ""
+        self.sentences = []  # all that were printed outside the narration
 
     @contextmanager
     def capturing(self):
@@ -39,6 +40,8 @@ class Printed:
 
         def keep(_console, *args, **_options):
             message = next((arg for arg in args if isinstance(arg, Text)), None)
+            if message:
+                self.sentences.append(text(message, "en"))
             if message and message.key.startswith(CLOSING_KEYS):
                 line = ClosingLine(
                     text(message, "en"), self.narrated_id, clock.now_ms()

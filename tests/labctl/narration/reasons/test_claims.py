@@ -14,11 +14,19 @@ FILES = (
     "guarantees",
     "lab",
     "life",
+    "requests",
     "summary",
     "why",
     "zab",
 )
-JOINED_FROM_TWO_MESSAGES = {"LEADING in epoch", "reaches none of the", "reaches only"}
+JOINED_FROM_TWO_MESSAGES = {
+    "LEADING in epoch",
+    "reaches none of the",
+    "reaches only",
+    "need a majority by groups and weights",
+    "remain, need a majority by groups and weights",
+    "voters serving, need a majority by groups and weights",
+}
 PLANTED_BY_TESTS = {
     "it exited",
     "nobody may lead",

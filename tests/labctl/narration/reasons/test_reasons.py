@@ -41,6 +41,10 @@ OLDER_EPOCH_COMMANDS = [
 ]
 
 
+WEIGHTED = "up -f SETTINGS(group.1=1:2:3,weight.1=2)"
+WEIGHTLESS = "up --nodes 4 --observers 1 -f SETTINGS(group.1=1:2:3:4,weight.1=0)"
+
+
 def captions(sandbox, voters=(1, 2, 3)):
     entries = Entries(initial_state(voters, ()))
     entry_captions = (
@@ -71,6 +75,41 @@ def test_explanation_checker_covers_all_outputs_and_finds_no_errors(commands):
     sources = {"narration", "summary", "closing", "caption", "frame"}
     sources |= {"why", "why --event", "votes"}
     assert set(checker.checked_counts) == sources
+
+
+@pytest.mark.system(in_quick=["observer", "slow-leader", "healed", "weights"])
+@pytest.mark.parametrize(
+    ("commands", "reached"),
+    [
+        pytest.param(["up --observers 1", "kill leader"], "has no vote", id="observer"),
+        pytest.param(
+            ["up", "kill 1", "disk leader --fsync-delay 12s"],
+            "quorum: yes (2/3",
+            id="slow-leader",
+        ),
+        pytest.param(
+            ["up", "kill 1", "disk follower --fsync-delay 12s"],
+            "quorum: stalled",
+            id="slow-follower",
+        ),
+        pytest.param(
+            ["up", "partition 1 / 2 / 3", "heal --all"], "leads epoch 2", id="healed"
+        ),
+        pytest.param([WEIGHTED, "partition 3 / rest"], "and weights", id="weights"),
+        pytest.param(
+            [WEIGHTLESS, "kill 2", "start 2", "pause leader --for 12s", "wait 3s"],
+            "cannot be elected",
+            id="weight-0",
+        ),
+        pytest.param(
+            [WEIGHTLESS, "partition 5 / 1,2 / rest"], "reaches none", id="no-group"
+        ),
+    ],
+)
+def test_explanations_hold_for_unusual_members_and_faults(commands, reached):
+    checker = check(commands)
+    assert checker.findings == []
+    assert any(reached in str(sentence) for sentence in checker.sentences)
 
 
 @pytest.mark.slow
@@ -121,6 +160,13 @@ def test_explanation_checker_covers_all_outputs_and_finds_no_errors(commands):
             "caption.older-epoch.why",
             "It has accepted epoch {epoch}, and n{leader} leads the older epoch"
             " {accepted}.",
+        ),
+        (CUT_OFF_LEADER_COMMANDS, "ClientDid.why", "answered in 1{took} ms"),
+        ([WEIGHTED], "why.count", "nNone counted {count}."),
+        (
+            [WEIGHTED],
+            "counted.groups",
+            "{votes}: more than half of group {won}; 2 of {groups} groups, need {need}",
         ),
         (STEP_DOWN_COMMANDS, "lost.closed", "its connection closed: it exited"),
         (
@@ -257,7 +303,8 @@ def test_random_command_sequences_cover_all_ensemble_sizes_and_bugs():
         f"{random_commands(seed)[0]} " for seed in range(SEQUENCE_COUNT)
     )
     expected = [f"--nodes {voters} " for voters in range(2, 8)]
-    expected += ["--config ", "--observers 2 ", *(f"--bug {name} " for name in BUGS)]
+    expected += ["--config ", "--observers 2 ", "group.3=", "=0"]
+    expected += [f"--bug {name} " for name in BUGS]
     assert [option for option in expected if option not in first_commands] == []
 
 
