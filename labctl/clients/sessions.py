@@ -10,11 +10,13 @@ from labctl.console.content import Content
 from labctl.console.results import Json, Result
 from labctl.console.theme import Mark
 from labctl.events.fault_kinds import ClientFault
-from labctl.faults.active import Fault
+from labctl.faults.active import Fault, faults
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.session_names import read_sessions
 from node.zxid import show
+
+Documents = dict[int, dict[str, Any]]  # the replies to one command, by node
 
 
 class SessionInfo(NamedTuple):
@@ -28,16 +30,43 @@ class SessionInfo(NamedTuple):
     known_to: tuple[int, ...]
 
 
-def _query_all(lab: OpenLab, name: str) -> dict[int, dict[str, Any]]:
+def _query_all(lab: OpenLab, name: str) -> Documents:
     replies = {sid: lab.admin.fetch_json(sid, name) for sid in lab.topology.sids}
     return {sid: reply for sid, reply in replies.items() if reply is not None}
 
 
-def sessions(lab: OpenLab) -> list[SessionInfo]:
+def _unanswered(lab: OpenLab, documents: Documents) -> tuple[int, ...]:
+    """Return the nodes that may have clients, but have sent no document."""
+    sids = []
+    for view in lab.look():
+        is_idle = view.answer and not view.is_silent and not view.serving
+        if view.up and not is_idle and view.node.sid not in documents:
+            sids.append(view.node.sid)
+    return tuple(sids)
+
+
+def has_no_sessions(lab: OpenLab) -> bool:
+    """Return whether some node lists its sessions, and none has any."""
+    dumps = _query_all(lab, "dump")
+    return bool(dumps) and not _merge(lab, dumps, _query_all(lab, "cons"))
+
+
+def list_sessions(lab: OpenLab) -> "SessionList":
+    """Query every node for its sessions and connections."""
+    dumps, listings = _query_all(lab, "dump"), _query_all(lab, "cons")
+    return SessionList(
+        _merge(lab, dumps, listings),
+        faults(lab),
+        short_names(lab),
+        is_known=bool(dumps),
+        unanswered=_unanswered(lab, listings if dumps else {}),
+    )
+
+
+def _merge(lab: OpenLab, dumps: Documents, listings: Documents) -> list[SessionInfo]:
     """Return every session that any node knows."""
     timeouts: dict[str, dict[int, int]] = defaultdict(dict)  # by session, then node
     ephemerals: dict[str, set[str]] = defaultdict(set)
-    dumps = _query_all(lab, "dump")
     for sid, dump in dumps.items():
         owners = dump["session_id_to_ephemeral_paths"]
         # Java names a timeout only with the connection.
@@ -46,8 +75,8 @@ def sessions(lab: OpenLab) -> list[SessionInfo]:
             timeouts[session][sid] = timeout_ms
             ephemerals[session].update(owners.get(session, ()))
     connections: dict[str, tuple[int, str]] = {}
-    for sid, document in _query_all(lab, "cons").items():
-        for conn in document["connections"]:
+    for sid, document in listings.items():
+        for conn in (*document["connections"], *document.get("secure_connections", ())):
             if conn.get("session_id"):
                 session = str(conn["session_id"])
                 connections[session] = (sid, conn["remote_socket_address"])
@@ -72,7 +101,8 @@ class SessionList(Result):
     sessions: list[SessionInfo]
     faults: Sequence[Fault]
     names: Mapping[str, str]  # the short ones, by session id
-    is_known: bool = True  # False: no server is serving
+    is_known: bool = True  # False: no server has listed its sessions
+    unanswered: tuple[int, ...] = ()  # the nodes whose connections are unknown
 
     def is_isolated(self, info: SessionInfo) -> bool:
         """Return whether a fault fully cuts this client off from the servers."""
@@ -85,18 +115,25 @@ class SessionList(Result):
 
     def show(self, console: Console) -> None:
         """Print one row for each session."""
-        if not self.sessions:
-            if self.is_known:
-                console.result(Mark.NONE, Text("data.sessions.none"))
-            else:
-                console.result(Mark.BAD, Text("data.sessions.unknown"))
-            return
-        console.table([self._cells(info) for info in self.sessions])
-        console.gap()
-        console.note(Text("data.sessions.why"))
+        if self.sessions:
+            console.table([self._cells(info) for info in self.sessions])
+            console.gap()
+            console.note(Text("data.sessions.why"))
+        elif self.is_known:
+            console.result(Mark.NONE, Text("data.sessions.none"))
+        elif self.unanswered:
+            console.result(Mark.BAD, Text("data.sessions.unlisted"))
+        else:
+            console.result(Mark.BAD, Text("data.sessions.unknown"))
+        if self.unanswered:
+            params = {"nodes": self.unanswered}
+            console.warning(Text("data.sessions.unanswered", params))
 
     def _cells(self, info: SessionInfo) -> dict[str, Content]:
-        node = f"n{info.node}" if info.address else Text("data.sessions.nowhere")
+        nowhere = (
+            "data.sessions.unheard" if self.unanswered else "data.sessions.nowhere"
+        )
+        node = f"n{info.node}" if info.address else Text(nowhere)
         if self.is_isolated(info):
             node = Text("data.sessions.isolated", {"node": node})
         return {
@@ -117,7 +154,7 @@ class SessionList(Result):
             }
             for s in self.sessions
         ]
-        return {"sessions": rows, "known": self.is_known}
+        return {"sessions": rows, "known": self.is_known, "unanswered": self.unanswered}
 
 
 @dataclass
@@ -126,12 +163,21 @@ class WatchList(Result):
 
     watches: dict[int, dict[str, list[str]]]  # session ids, by node and path
     names: Mapping[str, str]  # the short ones, by session id
+    unanswered: tuple[int, ...] = ()  # the nodes whose watches are unknown
 
     def show(self, console: Console) -> None:
         """Print one row for each watched path and node."""
-        if not any(self.watches.values()):
+        if any(self.watches.values()):
+            self._show_table(console)
+        elif not self.unanswered:
             console.result(Mark.NONE, Text("data.watches.none"))
-            return
+        elif self.watches:
+            params = {"nodes": tuple(self.watches)}
+            console.result(Mark.NONE, Text("data.watches.none-on", params))
+        if self.unanswered:
+            console.warning(Text("data.watches.unanswered", {"nodes": self.unanswered}))
+
+    def _show_table(self, console: Console) -> None:
         rows = sorted(
             (path, sid, watchers)
             for sid, paths in self.watches.items()
@@ -152,19 +198,21 @@ class WatchList(Result):
 
     def document(self, console: Console) -> Json:
         """Return the watches by node."""
-        return {"nodes": {str(sid): paths for sid, paths in self.watches.items()}}
+        nodes = {str(sid): paths for sid, paths in self.watches.items()}
+        return {"nodes": nodes, "unanswered": self.unanswered}
 
 
 def list_watches(lab: OpenLab) -> WatchList:
     """Query every node for its watches."""
+    documents = _query_all(lab, "wchp")
     watches = {
         sid: {
             path: [show(int(session)) for session in watchers]
             for path, watchers in document["path_to_session_ids"].items()
         }
-        for sid, document in _query_all(lab, "wchp").items()
+        for sid, document in documents.items()
     }
-    return WatchList(watches, short_names(lab))
+    return WatchList(watches, short_names(lab), _unanswered(lab, documents))
 
 
 def short_names(lab: OpenLab) -> dict[str, str]:

@@ -12,7 +12,7 @@ from labctl.console.content import Content, Styled
 from labctl.console.glyphs import one_line
 from labctl.console.results import Json, Result
 from labctl.console.theme import NOTE, Mark
-from labctl.errors import ASKED_FALSE, DONE, NO_MATCH, LabError
+from labctl.errors import ASKED_FALSE, DONE, INCONCLUSIVE, NO_MATCH, LabError
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
 from node.zxid import epoch_of, show
@@ -40,6 +40,7 @@ class Tree(Result):
     root: str = "/"
     first_zxid: int | None = None  # when a client began to read; None: read at once
     is_complete: bool = True  # False: the node left out part of a large subtree
+    shortened: tuple[str, ...] = ()  # the znodes of whose data it sent only the start
 
     @property
     def since(self) -> int:
@@ -57,7 +58,13 @@ class Tree(Result):
     def document(self, console: Console) -> Json:
         """Return the znodes by path."""
         znodes = {path: znode._asdict() for path, znode in self.znodes.items()}
-        return {"node": self.node, "zxid": show(self.zxid), "znodes": znodes}
+        return {
+            "node": self.node,
+            "zxid": show(self.zxid),
+            "znodes": znodes,
+            "complete": self.is_complete,
+            "shortened": self.shortened,
+        }
 
 
 def fetch(lab: OpenLab, node: str | None, root: str) -> Tree:
@@ -71,7 +78,10 @@ def fetch(lab: OpenLab, node: str | None, root: str) -> Tree:
         for path, z in reply["znodes"].items()
     }
     is_complete = not is_truncated(reply["znodes"])
-    return Tree(sid, reply["zxid"], znodes, root, is_complete=is_complete)
+    shortened = tuple(path for path, z in reply["znodes"].items() if "shortened" in z)
+    return Tree(
+        sid, reply["zxid"], znodes, root, is_complete=is_complete, shortened=shortened
+    )
 
 
 async def _walk(client: Client, sid: int, root: str) -> Tree:
@@ -184,8 +194,15 @@ class TreeDiff(Result):
 
     @property
     def code(self) -> int:
-        """The exit code: 1 if the two trees differ."""
-        return ASKED_FALSE if differences(self.first, self.second) else DONE
+        """The exit code: 1 if the two trees differ, 9 if only an unread part may."""
+        if differences(self.first, self.second):
+            return ASKED_FALSE
+        return DONE if self.is_complete else INCONCLUSIVE
+
+    @property
+    def is_complete(self) -> bool:
+        """Whether both trees were read whole."""
+        return self.first.is_complete and self.second.is_complete
 
     def show(self, console: Console) -> None:
         """Print the znodes that differ between the two trees."""
@@ -203,7 +220,10 @@ class TreeDiff(Result):
             _print_if_incomplete(console, tree)
         if not differing:
             params["count"] = len(first.znodes)
-            console.result(Mark.GOOD, Text("data.diff.same", params))
+            if self.is_complete:
+                console.result(Mark.GOOD, Text("data.diff.same", params))
+            else:
+                console.result(Mark.WARNING, Text("data.diff.same-so-far", params))
             return
         one, other = f"n{first.node}", f"n{second.node}"
         console.table(
@@ -235,6 +255,7 @@ class TreeDiff(Result):
                 for path, pair in differences(self.first, self.second).items()
             },
             "diverged": sorted(self.diverged, key=_path_sort_key),
+            "complete": self.is_complete,
         }
 
 

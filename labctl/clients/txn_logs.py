@@ -36,6 +36,8 @@ def final_history(servers: Sequence[Entries]) -> list[TxnHeader]:
         conflicts = [hex(zxid) for zxid in shared_keys if first[zxid] != second[zxid]]
         if conflicts:
             zxids = ", ".join(sorted(conflicts)[:5])
+            if len(conflicts) > 5:
+                zxids += f" and {len(conflicts) - 5} more"
             raise Contradiction(f"two servers logged different things at {zxids}")
     entries = {zxid: entry for log in servers for zxid, entry in log.items()}
     runs = [run for log in servers for run in _contiguous_runs(sorted(log))]

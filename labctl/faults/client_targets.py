@@ -7,7 +7,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-from labctl.errors import NO_MATCH, USAGE, LabError
+from labctl.errors import ENVIRONMENT, NO_MATCH, USAGE, LabError
 from labctl.events.fault_kinds import ALL_CLIENTS
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.session_names import read_sessions
@@ -77,6 +77,10 @@ def connected_sessions(lab: OpenLab) -> dict[int, int]:
 def _query_serving_nodes(lab: OpenLab, command: str) -> dict[int, dict[str, Any]]:
     serving = [view.node.sid for view in lab.look() if view.serving]
     responses = {sid: lab.admin.fetch_json(sid, command) for sid in serving}
+    if silent := [sid for sid, response in responses.items() if not response]:
+        still_serving = [view.node.sid for view in lab.look() if view.serving]
+        if sids := tuple(sid for sid in silent if sid in still_serving):
+            raise LabError.of("client.unlisted", ENVIRONMENT, nodes=sids)
     return {sid: response for sid, response in responses.items() if response}
 
 
@@ -110,11 +114,13 @@ def _owner_of(lab: OpenLab, path: str) -> int:
     if path not in znodes:
         raise LabError.of("client.no-znode", NO_MATCH, path=path)
     children = [f"{path.rstrip('/')}/{name}" for name in znodes[path]["names"]]
+    if not znodes.keys() >= {*children}:  # the oldest may be among the missing
+        raise LabError.of("client.too-large", NO_MATCH, path=path)
     sessions = live_sessions(lab)
     owned_znodes = [
         znodes[candidate]
         for candidate in (path, *children)
-        if candidate in znodes and znodes[candidate]["ephemeral_owner"] in sessions
+        if znodes[candidate]["ephemeral_owner"] in sessions
     ]
     if not owned_znodes:
         raise LabError.of("client.no-owner", NO_MATCH, path=path)

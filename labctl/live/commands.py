@@ -98,9 +98,9 @@ class CommandRunner:
         errors = _without_wait_notice(errors, request.lang)
         return {
             "code": process.returncode,
-            "said": _decoded(output + errors),
+            "said": _decoded(output + errors, request.lang),
             "answer": _decoded(
-                errors if is_narration(request.args) else output + errors
+                errors if is_narration(request.args) else output + errors, request.lang
             ),
             "refusal": refusal_receipt(request.args, process.returncode),
         }
@@ -113,5 +113,11 @@ def _without_wait_notice(errors: bytes, lang: str) -> bytes:
     return re.sub(rf"{pattern}\r?\n".encode(), b"", errors)
 
 
-def _decoded(output: bytes) -> str:
-    return output.decode("utf-8", "replace").rstrip()[:_OUTPUT_MAX]
+def _decoded(output: bytes, lang: str) -> str:
+    """Return the output as text; of a long one, both ends, as the result comes last."""
+    decoded = output.decode("utf-8", "replace").rstrip()
+    if len(decoded) <= _OUTPUT_MAX:
+        return decoded
+    half = _OUTPUT_MAX // 2
+    gap = text(Text("output.gap", {"count": len(decoded) - 2 * half}), lang)
+    return f"{decoded[:half]}\n{gap}\n{decoded[-half:]}"

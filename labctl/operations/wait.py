@@ -5,7 +5,7 @@ import re
 from collections.abc import Callable, Sequence
 
 from labctl.clients.background import SENT, running
-from labctl.clients.sessions import sessions
+from labctl.clients.sessions import has_no_sessions
 from labctl.config.selectors import unknown_id_error
 from labctl.errors import TIMED_OUT, USAGE, LabError
 from labctl.i18n.text import Text
@@ -70,7 +70,7 @@ def _parse_condition(condition: str, lab: OpenLab) -> Condition:
             if helper.what == "async"
         )
     if condition == "no-sessions":  # closed, or expired
-        return lambda _views: not sessions(lab)
+        return lambda _views: has_no_sessions(lab)
     state = re.fullmatch(r"n?(\d+)=([A-Za-z]+)", condition)
     if state is None or state[2].upper() not in STATES:
         raise LabError.of("wait.unknown", USAGE, hint="wait.hint", condition=condition)

@@ -9,7 +9,7 @@ import h11
 from labctl.config.topology import Node
 from labctl.system import clock
 
-_BODY_BYTES_MAX = 1 << 20
+_BODY_MIB_MAX = 256  # 100,000 watches take 8, and 50,000 znodes about 20
 
 # Node, time limit in seconds, method and path, body, token -> status and body
 Exchange = Callable[[Node, float, tuple[str, str], bytes, str], tuple[int, bytes]]
@@ -64,7 +64,7 @@ def read_response(
 ) -> tuple[int, bytes]:
     """Receive a response; return its status and body."""
     status = 0
-    reply = b""
+    reply = bytearray()
     while True:
         event = http.next_event()
         if event is h11.NEED_DATA:
@@ -76,7 +76,7 @@ def read_response(
             status = event.status_code
         elif isinstance(event, h11.Data):
             reply += event.data
-            if len(reply) > _BODY_BYTES_MAX:
-                raise h11.RemoteProtocolError("more than 1 MiB")
+            if len(reply) > _BODY_MIB_MAX << 20:
+                raise h11.RemoteProtocolError(f"more than {_BODY_MIB_MAX} MiB")
         elif isinstance(event, h11.EndOfMessage | h11.ConnectionClosed):
-            return status, reply
+            return status, bytes(reply)

@@ -72,7 +72,8 @@ def describe(tree: Tree, frame: bytes, reply: bytes | None) -> ClientDid | None:
         named = (
             f"{it.name} {shown_paths(tree, [it.path])}" for it in parts[-_PARTS_MAX:]
         )
-        event = event._replace(parts=tuple(named))
+        earlier = [HIDDEN] if len(parts) > _PARTS_MAX else []
+        event = event._replace(parts=(*earlier, *named))
     zxid = tree.processed_zxid if reply is None else REPLY_HEADER.unpack_from(reply)[2]
     is_public = all(_is_public(tree, part, zxid) for part in parts)
     if written := b" ".join(part.data for part in parts if part.data):

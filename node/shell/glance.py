@@ -13,8 +13,8 @@ from node.faults.commands import CommandRefused
 from node.tree.znodes import Tree
 from node.wire.client import STAT, Stat
 
-ZNODES_MAX = 10_000
-DATA_MAX = 4096  # bytes of each znode
+ZNODES_MAX = 50_000  # the server does nothing else meanwhile
+DATA_MAX = 4096  # bytes of each znode of a subtree
 
 
 class TreeQuery:
@@ -36,11 +36,12 @@ class TreeQuery:
             raise CommandRefused(f"{path!r} is no path of a znode")
         tree = self.tree()
         znodes: dict[str, Any] = {}
+        data_max = DATA_MAX if recursive else None
         stack = [path]
         while stack and len(znodes) < ZNODES_MAX:
             current_path = stack.pop()
             if current_path in tree.nodes:
-                znodes[current_path] = _describe_znode(tree, current_path)
+                znodes[current_path] = _describe_znode(tree, current_path, data_max)
                 prefix = current_path.rstrip("/")
                 stack += [
                     f"{prefix}/{n}" for n in znodes[current_path]["names"] if recursive
@@ -55,9 +56,11 @@ class TreeQuery:
         return {}
 
 
-def _describe_znode(tree: Tree, path: str) -> dict[str, Any]:
+def _describe_znode(tree: Tree, path: str, data_max: int | None) -> dict[str, Any]:
     node = tree.nodes[path]
     stat = Stat(*STAT.unpack(node.packed_stat()))
-    data = (node.data or b"")[:DATA_MAX].decode("utf-8", "replace")
+    data = (node.data or b"")[:data_max].decode("utf-8", "replace")
     fields = {"data": data, "names": sorted(node.names()), **stat._asdict()}
+    if data_max is not None and len(node.data or b"") > data_max:
+        fields["shortened"] = True
     return fields if tree.acls.world_may_read(node.acl) else fields | {"private": True}

@@ -36,9 +36,9 @@ def records(data: bytes) -> list[str] | None:
         offset = 0
         while offset < len(text):  # journalctl and jq write one document after another
             document, offset = decoder.raw_decode(text, offset)
-            entries += islice(
-                _find_records(document, {}, _DEPTH_MAX), _RECORDS_MAX - len(entries)
-            )
+            entries += islice(_find_records(document, {}, _DEPTH_MAX), _RECORDS_MAX + 1)
+            if len(entries) > _RECORDS_MAX:
+                return None  # like a longer document, it is read as lines
             while offset < len(text) and text[offset] in ", \t\r\n":
                 offset += 1
     except (ValueError, RecursionError):

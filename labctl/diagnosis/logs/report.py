@@ -25,7 +25,7 @@ from labctl.diagnosis.logs.merge import attribute_lines, merge_logs
 from labctl.diagnosis.logs.patterns import guess_pattern, line_patterns
 from labctl.diagnosis.logs.prefixes import PREFIXES
 from labctl.diagnosis.logs.routine_errors import is_understood
-from labctl.diagnosis.logs.sources import read_sources
+from labctl.diagnosis.logs.sources import Warn, read_sources
 from labctl.diagnosis.logs.templates import has_second_entry
 from labctl.diagnosis.logs.verdicts import VERDICT_KINDS
 from labctl.diagnosis.notation import Notation, settings_in
@@ -56,20 +56,20 @@ class LineFilter(NamedTuple):
 
 
 def read_files(
-    names: Sequence[str], layout: Layout | None = None, console: Console | None = None
+    names: Sequence[str], layout: Layout | None = None, warn: Warn = lambda _: None
 ) -> list[LogEntry]:
     """Return the explained lines of these logs, merged by time."""
     files = []
     sources = []
     with _gc_paused():
-        for source in read_sources(names):
+        for source in read_sources(names, warn):
             sources.append(source.name)
             lines = read_lines(source.lines, layout, source.dropped + 1)
             files.append(attribute_lines(lines, source.name))
-            if source.dropped and console is not None:
+            if source.dropped:
                 kept = len(source.lines)
                 params = {"file": source.name, "kept": kept, "dropped": source.dropped}
-                console.warning(Text("read.dropped", params))
+                warn(Text("read.dropped", params))
         return explain_log(merge_logs(files, _short_names(sources)))
 
 
@@ -106,8 +106,11 @@ def named_layout(layout_names: str) -> Layout | None:
 class LogReport(Result):
     """The annotated lines of some logs, and the likely causes."""
 
-    def __init__(self, entries: list[LogEntry], shown: LineFilter) -> None:
+    def __init__(
+        self, entries: list[LogEntry], shown: LineFilter, left_out: Sequence[Text] = ()
+    ) -> None:
         self.entries = entries
+        self.left_out = left_out
         self.findings = find(entries)
         unclear = _unclear_entries(entries, self.findings)
         self.shown_entries = _select(entries, shown, unclear)
@@ -147,6 +150,8 @@ class LogReport(Result):
 
     def show(self, console: Console) -> None:
         """Print the lines, the findings and the result."""
+        for omission in self.left_out:
+            console.warning(omission)
         if self.wrong_input_hint:
             return
         console.heading(Text("read.heading", self.totals))
@@ -199,6 +204,7 @@ class LogReport(Result):
             "findings": [self._finding_json(console, item) for item in self.findings],
             "summary": self.totals,
             "not_understood": [item.line.number for item in self.unexplained],
+            "not_read": [*map(console.text, self.left_out)],
         }
 
     def _show_finding(self, console: Console, finding: LogFinding) -> None:

@@ -12,7 +12,7 @@ import re
 import sys
 import zlib
 from collections import deque
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from itertools import chain, islice
 from pathlib import Path
 from typing import IO, NamedTuple, cast
@@ -26,6 +26,7 @@ from labctl.diagnosis.archives.members import (
 from labctl.diagnosis.logs import documents
 from labctl.errors import NO_MATCH, LabError
 from labctl.i18n.decoding import CHINESE_ONLY, encoding_of
+from labctl.i18n.text import Text
 
 LINES_MAX = 200_000  # of one file that are kept: the newest
 CHARACTERS_MAX = 100_000_000  # of one file that are kept
@@ -37,6 +38,8 @@ _DEPTH_MAX = 4  # folders below one another
 _LOG_SUFFIX = re.compile(r"\.(?:log|out|err|txt)\b|\.log-")
 _GZIP_MAGIC = b"\x1f\x8b"
 
+Warn = Callable[[Text], None]  # is told what is left out
+
 
 class Source(NamedTuple):
     """The newest lines of one file."""
@@ -46,25 +49,30 @@ class Source(NamedTuple):
     dropped: int  # older lines that are not among them
 
 
-def read_sources(names: Sequence[str]) -> Iterator[Source]:
+def read_sources(names: Sequence[str], warn: Warn) -> Iterator[Source]:
     """Yield each named file, or the logs inside it if it is a folder or archive."""
     for name in names:
         path = Path(name)
         if name == "-" or not (path.is_dir() or is_archive(path)):
             yield read_source(name)
             continue
-        sources = _folder_logs(path) if path.is_dir() else _archive_logs(path)
+        sources = _folder_logs(path, warn) if path.is_dir() else _archive_logs(path)
         if (first := next(sources, None)) is None:
             raise LabError.of("read.no-logs", NO_MATCH, file=name)
         yield first
         yield from islice(sources, _FILES_MAX - 1)
+        if unread := next(sources, None):
+            params = {"path": name, "most": _FILES_MAX, "file": unread.name}
+            warn(Text("read.too-many-files", params))
 
 
-def _folder_logs(folder: Path) -> Iterator[Source]:
+def _folder_logs(folder: Path, warn: Warn) -> Iterator[Source]:
     for dirpath, folders, files in os.walk(folder):
         directory = Path(dirpath)
-        is_too_deep = len(directory.relative_to(folder).parts) >= _DEPTH_MAX
-        folders[:] = [] if is_too_deep else sorted({*folders} - {"version-2", ".git"})
+        folders[:] = sorted({*folders} - {"version-2", ".git"})
+        if folders and len(directory.relative_to(folder).parts) >= _DEPTH_MAX:
+            warn(Text("read.too-deep", {"path": directory}))
+            folders.clear()
         for name in sorted(files):
             if _LOG_SUFFIX.search(name) and (directory / name).is_file():
                 yield read_source(str(directory / name))

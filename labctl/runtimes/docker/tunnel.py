@@ -40,17 +40,19 @@ class Relay:
         self.socket.settimeout(limit_s + self.extra_s)
         self.extra_s = 0.0
         self.socket.sendall(b"%d\n%b" % (len(request), request))
-        output = b""
-        while True:
-            (size,) = _FRAME_HEADER.unpack(self._receive(_FRAME_HEADER.size))
-            output += self._receive(size)
-            length, newline, response = output.partition(b"\n")
-            if newline and not length.isdigit():  # the engine's own error message
-                raise ConnectionResetError(
-                    ECONNRESET, length.decode("utf-8", "replace")
-                )
-            if newline and len(response) == int(length):
-                return response
+        output = bytearray()
+        while b"\n" not in output:
+            output += self._receive_frame()
+        length, _, response = output.partition(b"\n")
+        if not length.isdigit():  # the engine's own error message
+            raise ConnectionResetError(ECONNRESET, length.decode("utf-8", "replace"))
+        while len(response) < int(length):
+            response += self._receive_frame()
+        return bytes(response)
+
+    def _receive_frame(self) -> bytes:
+        (size,) = _FRAME_HEADER.unpack(self._receive(_FRAME_HEADER.size))
+        return self._receive(size)
 
     def _receive(self, size: int) -> bytes:
         data = b""

@@ -1,6 +1,7 @@
 """Inputs of `doctor` and `read_logs`: data directories, stdin and rotated logs."""
 
 import io
+import json
 import struct
 import sys
 from collections.abc import Mapping
@@ -8,13 +9,13 @@ from pathlib import Path
 
 import pytest
 
-from labctl.console.console import Console
 from labctl.diagnosis.doctor import data_folder, report
 from labctl.diagnosis.doctor.finding import FINE, FIX
 from labctl.diagnosis.logs import sources
 from labctl.diagnosis.logs.entry import LogEntry
 from labctl.diagnosis.logs.findings import find
 from labctl.diagnosis.logs.report import read_files
+from labctl.execution.sandbox import Sandbox
 from node.__main__ import main
 
 LOG = struct.pack(">4siq", b"ZKLG", 2, 0)
@@ -165,14 +166,36 @@ def test_only_log_files_are_read_from_a_directory(tmp_path: Path) -> None:
 
 
 def test_dropped_lines_are_reported_and_line_numbers_are_kept(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(sources, "LINES_MAX", 5)
     path = tmp_path / "zookeeper.log"
     path.write_text("".join(LINE_TEMPLATE.format(m=minute) for minute in range(20)))
-    reads = read_files([str(path)], None, Console("en"))
+    reads = read_files([str(path)])
     assert [entry.line.number for entry in reads] == [16, 17, 18, 19, 20]
-    assert "15 older ones left out" in capsys.readouterr().out
+    assert "15 older ones left out" in omissions(path)
+
+
+def omissions(path: Path) -> str:
+    """Return what `read` leaves out, which its text and its JSON must both say."""
+    with Sandbox() as sandbox:
+        printed = sandbox.run(["read", str(path)]).out
+        document = json.loads(sandbox.run(["read", str(path), "--json"]).out)
+    (omission,) = document["not_read"]
+    assert "".join(omission.split()) in "".join(printed.split())
+    return str(omission)
+
+
+def test_logs_past_the_limit_of_a_folder_are_reported(tmp_path, monkeypatch):
+    monkeypatch.setattr(sources, "_FILES_MAX", 2)
+    read_logs(tmp_path, {"a.log": (0, 2), "b.log": (2, 4), "c.log": (4, 6)})
+    assert f"left out from {tmp_path / 'c.log'} on" in omissions(tmp_path)
+
+
+def test_folders_that_are_too_deep_are_reported(tmp_path):
+    (tmp_path / "a/b/c/d/e").mkdir(parents=True)
+    read_logs(tmp_path, {"a.log": (0, 2), "a/b/c/d/e/b.log": (2, 4)})
+    assert f"inside {tmp_path / 'a/b/c/d'} are too deep" in omissions(tmp_path)
 
 
 def test_node_help_prints_its_usage(

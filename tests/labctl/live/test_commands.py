@@ -2,7 +2,8 @@
 
 import pytest
 
-from labctl.live.commands import is_allowed, parse_request
+from labctl.live.commands import _decoded, is_allowed, parse_request
+from tests.support.messages import says
 
 
 @pytest.mark.parametrize(
@@ -75,3 +76,9 @@ def test_command_body_is_parsed() -> None:
     request = parse_request(b'{"words": ["kill", "2"], "lang": "zh"}')
     assert request is not None
     assert request == (("kill", "2"), "zh", "")
+
+
+def test_long_output_keeps_its_result_and_says_what_is_left_out():
+    shown = _decoded(b"x" * 29_993 + b"verdict", "en")
+    assert shown.endswith("verdict")
+    assert says(shown, "output.gap", count=10_000)

@@ -125,6 +125,13 @@ def multi(*parts):
     return Op.MULTI, b"".join(bodies) + MULTI_END
 
 
+def test_record_of_a_long_multi_marks_the_parts_that_it_lacks(server):
+    parts = [(Op.CREATE, create(f"/{number}")) for number in range(21)]
+    server.send(server.connect(), multi(*parts))
+    (event,) = server.events
+    assert event.parts == ("…", *(f"create /{number}" for number in range(1, 21)))
+
+
 VAULT = private("/vault", b"")
 CLOSE_VAULT = Op.SET_ACL, pack(SetACLRequest("/vault", OWN_ADDRESS_ONLY, -1))
 DELETE_VAULT = Op.DELETE, pack(DeleteRequest("/vault", -1))
