@@ -214,10 +214,14 @@ class SpecChecker:
         epoch = event.epoch
         if self.leaders.setdefault(epoch, server.sid) != server.sid:
             raise Violation(f"Leadership: n{self.leaders[epoch]} and {server}: {epoch}")
-        if self.lacks_quorum(event.sids, self.voters):
+        voters = self.voters
+        if later_epochs := [e for e in self.voters_by_epoch if e > epoch]:
+            # An ACK has arrived late; reconfigs of later epochs do not concern it.
+            voters = self.voters_by_epoch[min(later_epochs)]
+        if self.lacks_quorum(event.sids, voters):
             names = ", ".join(f"n{sid}" for sid in sorted(event.sids))
             raise Violation(f"epoch {epoch} was established by {names}: no majority")
-        self.voters_by_epoch[epoch] = self.voters
+        self.voters_by_epoch[epoch] = voters
         if server.current != epoch:
             raise Violation(f"{server} leads epoch {epoch}, its disk says otherwise")
         self.initial_zxids[epoch] = server.durable_zxid

@@ -51,6 +51,21 @@ def test_two_leaders_of_one_epoch_are_illegal() -> None:
         check_events(*leader_events(1), *leader_events(2))
 
 
+def test_late_ack_is_counted_by_the_voters_before_later_reconfigs() -> None:
+    def establish_after_a_reconfig(epoch: int, sids: tuple[int, ...]) -> None:
+        spec = SpecChecker((1, 2, 3))
+        for sid, own_epoch, acks in ((2, 2, (1, 2)), (3, epoch, sids)):
+            spec.feed(record(sid, events.EpochAccepted(own_epoch, sid, already=False)))
+            spec.feed(record(sid, events.EpochSaved(own_epoch, "LEADING")))
+            spec.feed(record(sid, events.LeaderEstablished(own_epoch, acks, 2, 3)))
+            spec.voters = frozenset((1, 2, 4))
+
+    establish_after_a_reconfig(1, (1, 3))
+    for epoch, sids in ((1, (3, 4)), (3, (1, 3))):
+        with pytest.raises(Violation, match="no majority"):
+            establish_after_a_reconfig(epoch, sids)
+
+
 def test_a_commit_that_skips_a_transaction_is_illegal() -> None:
     first = events.TxnsCommitted(0x100000001, 0x100000001, 1)
     third = events.TxnsCommitted(0x100000003, 0x100000003, 1)
