@@ -22,6 +22,7 @@ from labctl.events.findings import (
     SilentFollowers,
     SilentLeader,
     SlowCommits,
+    SlowHandshakes,
     SlowWrites,
     Stall,
     Unconfirmed,
@@ -49,6 +50,7 @@ _OVERDUE_MS = 1600  # a server whose resends are further apart has waited 3 s
 _HARMLESS_MS = 20  # a tenth of an election's final wait
 _USUAL_SYNC_LIMIT_S = 10.0  # until a server has said what it runs with
 _USUAL_INIT_LIMIT_S = 20.0
+_HANDSHAKE_TIMEOUT_S = 10  # as in node/clients/service.py
 _LEADER_WAIT_MS = 400  # a follower on a quick link tries its leader for this long
 _WRITE_MESSAGES = ("PROPOSAL", "ACK")
 
@@ -223,6 +225,8 @@ class Ensemble:
         ms, faults = self._commit_delay(leader)
         if ms >= NOTICEABLE_MS:
             yield SlowCommits(leader, ms, _distinct(faults))
+        if ms >= _HANDSHAKE_TIMEOUT_S * 1000:
+            yield SlowHandshakes(_HANDSHAKE_TIMEOUT_S)
         if faults := [f for f in self.faults if f.what.effect.hinders_clients]:
             yield ClientsHindered(_distinct(faults))
 

@@ -143,6 +143,12 @@ class SlowCommits(NamedTuple):
     faults: tuple[FaultSet, ...]
 
 
+class SlowHandshakes(NamedTuple):
+    """Opening a session, itself a write, takes longer than a server waits for it."""
+
+    seconds: int
+
+
 class ClientsHindered(NamedTuple):
     """The servers can commit, but a fault lies between them and every client."""
 
@@ -162,7 +168,14 @@ class SecondEnsemble(NamedTuple):
     servers: tuple[int, ...]
 
 
-Caveat = Uncounted | SlowCommits | ClientsHindered | Standalone | SecondEnsemble
+Caveat = (
+    Uncounted
+    | SlowCommits
+    | SlowHandshakes
+    | ClientsHindered
+    | Standalone
+    | SecondEnsemble
+)
 
 
 class Repair(NamedTuple):

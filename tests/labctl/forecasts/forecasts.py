@@ -51,6 +51,9 @@ def leader_needs_every_follower(lab, _said):
 
 @check("verdict.yes")
 def write_commits(lab, said):
+    if find("waiting.SlowHandshakes", said.string):
+        session_commits_too_late(lab, said)
+        return
     assert lab.write(_node_for_write(lab, lab.status()["leader"], said.string))
 
 
@@ -62,8 +65,23 @@ def _node_for_write(lab, leader, output):
     return leader
 
 
+@check("waiting.SlowHandshakes")
+def session_commits_too_late(lab, _said):
+    """The write that opens the session commits, but its client has been sent away."""
+    before = lab.status()
+    assert not lab.write(before["leader"])
+    zxids = [
+        max(int(node["zxid"], 16) for node in status["nodes"] if node["serving"])
+        for status in (before, lab.status())
+    ]
+    assert zxids[0] < zxids[1], "nothing has committed"
+
+
 @check("waiting.SlowCommits")
 def write_is_that_slow(lab, said):
+    if find("waiting.SlowHandshakes", said.string):
+        session_commits_too_late(lab, said)
+        return
     sid = _node_for_write(lab, int(said["leader"]), said.string)
     code, output = lab.run(f"do --json --node {sid} 'create -s /s'")
     assert code == 0

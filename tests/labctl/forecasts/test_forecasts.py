@@ -61,6 +61,7 @@ SITUATIONS = {
     "waiting.LostWrites": ["cut 2->* --lose PROPOSAL --out-of-model"],
     "waiting.FullDisks": ["disk 1,3 --full"],
     "waiting.SlowCommits": ["disk all --fsync-delay 1s"],
+    "waiting.SlowHandshakes": ["kill 1", "disk leader --fsync-delay 15s"],
     "waiting.Unconfirmed": ["cut 1-3; kill 1; start 1"],
     "waiting.Backoff why.repair.wait": [
         "cut 1-3 --lose vote --count 256 --out-of-model --for 40s;"

@@ -90,6 +90,12 @@ def check_views_and_advice(box):
     assert scene["stalled"] == (headline == "stalled")
     assert answer["waiting"] == (scene["waiting"] and scene["waiting"][0])
     assert (answer["waiting"] or "") in output(box, "status")
+    if says(answer["waiting"] or "", "waiting.SlowHandshakes"):
+        assert box.run(f"do --node {status['leader']} 'create -s /w 1'").code
+        after = json.loads(box.run("status --json").out)
+        leader = status["leader"] - 1
+        assert after["nodes"][leader]["zxid"] != status["nodes"][leader]["zxid"]
+        return  # the write that opens the session has committed
     if status["can_commit"]:
         output(box, f"do --node {status['leader']} 'create -s /w 1'")
         return
@@ -180,6 +186,10 @@ def test_slow_disks_are_named_before_and_after_the_leader_steps_down(box):
 def test_slow_disk_of_the_leader_matters_when_its_ack_is_needed(box, faults):
     for line in filter(None, ("up", faults, "disk leader --fsync-delay 15s")):
         output(box, line)
+    shown = output(box, "status")
+    assert headline_of(shown) == "yes"
+    assert says(shown, "waiting.SlowCommits", seconds=15) == bool(faults)
+    assert says(shown, "waiting.SlowHandshakes") == bool(faults)
     check_views_and_advice(box)
 
 
