@@ -13,7 +13,7 @@ from typing import Any, Self, Unpack, cast
 
 from labctl.api.connection import Host, SwitchedOff
 from labctl.api.fault import Fault, Selection, client_name, is_client, warn_of_unfired
-from labctl.api.program import Program
+from labctl.api.program import LabCommands, Program
 from labctl.console.results import Status
 from labctl.console.values import Change, Explanation, Output, Reply
 from labctl.errors import NO_MATCH, USAGE, LabError
@@ -141,7 +141,8 @@ class Lab:
         if "," in name:
             raise LabError.of("program.name", USAGE, name=name)
         self._execute(_command_line("run", [name, command], {}), wait=wait)
-        return Program(self, name, self._request("location"))
+        commands = LabCommands(self.status, self._change, self._inject)
+        return Program(commands, name, self._request("location"))
 
     def kill(self, *nodes: Nodes, wait: bool = True) -> Change:
         """Kill nodes with SIGKILL."""

@@ -2,16 +2,14 @@
 
 import re
 import time
+from collections.abc import Callable
 from pathlib import Path
-from typing import TYPE_CHECKING, Unpack
+from typing import NamedTuple, Unpack
 
 from labctl.api.fault import Fault, Selection
-from labctl.console.results import ProgramStatus
+from labctl.console.results import ProgramStatus, Status
 from labctl.console.values import Change
 from labctl.system.program_log import ENDED, KEEPER, STARTED, STDOUT, LogLine, LogTail
-
-if TYPE_CHECKING:
-    from labctl.api.lab import Lab
 
 _POLL_S = 0.02
 _EXIT_POLL_S = 0.1
@@ -23,6 +21,14 @@ class NotPrintedError(AssertionError):
     """A program has not printed the line that a test was waiting for."""
 
 
+class LabCommands(NamedTuple):
+    """The ways in which a program's methods run commands on its lab."""
+
+    status: Callable[[], Status]
+    change: Callable[..., Change]
+    inject: Callable[..., Fault]
+
+
 class Program:
     """A program that runs as a named client of a lab.
 
@@ -30,7 +36,7 @@ class Program:
     session; with `wait=False`, it returns at once.
     """
 
-    def __init__(self, lab: "Lab", name: str, lab_folder: Path) -> None:
+    def __init__(self, lab: LabCommands, name: str, lab_folder: Path) -> None:
         self.name = name
         self.client_id = f"client:{name}"  # so the lab's own methods take it too
         self._lab = lab
@@ -96,48 +102,48 @@ class Program:
 
     def kill(self, *, wait: bool = True) -> Change:
         """Kill it and its child processes; its sessions stay until they expire."""
-        return self._lab.kill(self.client_id, wait=wait)
+        return self._lab.change("kill", self.client_id, wait=wait)
 
     def stop(self, *, wait: bool = True) -> Change:
         """Send it SIGTERM."""
-        return self._lab.stop(self.client_id, wait=wait)
+        return self._lab.change("stop", self.client_id, wait=wait)
 
     def start(self, *, wait: bool = True) -> Change:
         """Start it again, after it has ended."""
-        return self._lab.start(self.client_id, wait=wait)
+        return self._lab.change("start", self.client_id, wait=wait)
 
     def restart(self, *, wait: bool = True) -> Change:
         """Stop it and start it again."""
-        return self._lab.restart(self.client_id, wait=wait)
+        return self._lab.change("restart", self.client_id, wait=wait)
 
     def pause(self, *, wait: bool = True) -> Fault:
         """Suspend it, as a long garbage collection would; healing resumes it."""
-        fault = self._lab.pause(self.client_id, wait=wait)
+        fault = self._lab.inject("pause", self.client_id, wait=wait)
         return Fault(fault.id, fault.description, fault.output, self._resume_if_paused)
 
     def resume(self, *, wait: bool = True) -> Change:
         """Resume it after `pause`."""
-        return self._lab.resume(self.client_id, wait=wait)
+        return self._lab.change("resume", self.client_id, wait=wait)
 
     def isolate(self, *, wait: bool = True) -> Fault:
         """Let nothing pass between it and any server, until healed."""
-        return self._lab.isolate(self.client_id, wait=wait)
+        return self._lab.inject("cut", self.client_id, wait=wait)
 
     def expire(self) -> Fault:
         """End its sessions now."""
-        return self._lab.expire(self.client_id)
+        return self._lab.inject("expire", self.client_id)
 
     def disconnect(self) -> Fault:
         """Drop its connections once."""
-        return self._lab.disconnect(self.client_id)
+        return self._lab.inject("disconnect", self.client_id)
 
     def lose_request(self, **selection: Unpack[Selection]) -> Fault:
         """Drop its connection before a matching request (default: a write) arrives."""
-        return self._lab.lose_request(self.client_id, **selection)
+        return self._lab.inject("cut", self.client_id, lose="request", **selection)
 
     def lose_reply(self, **selection: Unpack[Selection]) -> Fault:
         """Run a matching request (default: a write); disconnect before the reply."""
-        return self._lab.lose_reply(self.client_id, **selection)
+        return self._lab.inject("cut", self.client_id, lose="reply", **selection)
 
     def delay(
         self,
@@ -147,13 +153,15 @@ class Program:
         **selection: Unpack[Selection],
     ) -> Fault:
         """Delay its requests, replies or events."""
-        return self._lab.delay(self.client_id, latency, messages=messages, **selection)
+        return self._lab.inject(
+            "delay", self.client_id, latency, messages=messages, **selection
+        )
 
     def hold(
         self, *, messages: str | None = None, **selection: Unpack[Selection]
     ) -> Fault:
         """Hold its requests, replies or events until healed."""
-        return self._lab.hold(self.client_id, messages=messages, **selection)
+        return self._lab.inject("hold", self.client_id, messages=messages, **selection)
 
     def _resume_if_paused(self, _fault_id: str) -> None:
         if self.status().state == "paused":

@@ -14,6 +14,7 @@ from labctl.narration.timeline import start_state
 from labctl.pictures.entries import Entries
 from labctl.runtimes.files import saved_lines
 from labctl.testing.lab import ZooKeeperLab
+from node.fault_events import MessageDelayed, ReplyLost, RequestLost
 from tests.support.messages import says
 from tools.harness.kazoos import connected
 from tools.harness.labs import ROOT
@@ -116,6 +117,40 @@ def test_a_cut_follows_a_program_to_other_servers_and_into_new_sessions(lab):
         wait_for(lambda: is_refused in lab.run("export", format="jsonl").text, "a try")
         assert not a.status().has_connected
     a.wait_for("WAITING FOR B")
+
+
+def test_each_fault_of_a_program_hits_only_that_program(lab):
+    code = (
+        CONNECT
+        + """
+for _ in iter(int, 1):
+    try:
+        zk.exists("/poll")
+    except Exception:
+        pass
+    time.sleep(0.2)
+"""
+    )
+    a, _ = (lab.start_program(name, python(code)) for name in "AB")
+    reads = {"op": "exists", "count": 1}
+    with a.lose_request(**reads) as fault:
+        fault.wait()
+    with a.lose_reply(**reads) as fault:
+        fault.wait()
+    with a.delay("100ms", **reads) as fault:
+        fault.wait()
+    with a.hold(messages="replies", **reads) as fault:
+        fault.wait()
+    assert "ClientDisconnected" in kinds(a.disconnect().output)
+    lines = lab.run("export", format="jsonl").text.splitlines()
+    events = [record.event for record in parse("", lines).records]
+    names = {it.session: it.name for it in events if getattr(it, "name", "")}
+    hits = [
+        it for it in events if isinstance(it, RequestLost | ReplyLost | MessageDelayed)
+    ]
+    assert [(hit.fault, names[hit.session]) for hit in hits] == [
+        (f"f{number}", "A") for number in range(1, 5)
+    ]
 
 
 def test_a_timed_pause_is_narrated_to_its_end_and_drawn(cli):
