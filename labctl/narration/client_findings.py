@@ -28,8 +28,9 @@ def findings(timeline: Timeline, story: Sequence[Beat]) -> Iterator[Text]:
     if len(unread) > _UNREAD_MAX:
         yield Text("story.unread.more", {"count": len(unread) - _UNREAD_MAX})
     if timeline.sessions.programs:
-        changes = (beat.record.event for beat in story)
-        names = {it.client for it in changes if isinstance(it, ProgramChanged)}
+        events = (beat.record.event for beat in story)
+        changes = (event for event in events if isinstance(event, ProgramChanged))
+        names = {change.client for change in changes if change.state == "started"}
         for finding in program_findings(timeline.recording.records[: timeline.end]):
             if finding.number in numbers or finding.program in names:
                 yield finding.text

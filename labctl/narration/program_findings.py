@@ -18,6 +18,7 @@ from node.fault_events import SessionRevoked
 
 # Servers record the effects of one change up to about so far apart.
 _SAME_CHANGE_MS = 500
+_SEQUENCE_DIGITS = 10
 _CHILDREN, _DATA = "NODE_CHILDREN_CHANGED", "NODE_DATA_CHANGED"
 
 
@@ -57,6 +58,8 @@ class _Search:
         match event := record.event:
             case SessionOpened() if is_of_program(event):
                 self.owners[event.session] = event.name
+            case ProgramChanged(state="started"):  # its code may have been fixed
+                self.unnoticed.pop(event.client, None)
             case ProgramChanged() if event.is_end:
                 for session, name in self.owners.items():
                     if name == event.client:
@@ -94,13 +97,29 @@ class _Search:
         session, at_ms = record.event.session, record.at_ms
         name = self.owners.pop(session)
         self._forget_watches(session)
-        for path in self._ephemerals.pop(session, ()):
+        self.unnoticed.pop(name, None)
+        paths = self._ephemerals.pop(session, [])
+        for path in paths:
             self._change(number, dirname(path), _CHILDREN, at_ms - _SAME_CHANGE_MS)
         is_noticed = at_ms - self._notified_ms < _SAME_CHANGE_MS
+        if is_noticed or session not in self._expired:
+            return
         has_others = any(other != name for other in self.owners.values())
-        if session in self._expired and has_others and not is_noticed:
-            expiry = _Expiry(number, at_ms, record.event.ephemerals)
-            self.unnoticed[name] = expiry
+        concerns_others = has_others and not all(map(self._is_last_in_line, paths))
+        if concerns_others or not record.event.ephemerals:
+            self.unnoticed[name] = _Expiry(number, at_ms, record.event.ephemerals)
+
+    def _is_last_in_line(self, path: str) -> bool:
+        """Return whether a znode ends a queue, in which each watches the one before."""
+        number = path[-_SEQUENCE_DIGITS:]
+        siblings = (
+            other
+            for paths in self._ephemerals.values()
+            for other in paths
+            if dirname(other) == dirname(path)
+        )
+        later = [other for other in siblings if other[-_SEQUENCE_DIGITS:] > number]
+        return number.isdecimal() and not later
 
     def _apply_request(self, number: int, request: ClientDid) -> None:
         own_watches = self._spent.get(request.session, {})

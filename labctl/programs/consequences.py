@@ -22,7 +22,6 @@ from node.client_events import WatchFired, WatchRequested
 _MEMBERS_PATH = "/zookeeper/config"
 _LOSSES = (
     events.SessionExpired,
-    events.ClientLost,
     fault_events.SessionRevoked,
     fault_events.ClientDisconnected,
 )
@@ -39,6 +38,7 @@ class Consequences:
         self.owners: dict[int, str] = {}  # by session, also of those that have ended
         self.timeouts_ms: dict[int, int] = {}  # by open session
         self.may_print: set[str] = set()  # they have printed nothing since their news
+        self._addresses: dict[int, str] = {}  # by session: of its latest connection
         self._orphans: set[int] = set()  # sessions of runs that have ended
         self._silencers: dict[str, str] = {}  # by fault: the program that it silences
         self._unaware: set[str] = set()  # of a lost session or connection
@@ -109,7 +109,9 @@ class Consequences:
         name = self.owners.get(session)
         if name is None or session in self._orphans:
             return
-        if isinstance(event, _LOSSES):
+        if isinstance(event, events.SessionOpened):
+            self._addresses[session] = event.client
+        if self._is_loss(event):
             self._unaware.add(name)
         elif isinstance(event, WatchFired) and not self._is_silent(name):
             self.may_print.add(name)
@@ -118,6 +120,11 @@ class Consequences:
             self.may_print.add(name)
         elif isinstance(event, WatchRequested) and event.path == _MEMBERS_PATH:
             self.config_readers.add(name)
+
+    def _is_loss(self, event: object) -> bool:
+        if isinstance(event, events.ClientLost):  # it may have reconnected already
+            return event.client == self._addresses.get(event.session)
+        return isinstance(event, _LOSSES)
 
 
 def _is_answer_to_handshake(event: object) -> bool:

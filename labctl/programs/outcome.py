@@ -40,8 +40,15 @@ class Outcome:
                 yield Text(key, {"name": name})
             elif self.state.reconnecting([name]):
                 yield Text("program.unaware", {"name": name})
+            elif self.state.silenced([name]) and self._has_expired(name):
+                yield Text("program.deposed", {"name": name})
         numbered = enumerate(self.records, len(self.past.records) + 1)
         yield from findings(self.timeline, [Beat(*each) for each in numbered])
+
+    def _has_expired(self, name: str) -> bool:
+        events = (record.event for record in self.records)
+        expiries = (event for event in events if isinstance(event, SessionExpired))
+        return any(self.state.owners.get(it.session) == name for it in expiries)
 
     def next_steps(self) -> Iterator[Text]:
         """Yield whose story to read, and how to go on with the first program."""

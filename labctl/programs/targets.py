@@ -47,7 +47,7 @@ def new_names(folder: Path, argument: str) -> list[str]:
     spellings = {name.lower(): name for name in program_names(folder)}
     for name in names or [argument]:
         if not _NAME_PATTERN.fullmatch(name):
-            raise LabError.of("program.name", USAGE, "usage.hint.run", name=name)
+            raise LabError.of("program.name", USAGE, name=name)
         if not _is_free_name(name):
             raise LabError.of("program.name.reserved", USAGE, name=name)
         other = spellings.setdefault(name.lower(), name)

@@ -159,7 +159,7 @@ def test_a_timed_pause_is_narrated_to_its_end_and_drawn(cli):
     output = cli.ok("pause", "A", "--for", "7s")
     assert says(output, "SessionRefused.expired")
     assert says(output, "story.ProgramChanged.resumed")
-    cli.ok("pause", "A")
+    assert says(cli.ok("pause", "A"), "program.deposed", name="A")
     (folder,) = (file.parent for file in cli.home.glob("labs/*/lab.json"))
     files = [folder / "lab.jsonl", *folder.glob("n*/events.jsonl")]
     recording = parse("", (line for file in files for line in saved_lines(file)))

@@ -39,6 +39,14 @@ def found(*events):
     return [(text.key.removeprefix("story."), text.params["name"]) for text in texts]
 
 
+def in_line(*sessions):
+    yield did(A, "delete", "/e/a")
+    for number, session in enumerate(sessions):
+        yield did(
+            session, "create", "/e/n", ephemeral=True, created=f"/e/n{number:010}"
+        )
+
+
 NOTIFIED = WatchFired(B, "NODE_CHILDREN_CHANGED", "/e")
 READ, WATCH = did(B, "children", "/e"), did(B, "children", "/e", watch=True)
 CHANGE = did(A, "create", "/e/x")
@@ -48,6 +56,9 @@ CASES = {
     "no watch": (EXPIRY, [("unwatched", "A")]),
     "notified after the close": ([*EXPIRY, NOTIFIED, WATCH], []),
     "notified before the close": ([*EXPIRY[:2], NOTIFIED, EXPIRY[2], WATCH], []),
+    "fixed since": ([*EXPIRY, ProgramChanged("A", "started")], []),
+    "the last in line": ([*in_line(B, A), *EXPIRY], []),
+    "the first in line": ([*in_line(A, B), *EXPIRY], [("unwatched", "A")]),
     "closed by its client": ([SessionClosed(A, 1)], []),
     "a gap": ([ClientUnrecorded(B, "watches", 0, False), *EXPIRY], []),
     "spent watch": ([NOTIFIED, READ, CHANGE], [("spent-watch", "B")]),

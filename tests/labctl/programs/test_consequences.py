@@ -5,7 +5,13 @@ import pytest
 from labctl.events.lab_events import FaultHealed, FaultSet, ProgramChanged
 from labctl.programs.consequences import Consequences
 from node.client_events import BY_CLIENT, BY_SERVER
-from node.events import SessionClosed, SessionExpired, SessionOpened, SessionRefused
+from node.events import (
+    ClientLost,
+    SessionClosed,
+    SessionExpired,
+    SessionOpened,
+    SessionRefused,
+)
 
 
 def opened(session, name, recorded_by=BY_SERVER):
@@ -57,3 +63,9 @@ def test_a_program_reconnects_only_when_it_can_and_until_it_has():
 def test_a_new_run_need_not_learn_of_the_old_runs_expiry():
     events = [ProgramChanged("A", "started"), opened(3, "A"), SessionExpired(1, 4000)]
     assert after(*events).reconnecting(["A"]) == []
+
+
+def test_the_late_loss_of_an_earlier_connection_is_no_loss():
+    moved = SessionOpened(1, 4000, True, "host:2", BY_SERVER)
+    assert after(moved, ClientLost(1, "host:1")).reconnecting(["A"]) == []
+    assert after(moved, ClientLost(1, "host:2")).reconnecting(["A"]) == ["A"]
