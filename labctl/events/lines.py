@@ -17,8 +17,11 @@ from node.zxid import epoch_of
 
 _BATCH_LINES = 10_000  # held at a time
 _RECENT_LINES = 30  # of a batch of writes, these stay as they are
+_LONG_RUN_LINES = 1000
+_LONG_RUN_RECENT_LINES = 200
 _STEP = '"event":"ReplicationCodeStep"'
 _PRINTED = '"event":"ProgramPrinted"'
+_UNRECORDED = '"event":"ClientUnrecorded"'
 _NODE_PATTERN = re.compile(r'"node":\d+,|$')
 _STEP_PATTERN = re.compile(r'("action":"\w+"),"first":\d+,"last":\d+(.*)')
 
@@ -62,6 +65,22 @@ def condense(lines: Iterable[str]) -> Iterator[str]:
             yield from batch
 
 
+def merge_long_runs(lines: Iterable[str]) -> Iterator[str]:
+    """Merge the writes of only very long runs, and keep all that clients have done."""
+    for is_routine, run in groupby(lines, key=_is_routine):
+        for batch in batches(run):
+            if is_routine and len(batch) > _LONG_RUN_LINES:
+                older = batch[:-_LONG_RUN_RECENT_LINES]
+                yield from filterfalse(_is_about_writes, older)
+                yield from _merge_writes(list(filter(_is_about_writes, older)))
+                del batch[:-_LONG_RUN_RECENT_LINES]
+            yield from batch
+
+
+def _is_routine(line: str) -> bool:
+    return _is_about_writes(line) or is_client_traffic(line) or _UNRECORDED in line
+
+
 def is_client_traffic(line: str) -> bool:
     """Return whether a line is an outside client's request, a watch, or output."""
     return '"by_server":true' in line or '"event":"Watch' in line or _PRINTED in line
@@ -75,7 +94,8 @@ def _merge_writes(lines: list[str]) -> Iterator[str]:
     while lines:  # a saved recording mixes the nodes
         node = _NODE_PATTERN.findall(lines[0])[0]
         own = [line for line in lines if node in line]
-        lines = [line for line in lines if node not in line]
+        is_last = len(own) == len(lines)
+        lines = [] if is_last else [line for line in lines if node not in line]
         for kind in (TxnsProposed, TxnsLogged, TxnsCommitted):
             name = f'"event":"{kind.__name__}"'
             yield from _merge_ranges(kind, [line for line in own if name in line])

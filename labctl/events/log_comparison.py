@@ -4,6 +4,7 @@ Logs are spans of zxids, so a hundred thousand writes are one pair of numbers
 per epoch.  All functions are pure.
 """
 
+from collections import deque
 from typing import NamedTuple
 
 from node import events
@@ -57,18 +58,23 @@ def union_spans(spans: Spans, more: Spans) -> Spans:
 
 def subtract_spans(spans: Spans, removed: Spans) -> Spans:
     """Return the zxids of `spans` that are not in `removed`."""
-    for low, high in removed:
-        rest: list[tuple[int, int]] = []
-        for first, last in spans:
-            if high < first or last < low:
-                rest.append((first, last))
-                continue
+    if not (spans and removed):
+        return spans
+    rest: list[tuple[int, int]] = []
+    holes = deque(sorted(removed))
+    for start, last in spans:
+        first = start
+        while holes and holes[0][1] < first:
+            holes.popleft()
+        for low, high in holes:
+            if last < low:
+                break
             if first < low:
                 rest.append((first, low - 1))
-            if high < last:
-                rest.append((high + 1, last))
-        spans = tuple(rest)
-    return spans
+            first = max(first, high + 1)
+        if first <= last:
+            rest.append((first, last))
+    return tuple(rest)
 
 
 def spans_up_to(spans: Spans, zxid: int) -> Spans:

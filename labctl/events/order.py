@@ -7,10 +7,11 @@ Records further apart than that stay in time order.
 """
 
 from bisect import bisect_right
-from collections.abc import Iterable, Sequence
-from heapq import heapify, heappop, heappush
+from collections.abc import Iterable, Iterator, Sequence
+from heapq import heappop, heappush
 from math import inf
 from operator import attrgetter
+from typing import NamedTuple
 
 from labctl.events.lab_events import reporter_of
 from node import events
@@ -40,32 +41,58 @@ def causal_order(records: Iterable[Record]) -> list[Record]:
     follow its next start.
     """
     by_time = sorted(records, key=_time_order)
-    pending_causes = _cause_indices(by_time)
-    if all(c < index for index, causes in enumerate(pending_causes) for c in causes):
-        return by_time  # the usual case
-    effects: dict[int, list[int]] = {}
-    for index, causes in enumerate(pending_causes):
-        for cause in causes:
-            effects.setdefault(cause, []).append(index)
-    ready = [index for index, causes in enumerate(pending_causes) if not causes]
-    heapify(ready)
-    remaining = set(range(len(by_time)))
-    ordered_records = []
-    oldest = 0
-    while remaining:
-        while oldest not in remaining:
-            oldest += 1
-        wait_ms = by_time[ready[0]].at_ms - by_time[oldest].at_ms if ready else inf
-        index = oldest if wait_ms > CYCLE_WAIT_MS else heappop(ready)
-        if index not in remaining:
-            continue
-        remaining.discard(index)
-        ordered_records.append(by_time[index])
-        for effect in effects.get(index, ()):
-            pending_causes[effect].discard(index)
-            if not pending_causes[effect]:
-                heappush(ready, effect)
-    return ordered_records
+    sorter = _Sorter(by_time)
+    for index, causes in enumerate(_cause_indices(by_time)):
+        sorter.add(index, causes)
+    return sorter.finish()
+
+
+class _Sorter:
+    """Takes records in order of time, and holds each back until its causes are out."""
+
+    def __init__(self, by_time: Sequence[Record]) -> None:
+        self.by_time = by_time
+        self.ordered: list[Record] = []
+        self.is_out = [False] * len(by_time)
+        self.held: dict[int, set[int]] = {}  # the causes it waits for; oldest first
+        self.effects: dict[int, list[int]] = {}  # the held records that wait for it
+        self.ready: list[int] = []  # a heap
+
+    def add(self, index: int, causes: Sequence[int]) -> None:
+        """Take the next record."""
+        if pending := {cause for cause in causes if not self.is_out[cause]}:
+            self.held[index] = pending
+            for cause in pending:
+                self.effects.setdefault(cause, []).append(index)
+        elif self.held:
+            self.ready.append(index)
+            self._release_ready()
+        else:  # the usual case
+            self._release(index)
+
+    def finish(self) -> list[Record]:
+        """Break the remaining cycles, and return all records."""
+        while self.held:
+            self._release(next(iter(self.held)))
+            self._release_ready()
+        return self.ordered
+
+    def _release_ready(self) -> None:
+        while self.ready:
+            oldest = next(iter(self.held), self.ready[0])
+            wait_ms = self.by_time[self.ready[0]].at_ms - self.by_time[oldest].at_ms
+            self._release(oldest if wait_ms > CYCLE_WAIT_MS else heappop(self.ready))
+
+    def _release(self, index: int) -> None:
+        self.ordered.append(self.by_time[index])
+        self.is_out[index] = True
+        self.held.pop(index, None)
+        for effect in self.effects.pop(index, ()):
+            if pending := self.held.get(effect):
+                pending.discard(index)
+                if not pending:
+                    del self.held[effect]
+                    heappush(self.ready, effect)
 
 
 def _time_order(record: Record) -> tuple[float, int, int]:
@@ -101,25 +128,34 @@ class ReorderBuffer:
         return ready
 
 
-def _cause_indices(by_time: Sequence[Record]) -> list[set[int]]:
-    """Return, for each record, the indices of the records that must precede it."""
+def _cause_indices(by_time: Sequence[Record]) -> Iterator[list[int]]:
+    """Yield, for each record, the indices of the records that must precede it."""
     index_by_id = {record.id: index for index, record in enumerate(by_time)}
     batches = _Batches(by_time)
     last_index: dict[tuple[int, str], int] = {}
-    all_causes = []
     for index, record in enumerate(by_time):
-        causes = {index_by_id[cause] for cause in record.cause if cause in index_by_id}
+        causes = [index_by_id[cause] for cause in record.cause if cause in index_by_id]
         incarnation = (record.node, record.boot)
         if incarnation in last_index:
-            causes.add(last_index[incarnation])
+            causes.append(last_index[incarnation])
         last_index[incarnation] = index
         if isinstance(record.event, _WRITE_EVENTS):
-            causes |= batches.causes_of(index)
+            causes += batches.causes_of(index)
         if causes and max(causes) >= index:  # seldom
-            causes = {c for c in causes if by_time[c].at_ms - record.at_ms <= LATE_MS}
-            causes.discard(index)
-        all_causes.append(causes)
-    return all_causes
+            causes = [
+                cause
+                for cause in causes
+                if cause != index and by_time[cause].at_ms - record.at_ms <= LATE_MS
+            ]
+        yield causes
+
+
+class _Published(NamedTuple):
+    """A node's batches of one kind, in the order of their zxids."""
+
+    firsts: list[int]
+    lasts: list[int]
+    indices: list[int]
 
 
 class _Batches:
@@ -127,18 +163,22 @@ class _Batches:
 
     def __init__(self, by_time: Sequence[Record]) -> None:
         self.by_time = by_time
-        # By kind and node: the first zxid, last zxid and index of each batch.
-        self.published: dict[tuple[_Kind, int], list[tuple[int, int, int]]] = {}
+        self.published: dict[tuple[_Kind, int], _Published] = {}  # by kind and node
         self.leaders: dict[int, int] = {}  # by epoch
         self.needs: dict[int, int] = {}  # by epoch
+        self._last_disks: tuple[int | None, list[tuple[int, int, float]]] = None, []
         observers = set()
         for index, record in enumerate(by_time):
             event = record.event
             if isinstance(event, _WRITE_EVENTS):
                 kind = getattr(event, "action", type(event))
-                batches = self.published.setdefault((kind, record.node), [])
-                if not batches or event.first >= batches[-1][0]:  # a restart recounts
-                    batches.append((event.first, event.last, index))
+                if (kind, record.node) not in self.published:
+                    self.published[kind, record.node] = _Published([], [], [])
+                firsts, lasts, indices = self.published[kind, record.node]
+                if not firsts or event.first >= firsts[-1]:  # a restart recounts
+                    firsts.append(event.first)
+                    lasts.append(event.last)
+                    indices.append(index)
                 if isinstance(event, events.TxnsProposed):
                     self.leaders[epoch_of(event.first)] = record.node
             elif isinstance(event, events.LeaderEstablished):
@@ -147,7 +187,7 @@ class _Batches:
                 observers.add(record.node)
         self.voters = {sid for _, sid in self.published} - observers
 
-    def causes_of(self, index: int) -> set[int]:
+    def causes_of(self, index: int) -> list[int]:
         """Return the indices of the records that must precede a write event.
 
         The leader's event precedes a learner's; a majority's disks precede a commit.
@@ -159,21 +199,21 @@ class _Batches:
             for commit in self._find(events.TxnsCommitted, leader, event.first):
                 # A longer batch of the leader may wait for this learner's next ACK.
                 if commit != index and self.by_time[commit].event.last <= event.last:
-                    return {commit, *self._first_disks(index)}
-            return set(self._first_disks(index))
+                    return [commit, *self._first_disks(index)]
+            return self._first_disks(index)
         if leader != record.node and not isinstance(event, events.TxnsProposed):
             sent = self._find("PROPOSAL", leader, event.first)
-            return set(sent or self._find(events.TxnsProposed, leader, event.first))
+            return sent or self._find(events.TxnsProposed, leader, event.first)
         if isinstance(event, ReplicationCodeStep):
             return self._acks_before(event)
-        return set()
+        return []
 
-    def _acks_before(self, step: ReplicationCodeStep) -> set[int]:
+    def _acks_before(self, step: ReplicationCodeStep) -> list[int]:
         """Return the records of the ACKs that a student's leader had received."""
-        acks = set()
+        acks = []
         for sid in step.acked:
             kind = "ACK" if ("ACK", sid) in self.published else events.TxnsLogged
-            acks.update(self._find(kind, sid, step.last))
+            acks += self._find(kind, sid, step.last)
         return acks
 
     def _first_disks(self, commit: int) -> list[int]:
@@ -184,17 +224,30 @@ class _Batches:
         record = self.by_time[commit]
         zxid = record.event.last
         logged = []
-        for sid in self.voters:
-            own_commits = self._find(events.TxnsCommitted, sid, zxid)
-            end = commit if sid == record.node else min(own_commits, default=inf)
-            logged += [i for i in self._find(events.TxnsLogged, sid, zxid) if i < end]
+        for index, sid, own_commit in self._disks(zxid):
+            if index < (commit if sid == record.node else own_commit):
+                logged.append(index)
         need = self.needs.get(epoch_of(zxid), len(self.voters) // 2 + 1)
-        return sorted(logged)[:need]
+        return logged[:need]
+
+    def _disks(self, zxid: int) -> list[tuple[int, int, float]]:
+        """Return where each voter logs a zxid, its id, and where it commits it."""
+        if zxid != self._last_disks[0]:  # the nodes' commits tend to follow one another
+            disks = [
+                (index, sid, self._own_commit(sid, zxid))
+                for sid in self.voters
+                for index in self._find(events.TxnsLogged, sid, zxid)
+            ]
+            self._last_disks = zxid, sorted(disks)
+        return self._last_disks[1]
+
+    def _own_commit(self, sid: int, zxid: int) -> float:
+        return min(self._find(events.TxnsCommitted, sid, zxid), default=inf)
 
     def _find(self, kind: _Kind, sid: int, zxid: int) -> list[int]:
         """Return the index of the node's batch that contains the zxid, if any."""
-        batches = self.published.get((kind, sid), [])
-        position = bisect_right(batches, (zxid, inf))
-        if position and zxid <= batches[position - 1][1]:
-            return [batches[position - 1][2]]
+        if batches := self.published.get((kind, sid)):
+            position = bisect_right(batches.firsts, zxid) - 1
+            if position >= 0 and zxid <= batches.lasts[position]:
+                return [batches.indices[position]]
         return []

@@ -2,11 +2,12 @@
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import lru_cache
+from itertools import chain
 from typing import NamedTuple
 
 from labctl.events.cluster_state import ClusterState
 from labctl.events.lab_events import LAB_EVENTS, LabOpened, NodeAdded, is_lab_event
-from labctl.events.lines import condense, is_client_traffic
+from labctl.events.lines import batches, condense, is_client_traffic, merge_long_runs
 from labctl.events.order import causal_order
 from node.events import Record, decode
 
@@ -49,13 +50,13 @@ def parse_condensed(name: str, lines: Iterable[str]) -> Recording:
     """
     line_count = 0
 
-    def counted_lines() -> Iterator[str]:  # a long recording is never held in memory
+    def counted() -> Iterator[list[str]]:  # a long recording is never held in memory
         nonlocal line_count
-        for line in lines:
-            line_count += 1
-            yield line
+        for batch in batches(lines):
+            line_count += len(batch)
+            yield batch
 
-    kept = list(condense(counted_lines()))
+    kept = list(condense(chain.from_iterable(counted())))
     return parse(name, kept)._replace(left_out=line_count - len(kept))
 
 
@@ -71,6 +72,15 @@ def parse_with_clients(name: str, lines: Iterable[str]) -> Recording:
 
     kept = list(condense(noting_traffic()))
     return parse(name, kept if len(traffic) > _TRAFFIC_LINES_MAX else kept + traffic)
+
+
+def parse_merged(name: str, lines: Iterable[str]) -> Recording:
+    """Parse a recording for what clients did; very long runs of writes are merged.
+
+    Events then do not keep their numbers, and in the older part of such a run, those of
+    different servers are ordered only by time.
+    """
+    return parse(name, merge_long_runs(lines))
 
 
 class Parser:

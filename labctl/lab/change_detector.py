@@ -72,7 +72,11 @@ class ChangeDetector:
 
     def complete(self, records: Sequence["Record"]) -> bool:
         """Record what these records lack, such as a pause that is over; True if any."""
-        if self.is_active and self._missing(records, clock.now_ms(), self._runs()):
+        from labctl.events.routine import ROUTINE
+
+        # Routine events can date what is missing, but never show that anything is.
+        telling = [record for record in records if type(record.event) not in ROUTINE]
+        if self.is_active and self._missing(telling, clock.now_ms(), self._runs()):
             return bool(self.record())
         return False
 

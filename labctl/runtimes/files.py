@@ -3,12 +3,14 @@
 from collections.abc import Iterator
 from contextlib import suppress
 from io import BufferedReader
+from itertools import chain
 from pathlib import Path
 from typing import IO
 
 from node.system.sharing import LOCKS_FILES
 
 _CHUNK_BYTES = 1 << 20
+_LINES_CHUNK_BYTES = 1 << 15
 
 
 class FileTail:
@@ -65,16 +67,19 @@ def last_lines(path: Path, count: int) -> tuple[list[str], int]:
 
 def saved_lines(path: Path) -> Iterator[str]:
     """Return the lines that a file has now, to be read later; none if it is missing."""
-    return _lines_up_to(path, path.stat().st_size if path.exists() else 0)
+    size = path.stat().st_size if path.exists() else 0
+    return chain.from_iterable(_lines_up_to(path, size))
 
 
-def _lines_up_to(path: Path, size: int) -> Iterator[str]:
+def _lines_up_to(path: Path, size: int) -> Iterator[list[str]]:
     with suppress(FileNotFoundError), path.open("rb") as file:
-        for line in file:
-            if size <= 0:
-                return
-            size -= len(line)
-            yield line.rstrip(b"\r\n").decode("utf-8", "replace")
+        while size > 0 and (chunk := file.read(min(size, _LINES_CHUNK_BYTES))):
+            if not chunk.endswith(b"\n"):
+                chunk += file.readline()
+            size -= len(chunk)
+            text = chunk.decode("utf-8", "replace")
+            lines = text.removesuffix("\n").split("\n")
+            yield [line.rstrip("\r") for line in lines] if "\r" in text else lines
 
 
 def log_files(folder: Path) -> Iterator[IO[bytes]]:
