@@ -1,11 +1,13 @@
 """`labctl tree`: a node's znodes, or where two nodes' trees differ."""
 
-from collections.abc import Mapping
+import asyncio
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import NamedTuple
 
 from labctl.clients.client import Client
 from labctl.clients.endpoints import run_in_session, select_nodes, with_timeout
+from labctl.clients.history import Call
 from labctl.clients.node_reads import inspect_znodes, is_truncated
 from labctl.console.console import Console
 from labctl.console.content import Content, Styled
@@ -18,6 +20,7 @@ from labctl.lab.open_lab import OpenLab
 from node.zxid import epoch_of, show
 
 _DATA_SHOWN = 40  # characters
+_IN_FLIGHT_MAX = 500  # requests
 _OWN_SUBTREE = "/zookeeper/"  # each server fills it in from its own files
 
 
@@ -51,8 +54,10 @@ class Tree(Result):
         """Print one line for each znode."""
         params = {"node": self.node, "zxid": show(self.zxid), "count": len(self.znodes)}
         console.heading(Text("data.tree.head", params))
-        for path in sorted(self.znodes, key=_path_sort_key):
-            console.print(_format_znode(path, self.root, self.znodes[path]))
+        console.print_all(
+            _format_znode(path, self.root, self.znodes[path])
+            for path in sorted(self.znodes, key=_path_sort_key)
+        )
         _print_if_incomplete(console, self)
 
     def document(self, console: Console) -> Json:
@@ -86,20 +91,47 @@ def fetch(lab: OpenLab, node: str | None, root: str) -> Tree:
 
 async def _walk(client: Client, sid: int, root: str) -> Tree:
     znodes: dict[str, Znode] = {}
+    children: dict[str, list[str]] = {}
     zxids = []
     unvisited = [root]
     while unvisited:
+        paths = unvisited[-_IN_FLIGHT_MAX:]
+        del unvisited[-_IN_FLIGHT_MAX:]
+        parents = []
+        for reply in await _call_all(client, sid, "get", paths):
+            zxids.append(reply.zxid)
+            if (stat := reply.stat) and not reply.err:
+                data = reply.value or ""
+                znodes[reply.path] = Znode(data, stat.version, stat.owner, stat.mzxid)
+                if stat.num_children:
+                    parents.append(reply.path)
+        for reply in await _call_all(client, sid, "children", parents):
+            prefix = reply.path.rstrip("/")
+            children[reply.path] = [f"{prefix}/{name}" for name in reply.names]
+            unvisited += children[reply.path]
+    ordered = {p: znodes[p] for p in _depth_first(root, children) if p in znodes}
+    return Tree(sid, max(zxids), ordered, root, first_zxid=min(zxids))
+
+
+async def _call_all(
+    client: Client, sid: int, kind: str, paths: Sequence[str]
+) -> list[Call]:
+    """Send the requests without waiting for replies; each reply has its own limit."""
+
+    async def send_all() -> list[asyncio.Future[Call]]:
+        return [await client.send(kind, path) for path in paths]
+
+    replies = await with_timeout(send_all(), [sid])
+    asyncio.gather(*replies, return_exceptions=True)  # only the first error is reported
+    return [await with_timeout(reply, [sid]) for reply in replies]
+
+
+def _depth_first(root: str, children: Mapping[str, Sequence[str]]) -> Iterator[str]:
+    unvisited = [root]
+    while unvisited:
         path = unvisited.pop()
-        reply = await with_timeout(client.call("get", path), [sid])
-        zxids.append(reply.zxid)
-        if reply.err or reply.stat is None:
-            continue
-        stat = reply.stat
-        znodes[path] = Znode(reply.value or "", stat.version, stat.owner, stat.mzxid)
-        if stat.num_children:
-            listing = await with_timeout(client.call("children", path), [sid])
-            unvisited += [f"{path.rstrip('/')}/{name}" for name in listing.names]
-    return Tree(sid, max(zxids), znodes, root, first_zxid=min(zxids))
+        yield path
+        unvisited += children.get(path, ())
 
 
 def list_tree(lab: OpenLab, root: str, node: str | None) -> Tree:

@@ -232,7 +232,7 @@ class Console(Printer):
         """Print a file's content; a pipe gets UTF-8 regardless of the locale."""
         self.has_printed_data = True
         if self.out.is_terminal and not isinstance(content, str):
-            self.screen.write(self._row(content), end="")
+            self.screen.write([self._row(content)], end="")
             return
         text = plain(resolve(content, self.lang, self.lab)).rstrip("\n")
         self.pipe.write_utf8((ascii_only(text) if self.bare else text) + "\n")
@@ -267,7 +267,7 @@ class Console(Printer):
         self.end_progress()
         body = self._row(content, ENGLISH if self.lacks_chinese else self.page_lang)
         for row in hang(head, body, self._errors.width):
-            self._errors.write(row)
+            self._errors.write([row])
 
     @property
     def is_interactive(self) -> bool:

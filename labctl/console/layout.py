@@ -30,8 +30,9 @@ def pad(row: Row, width: int, gap: int = GAP) -> Row:
 
 def hang(head: Row, body: Row, width: float) -> list[Row]:
     """Put the body after the head, wrapped under its own start."""
-    first, *rest = wrap(body, width - cells(head))
-    return [head + first, *(spaces(cells(head)) + row for row in rest)]
+    indent = cells(head)
+    first, *rest = wrap(body, width - indent)
+    return [head + first, *(spaces(indent) + row for row in rest)]
 
 
 def beside(head: Row, left: Row, right: Row, column: int, width: float) -> list[Row]:

@@ -1,6 +1,6 @@
 """Shows a long text one screen at a time, in the terminal's own scrollback."""
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, suppress
 
 from rich.control import Control
@@ -29,12 +29,13 @@ class Pager(Screen):
         self.lines = 0  # since the reader last pressed Enter
         self.is_asking = self.has_quit = False
 
-    def write(self, row: Row, end: str = "\n") -> None:
-        """Write a row, after waiting if it would push unread text off the screen."""
-        if not self.is_asking and self.lines >= self.rich.height - _KEPT_LINES:
-            self.wait(Text("pager.more"))
-        self.lines += 1
-        super().write(row, end)
+    def write(self, rows: Iterable[Row], end: str = "\n") -> None:
+        """Write rows; wait before one that would push unread text off the screen."""
+        for row in rows:
+            if not self.is_asking and self.lines >= self.rich.height - _KEPT_LINES:
+                self.wait(Text("pager.more"))
+            self.lines += 1
+            super().write([row], end)
 
     def wait(self, how: Text) -> None:
         """Wait for Enter, if somebody can press it; `q` ends the text."""

@@ -93,6 +93,11 @@ class Printer:
         if not self.is_mute:
             self._paragraph(self._margin, self._row(content))
 
+    def print_all(self, lines: Iterable[Content]) -> None:
+        """Print many lines of ordinary text at once."""
+        margin, width = self._margin, self._width
+        self._write(row for it in lines for row in hang(margin, self._row(it), width))
+
     def note(self, content: Content) -> None:
         """Print text that the reader can skip."""
         self.print(Styled(content, NOTE))
@@ -258,12 +263,11 @@ class Printer:
             return
         self.flush_rows()
         if self._owes_gap and self._has_printed and not self.plain:
-            self.screen.write([])
+            self.screen.write([[]])
         self._has_printed = True
         self._owes_gap = self._is_suggesting = False
         self._last_label = ""
-        for row in rows:
-            self.screen.write(row, end)
+        self.screen.write(rows, end)
 
 
 def _stressed(row: Row, role: str) -> Row:

@@ -72,15 +72,21 @@ def test_only_a_write_may_have_taken_effect(failure, writes):
 def test_a_tree_walk_limits_each_reply_and_not_their_sum(monkeypatch):
     names = [f"n{number}" for number in range(20)]
 
-    async def call(_kind, path):
-        loop.time = partial(float, loop.time() + 4)  # each reply takes 4 s
-        for _ in range(3):
-            await asyncio.sleep(0)  # let the timers that are due fire
+    server = asyncio.Lock()
+
+    async def answer(path):
+        async with server:
+            loop.time = partial(float, loop.time() + 4)  # each reply takes 4 s
+            for _ in range(3):
+                await asyncio.sleep(0)  # let the timers that are due fire
         stat = ZnodeStat(*[0] * 7)._replace(num_children=20 * (path == "/"))
-        return Stub(zxid=1, err=0, stat=stat, value="", names=names)
+        return Stub(path=path, zxid=1, err=0, stat=stat, value="", names=names)
+
+    async def send(_kind, path):
+        return asyncio.create_task(answer(path))
 
     def run_in_session(_lab, _sids, work):
-        return loop.run_until_complete(work(Stub(call=call)))
+        return loop.run_until_complete(work(Stub(send=send)))
 
     monkeypatch.setattr(tree, "select_nodes", lambda *_: (1,))
     monkeypatch.setattr(tree, "inspect_znodes", lambda *_, **__: None)
