@@ -118,6 +118,7 @@ class Downloads(AbstractContextManager["Downloads"]):
         self._named: set[str] = set()  # the Python files among `paths`
         self._paths_label = ", ".join(map(str, paths))
         self._inner_bytes = 0
+        self._opened: dict[tuple[Path | IO[bytes], int], zipfile.ZipFile] = {}
         with ExitStack() as archives:  # closes the archives after an error
             self._archives = archives
             for path in dict.fromkeys(paths):
@@ -196,7 +197,7 @@ class Downloads(AbstractContextManager["Downloads"]):
         if isinstance(source, Path):
             self.sources.append(source)
         try:
-            archive = self._archives.enter_context(zipfile.ZipFile(source))
+            archive = self._open(source)
         except (*_READ_ERRORS, *_UNSUPPORTED):
             self.found.append(
                 SubmissionFile(name, name, partial(_raise, Refused("zip")))
@@ -207,7 +208,7 @@ class Downloads(AbstractContextManager["Downloads"]):
         for inner, member in sorted(members, key=lambda pair: pair[0]):
             display_name = prefix + inner
             parts = PurePosixPath(inner).parts or ("",)
-            read = partial(_read_member, archive, member)
+            read = partial(self._read_member, source, member)
             if any(map(_is_hidden, parts)):
                 self._skip(display_name, Text("skip.hidden"), is_hidden=True)
             elif has_submission_name(parts[-1]) or _is_submission(archive, member):
@@ -218,6 +219,22 @@ class Downloads(AbstractContextManager["Downloads"]):
                 self._add_python_file(SubmissionFile(display_name, display_name, read))
             else:
                 self._skip(display_name, Text("skip.name"))
+
+    def _open(self, source: Path | IO[bytes]) -> zipfile.ZipFile:
+        """Open an archive once in each process: forks would share its read position."""
+        key = source, os.getpid()
+        if key not in self._opened:
+            self._opened[key] = self._archives.enter_context(zipfile.ZipFile(source))
+        return self._opened[key]
+
+    def _read_member(self, source: Path | IO[bytes], member: zipfile.ZipInfo) -> bytes:
+        if member.compress_type not in BOUNDED_ZIP_METHODS:
+            raise Refused("zip")
+        try:
+            with self._open(source).open(member) as file:
+                return read_limited(file)
+        except (*_READ_ERRORS, *_UNSUPPORTED):
+            raise Refused("zip") from None
 
     def _add_inner_archive(
         self, read: Callable[[], bytes], name: str, depth: int
@@ -276,16 +293,6 @@ def _member_names(members: Sequence[zipfile.ZipInfo]) -> Iterator[str]:
         if member in unmarked:
             name = unmarked[member].decode(encoding, "replace")
         yield _printable_name(name.replace("\\", "/"))
-
-
-def _read_member(archive: zipfile.ZipFile, member: zipfile.ZipInfo) -> bytes:
-    if member.compress_type not in BOUNDED_ZIP_METHODS:
-        raise Refused("zip")
-    try:
-        with archive.open(member) as file:
-            return read_limited(file)
-    except (*_READ_ERRORS, *_UNSUPPORTED):
-        raise Refused("zip") from None
 
 
 def _raise(refusal: Refused) -> bytes:
