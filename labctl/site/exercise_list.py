@@ -36,7 +36,7 @@ def _row(name: str, lang: str) -> Json:
         "chapter": CHAPTER_OF.get(name, 0),
         "duration": text(duration_of(exercise), lang),
         "isOptional": name in OPTIONAL,
-        "track": next(iter(exercise.tracks), ""),
+        "track": min(exercise.tracks, default=""),
         "introduction": introduction,
     }
 

@@ -15,6 +15,7 @@ labs/NAME/sim/              a simulated lab's seed and commands, see `sim_script
 clusters                    contexts of kubeconfig where labs have pods
 failed/NAME-TIME/           the logs of a bring-up that was rolled back
 runs/ID.jsonl.gz            recordings that were kept, see `labctl.lab.runs`
+site-cache.zip              what the next `labctl site` can reuse
 classroom/ID/               exercises that were begun, see `labctl.classroom`
 
 The user's own files may be anywhere among these; `ownership.py` tells them apart.

@@ -167,6 +167,7 @@ IN_PLACE = {
     "site/build.py": "a temporary folder",
     "site/bytecode.py": "a temporary folder",
     "site/code.py": "the browser's memory",
+    "site/cache.py": "an archive in memory",
     "site/tab.py": "the browser's memory",
     "classroom/grader/code_process.py": "a temporary folder",
     "cli/replay_worker.py": "a temporary folder",
