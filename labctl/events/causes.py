@@ -42,27 +42,30 @@ class CauseTracker:
         """Keep at least the newest `min_kept` records; None keeps all of them."""
         self.min_kept = min_kept
         self.records: list[Record] = []
-        self.numbers: dict[str, int] = {}
+        self.numbers: list[int] = []  # of those records
+        self.places: dict[str, int] = {}  # by id: how many records were added before
         self.dropped_count = 0
 
-    def add(self, record: Record) -> int:
+    def add(self, record: Record, number: int) -> int:
         """Add the next record; return the number of its cause, or 0 if it has none."""
         index = len(self.records)
         self.records.append(record)
-        self.numbers[record.id] = self.dropped_count + index + 1
-        numbers = [self.numbers.get(cause) for cause in record.cause]
-        listed_causes = [n - 1 - self.dropped_count for n in numbers if n is not None]
+        self.numbers.append(number)
+        self.places[record.id] = self.dropped_count + index
+        places = [self.places.get(cause) for cause in record.cause]
+        listed_causes = [n - self.dropped_count for n in places if n is not None]
         latest = latest_cause(self.records, index, listed_causes)
-        number = 0 if latest is None else self.dropped_count + latest + 1
+        cause_number = 0 if latest is None else self.numbers[latest]
         self._drop_oldest()
-        return number
+        return cause_number
 
     def _drop_oldest(self) -> None:
         if self.min_kept is None or len(self.records) < 2 * self.min_kept:
             return
         for record in self.records[: self.min_kept]:
-            self.numbers.pop(record.id, None)
+            self.places.pop(record.id, None)
         del self.records[: self.min_kept]
+        del self.numbers[: self.min_kept]
         self.dropped_count += self.min_kept
 
 

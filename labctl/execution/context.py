@@ -137,15 +137,22 @@ class Context:
             self.opened_lab = lab
             yield lab
 
-    def timeline(self, run: str = "", *, condensed: bool = False) -> "Timeline":
-        """Return the timeline of a recording, or of the lab; see `parse_condensed`."""
-        from labctl.events.recording import parse, parse_condensed
+    def timeline(
+        self, run: str = "", *, condensed: bool = False, merged: bool = False
+    ) -> "Timeline":
+        """Return the timeline of a recording, or of the lab.
+
+        For the options, see `parse_condensed` and `parse_merged`.
+        """
+        from labctl.events.recording import parse, parse_condensed, parse_merged
         from labctl.lab.runs import find
         from labctl.narration.timeline import Timeline
 
         if self.caller.sandbox and not run:
             return self.caller.sandbox.timeline(self.lab, self.console)
-        parser = parse_condensed if condensed else parse
+        parser = parse_merged if merged else parse
+        if condensed:
+            parser = parse_condensed
         return Timeline(find(run, self.lab, self.console, parser))
 
     def render(self, result: "Result | int | None") -> int:

@@ -9,10 +9,12 @@ entries.
 import asyncio
 import json
 import secrets
+from bisect import bisect_left
 from collections import deque
+from collections.abc import Sequence
 from copy import copy
 from tempfile import SpooledTemporaryFile
-from typing import Any, Self
+from typing import Any, NamedTuple, Self
 
 from labctl.events.cluster_state import (
     ClusterState,
@@ -22,16 +24,25 @@ from labctl.events.cluster_state import (
 )
 from labctl.events.lab_events import NodeAdded
 from labctl.events.recording import Recording
-from labctl.i18n.text import LANGUAGES
-from labctl.pictures.entries import Entries
+from labctl.i18n.text import LANGUAGES, Text
+from labctl.pictures.entries import Entries, blank_entry
 from labctl.pictures.html import diagram
 from labctl.pictures.spacetime import full_scope, layout
+from labctl.pictures.thinning import NEWEST_KEPT, notice, thin, whole
 from node.events import Record
 
 CHUNK_ENTRIES = 500
 CHUNKS_IN_MEMORY = 4
 _CAUSE_RECORDS_MAX = 2_000  # records in which a cause is looked for
 _BOOT_ID_MARKER = "BOOT"  # a placeholder in the file, which outlasts a boot
+
+
+class _Archived(NamedTuple):
+    """Where an older chunk is in the file."""
+
+    before: int
+    offset: int
+    size: int
 
 
 class Chunk:
@@ -65,7 +76,7 @@ class Feed:
         self.entries = Entries(state, causes_max=_CAUSE_RECORDS_MAX)
         self.chunks: deque[Chunk] = deque([Chunk(0, "{}", state)])
         self.file = SpooledTemporaryFile(max_size=1 << 16)  # noqa: SIM115
-        self.archived: list[tuple[int, int]] = []  # of older chunks: offset, bytes
+        self.archived: list[_Archived] = []
         self.waiting = ""  # what step mode holds back, as JSON
         self.has_ended = False  # the lab is gone
         self.version = 0
@@ -84,17 +95,44 @@ class Feed:
 
     def append(self, record: Record) -> None:
         """Add the next record; a new node makes every page reload."""
-        if isinstance(record.event, NodeAdded) and record.event.sid not in self.sids:
-            self._add_node(record.event.sid)
-        chunk = self.chunks[-1]
-        if len(chunk.entries) == CHUNK_ENTRIES:
-            scene = _compact_json(self.entries.frames.scene)
-            chunk = Chunk(self.newest, scene, self.entries.state)
-            self.chunks.append(chunk)
-            self._archive_old_chunks()
+        chunk = self._chunk_for([record])
         chunk.entries.append(_compact_json(self.entries.add(record)))
         chunk.records.append(record)
         self._notify()
+
+    def extend(self, records: Sequence[Record], drawn_max: int) -> None:
+        """Add records; if there are more than `drawn_max`, thin out the older ones."""
+        count = len(records)
+        newest = range(count - NEWEST_KEPT, count + 1)
+        thinned = thin(records, newest) if count > drawn_max else whole(records)
+        for step, left_out in thinned.steps():
+            if left_out:
+                self.append_gap(step, left_out, notice(left_out))
+            else:
+                self.append(step[0])
+
+    def append_gap(self, records: Sequence[Record], count: int, why: Text) -> None:
+        """Add `count` events that are not drawn; see `Entries.add_gap`."""
+        chunk = self._chunk_for(records)
+        last = self.entries.add_gap(records, count, why)
+        chunk.entries += [_compact_json(blank_entry(last))] * (count - 1)
+        chunk.entries.append(_compact_json(last))
+        self._notify()
+
+    def _chunk_for(self, records: Sequence[Record]) -> Chunk:
+        """Return the chunk that takes these records; a gap is the end of its chunk."""
+        for record in records:
+            event = record.event
+            if isinstance(event, NodeAdded) and event.sid not in self.sids:
+                self._add_node(event.sid)
+        chunk = self.chunks[-1]
+        if len(chunk.records) == CHUNK_ENTRIES or len(chunk.entries) > len(
+            chunk.records
+        ):
+            scene = _compact_json(self.entries.frames.scene)
+            self.chunks.append(Chunk(self.newest, scene, self.entries.state))
+            self._archive_old_chunks()
+        return self.chunks[-1]
 
     def _add_node(self, sid: int) -> None:
         """Add a new node to the picture, including its earlier scenes."""
@@ -142,7 +180,7 @@ class Feed:
         """Return the named view as JSON; None if there is no such view."""
         if name == "window":
             return self.window(entry_number(query.get("before", "0")))
-        if name == "diagram" and lang in LANGUAGES and self.newest:
+        if name == "diagram" and lang in LANGUAGES and self.chunks[-1].records:
             return self.diagram(lang)
         return _compact_json(self.entries.rows.rows()) if name == "rows" else None
 
@@ -151,11 +189,15 @@ class Feed:
         if not before:
             newest = _merge_chunks([*self.chunks][-2:])
             return newest.text(self.boot, voters=self.voters, observers=self.observers)
-        index = (before - 2) // CHUNK_ENTRIES
-        if index < 0 or before - 1 > self.newest:
+        if before < 2 or before - 1 > self.newest:
             return None
+        starts = [
+            *(it.before for it in self.archived),
+            *(c.before for c in self.chunks),
+        ]
+        index = bisect_left(starts, before - 1) - 1
         if index < len(self.archived):
-            offset, size = self.archived[index]
+            _, offset, size = self.archived[index]
             self.file.seek(offset)
             return self.file.read(size).decode().replace(_BOOT_ID_MARKER, self.boot, 1)
         return self.chunks[index - len(self.archived)].text(self.boot)
@@ -180,10 +222,11 @@ class Feed:
 
     def _archive_old_chunks(self) -> None:
         while len(self.chunks) > CHUNKS_IN_MEMORY:
-            data = self.chunks.popleft().text(_BOOT_ID_MARKER).encode()
+            chunk = self.chunks.popleft()
+            data = chunk.text(_BOOT_ID_MARKER).encode()
             offset = self.file.seek(0, 2)
             self.file.write(data)
-            self.archived.append((offset, len(data)))
+            self.archived.append(_Archived(chunk.before, offset, len(data)))
 
     def _notify(self) -> None:
         self.version += 1

@@ -9,11 +9,12 @@ from labctl.events.recording import Recording
 from labctl.events.settled import blocked_links, settled
 from labctl.i18n.text import LANGUAGES, Text, text
 from labctl.narration.timeline import fold, last_record_before_down, start_state
-from labctl.pictures.entries import Entries
+from labctl.pictures.entries import Entries, Entry, blank_entry
 from labctl.pictures.lane_text import lane_names
 from labctl.pictures.page import page
-from labctl.pictures.spacetime import EVENTS_MAX, Layout, Scope, for_phone, layout
+from labctl.pictures.spacetime import Layout, Scope, for_phone, layout
 from labctl.pictures.svg import pieces
+from labctl.pictures.thinning import notice, thin_for
 
 Names = tuple[str, str]  # in English, in 简体中文
 
@@ -26,23 +27,30 @@ def html(
     With `at` 0, it opens at the last moment when the cluster was settled. `name` is an
     optional title in both languages.
     """
-    last = min(scope.last, scope.first + EVENTS_MAX - 1)
-    run = run._replace(records=run.records[:last])
+    run = run._replace(records=run.records[: scope.last])
+    thinned = thin_for(run.records, *scope, at)
     entries = Entries(start_state(run))
-    timeline = [entries.add(record) for record in run.records]
+    timeline: list[Entry] = []
+    for records, left_out in thinned.steps():
+        if left_out:
+            last = entries.add_gap(records, left_out, notice(left_out))
+            timeline += [blank_entry(last)] * (left_out - 1) + [last]
+        else:
+            timeline.append(entries.add(records[0]))
     for entry in timeline[: scope.first - 1]:
         entry.pop("line", None)
         entry.pop("caption", None)
+    short_run = run._replace(records=tuple(thinned.records))
     document = {
         "name": run.name,
         "voters": run.voters,
         "observers": run.observers,
         "lang": lang,
-        "at": at or opening_record_number(run),
+        "at": at or [0, *thinned.numbers][opening_record_number(short_run)],
         "entries": _compress_json(timeline),
         "subject": "clients" if entries.client_view.has_coordination else "servers",
         "rows": entries.rows.rows(),
-        "diagram": _compress_json(diagram(layout(run, Scope(scope.first, last)), lang)),
+        "diagram": _compress_json(diagram(layout(run, scope, thinned=thinned), lang)),
     }
     title = text(Text("page.title", {"name": run.name}), lang)
     if name[0]:
@@ -54,12 +62,12 @@ def html(
 def opening_record_number(run: Recording) -> int:
     """Return the last record before `down` at which the cluster was stable."""
     end = last_record_before_down(run)
-    settled_numbers = [
-        number
-        for number, (_, state) in enumerate(fold(run), start=1)
-        if number <= end and state.alive() and settled(state, blocked_links(state))
-    ]
-    return settled_numbers[-1] if settled_numbers else end
+    states = [state for _, state in fold(run)]
+    for number in range(end, 0, -1):
+        state = states[number - 1]
+        if state.alive() and settled(state, blocked_links(state)):
+            return number
+    return end
 
 
 def diagram(wide_layout: Layout, lang: str, before: int = 0) -> dict[str, Any]:

@@ -52,10 +52,14 @@ class LogRows:
         ]
         if sum(row.stop - row.start for row in rows) <= SINGLE_ROWS_MAX:
             rows = [range(zxid, zxid + 1) for row in rows for zxid in row]
-        return [
+        shown = [
             (row[-1], _label(row[0], row[-1]), self.names.get(row[-1], ""))
             for row in rows[-ROWS_MAX:]
         ]
+        if len(rows) > ROWS_MAX or len(edges) > 2 * ROWS_MAX:  # there are older ones
+            zxid, label, write = shown[0]
+            shown[0] = zxid, f"… {label}", write
+        return shown
 
 
 def _label(first: int, last: int) -> str:

@@ -16,6 +16,7 @@ from labctl.pictures.client_lanes import CLIENT
 from labctl.pictures.lane_text import lane_names, mark_text
 from labctl.pictures.messages import NOTIFICATION, Arrow
 from labctl.pictures.spacetime import Scope, layout
+from labctl.pictures.thinning import notice
 from node.events import encode
 
 ARROWS_MAX = 60
@@ -52,12 +53,14 @@ def columns(run: Recording, scope: Scope, lang: str) -> str:
     head = " " * (_MARGIN - 1) + " ".join(headings)
     out = [head.rstrip()]
     latest = start_ms
+    rows += [(y, y, 0, text(notice(count), lang)) for y, count in diagram.gaps]
     for *_, number, line in sorted(rows):
+        if not number:
+            out.append(line)
+            continue
         latest = max(latest, run.records[number - 1].at_ms)
         elapsed = f"t+{(latest - start_ms) / 1000:.2f}"
         out.append(f"{elapsed:9}{line[9:]}".rstrip())
-    if diagram.left_out:
-        out.append(text(Text("picture.left-out", {"count": diagram.left_out}), lang))
     return "\n".join(out) + "\n"
 
 
@@ -115,10 +118,12 @@ def to_mermaid(run: Recording, scope: Scope, lang: str) -> str:
             note = f"{_mermaid_id(mark.sid)}: {' '.join(mark_text(mark, lang))}"
             rows.append((mark.y, mark.y, f"    Note over {note}"))
     out += [line for *_, line in sorted(rows)]
+    notes = [notice(sum(count for _, count in diagram.gaps))] if diagram.gaps else []
     if len(arrivals) > ARROWS_MAX:
         params = {"count": len(arrivals) - ARROWS_MAX}
-        notice = text(Text("picture.folded", params), lang)
-        out.append(f"    Note over {_mermaid_id(next(iter(diagram.lanes)))}: {notice}")
+        notes.insert(0, Text("picture.folded", params))
+    first_lane = _mermaid_id(next(iter(diagram.lanes), 0))
+    out += [f"    Note over {first_lane}: {text(note, lang)}" for note in notes]
     return "\n".join(out) + "\n"
 
 

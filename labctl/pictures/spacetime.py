@@ -6,6 +6,7 @@ points down. All functions are pure.
 """
 
 from collections.abc import Iterable, Mapping, Sequence
+from itertools import pairwise
 from typing import NamedTuple
 
 from labctl.events.cluster_state import ClusterState
@@ -14,6 +15,7 @@ from labctl.events.recording import Recording
 from labctl.narration.timeline import fold, start_state
 from labctl.pictures.client_lanes import ClientLanes, client_lanes
 from labctl.pictures.messages import NOTIFICATION, Arrow, merge_votes, message_arrows
+from labctl.pictures.thinning import Gap, Thinned, thin_for
 from node.events import ElectionDecided, ElectionStarted, LeaderEstablished, Record
 
 ROW_PX = 24  # pixels
@@ -23,13 +25,15 @@ LANE_PX = 236  # pixels
 _PHONE_WIDTH_PX = 350  # pixels
 _PHONE_LEFT_PX = 26  # pixels
 _PHONE_LANE_MIN_PX = 44  # pixels
-EVENTS_MAX = 10_000
 _CONTEXT_RECORDS = 30  # records before a moment that are drawn with it
 _ELECTION_RECORDS_MAX = 400  # likewise, before the outcome of an election
 _FAULT_TARGETS_MAX = 4  # links or nodes of a fault that are named
 _GAP_MAX_PX = 10 * ROW_PX  # of real time: a longer silence is cut to this
 _MS_PER_ROW = 20.0
 _CLIENT_MARK_STEP = 2  # after the arrows of the same record
+_NOTICE_STEP = 3  # after all else
+_NOTICE_PX = ROW_PX * 3 // 2  # above and below the notice of a gap
+_NO_LANE = -100  # of that notice
 
 
 class Point(NamedTuple):
@@ -81,7 +85,7 @@ class Layout(NamedTuple):
     marks: tuple[Mark, ...]
     bands: tuple[Band, ...]
     times: tuple[tuple[int, float], ...]  # y, seconds since the beginning
-    left_out: int  # records beyond the cap
+    gaps: tuple[tuple[int, int], ...]  # y, and the number of events left out there
     left: int = LEFT_PX  # where the lanes begin
     lane_width: int = LANE_PX  # how wide each is
     focus: Mark | None = None  # the highlighted record
@@ -130,13 +134,56 @@ def _election_start(run: Recording, outcome: int) -> int:
 
 
 def layout(
-    run: Recording, scope: Scope, *, real: bool = False, focus: int = 0
+    run: Recording,
+    scope: Scope,
+    *,
+    real: bool = False,
+    focus: int = 0,
+    thinned: Thinned | None = None,
 ) -> Layout:
     """Return the diagram of this part of a run; `real` scales it by time.
 
     The record numbered `focus` is highlighted, and idle nodes are then left out.
+    `thinned` is what remains of a long run, if the caller has that already.
     """
-    span = Scope(scope.first, min(scope.last, scope.first + EVENTS_MAX - 1))
+    thinned = thinned or thin_for(run.records, *scope)
+    if not thinned.gaps:
+        return _layout(run, scope, (), real=real, focus=focus)
+    short_run = run._replace(records=tuple(thinned.records))
+    span = Scope(*thinned.positions(*scope))
+    focus = focus and thinned.positions(focus, focus)[0]
+    diagram = _layout(short_run, span, thinned.gaps, real=real, focus=focus)
+    return _renumbered(diagram, thinned.numbers)
+
+
+def _renumbered(diagram: Layout, numbers: Sequence[int]) -> Layout:
+    """Give the diagram of a thinned run the numbers of the whole run."""
+    number_at = [0, *numbers]
+
+    def renumbered(arrow: Arrow) -> Arrow:
+        return arrow._replace(
+            sent=number_at[arrow.sent],
+            received=number_at[arrow.received],
+            ids=tuple(number_at[position] for position in arrow.ids),
+        )
+
+    row_y: list[int] = []
+    for y, (number, following) in zip(
+        diagram.row_y, pairwise([*number_at, numbers[-1] + 1]), strict=True
+    ):
+        row_y += [y] * (following - number)
+    focus = diagram.focus
+    return diagram._replace(
+        row_y=row_y,
+        arrows=tuple(it._replace(arrow=renumbered(it.arrow)) for it in diagram.arrows),
+        marks=tuple(it._replace(number=number_at[it.number]) for it in diagram.marks),
+        focus=focus and focus._replace(number=number_at[focus.number]),
+    )
+
+
+def _layout(
+    run: Recording, span: Scope, gaps: Sequence[Gap], *, real: bool, focus: int
+) -> Layout:
     clients = client_lanes(run)
     if focus:
         arrows = _arrows_around(run, clients, span, focus)
@@ -144,13 +191,26 @@ def layout(
     else:
         arrows = arrows_in(run, clients, span)
     states = [start_state(run), *(state for _, state in fold(run))]
+    hidden = {number for gap in gaps for number in range(gap.first, gap.last + 1)}
+    arrows = [arrow for arrow in arrows if hidden.isdisjoint(arrow.ids)]
     marked = _marked_points(states, clients, span)
-    points = {*marked, *(end for arrow in arrows for end in ends_of(arrow))}
+    marked = {point: it for point, it in marked.items() if point.number not in hidden}
+    notices = {
+        Point(gap.last, _NOTICE_STEP, _NO_LANE): gap.left_out
+        for gap in gaps
+        if span.first <= gap.last <= span.last
+    }
+    points = {*marked, *notices, *(end for arrow in arrows for end in ends_of(arrow))}
     focus_point = _focus_point(run, focus, points) if focus else None
     if focus_point:
         points.add(focus_point)
-    gaps = _real_time_gaps(run, points, span) if real else {}
-    point_y = place_points(points, arrows, gaps)
+    room = _real_time_gaps(run, points, span) if real else {}
+    room |= dict.fromkeys(notices, _NOTICE_PX)
+    ordered = sorted(points) if notices else []
+    room |= {
+        after: _NOTICE_PX for point, after in pairwise(ordered) if point in notices
+    }
+    point_y = place_points(points, arrows, room)
     row_y = _row_positions(point_y, span, len(run.records))
     used = {point.lane for point in points} | {arrow.target for arrow in arrows}
     names = {lane: name for lane, name in clients.names.items() if lane in used}
@@ -181,7 +241,7 @@ def layout(
         ),
         bands=tuple(band for band in bands if band.sid in (None, *lanes)),
         times=tuple(_time_labels(run, row_y, span)),
-        left_out=max(0, scope.last - span.last),
+        gaps=tuple((point_y[point], count) for point, count in notices.items()),
         focus=focus_point and Mark(focus, focus_point.lane, point_y[focus_point], ""),
     )
 

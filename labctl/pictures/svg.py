@@ -15,6 +15,7 @@ from labctl.pictures.boxes import Box, Boxes, width_of
 from labctl.pictures.client_lanes import CLIENT
 from labctl.pictures.lane_text import lane_names, mark_text
 from labctl.pictures.spacetime import LANE_PX, ROW_PX, Band, Layout, Mark, PlacedArrow
+from labctl.pictures.thinning import notice
 
 _STYLESHEET_PATH = Path(__file__).parents[1] / "frontend" / "stage" / "diagram.css"
 _PHASE_WIDTH = 150  # how wide a phase's shade is
@@ -125,11 +126,10 @@ def pieces(layout: Layout, lang: str, *, with_titles: bool = False) -> Iterator[
     for mark, label in zip(layout.marks, labels.marks, strict=True):
         markup = _mark_markup(mark, layout.lanes[mark.sid], names, label, lang)
         yield Piece(2, mark.y - ROW_PX, mark.y + ROW_PX, markup)
-    if layout.left_out:
-        notice = text(Text("picture.left-out", {"count": layout.left_out}), lang)
-        y = layout.height
-        markup = f'<text class="notice" x="14" y="{y - 6}">{notice}</text>'
-        yield Piece(3, y - ROW_PX, y, markup)
+    for y, count in layout.gaps:
+        words = text(notice(count), lang)
+        markup = f'<text class="notice" x="14" y="{y + 4}">{escape(words)}</text>'
+        yield Piece(3, y - ROW_PX, y + ROW_PX, markup)
 
 
 def place_labels(layout: Layout, lang: str) -> Labels:

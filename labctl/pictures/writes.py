@@ -7,6 +7,7 @@ Transactions that only open or close a session are not writes.
 
 import re
 from collections.abc import Iterable, Iterator
+from itertools import islice
 from typing import Any, NamedTuple
 
 from labctl.events.cluster_state import ClusterState
@@ -100,6 +101,8 @@ class Writes:
 
     def as_seen_by(self, sid: int) -> list[Write]:
         """Return the write that each zxid stands for in this server's history."""
+        if not self.replaced:
+            return list(self.by_zxid.values())
         own = {zxid: w for (holder, zxid), w in self.replaced.items() if holder == sid}
         return [write for write in (self.by_zxid | own).values() if write]
 
@@ -112,18 +115,21 @@ class Writes:
     def unlogged_on(self, sid: int, state: ClusterState) -> list[Write]:
         """Return the writes that a server has in memory only, oldest first."""
         unlogged = state.peers[sid].unlogged
+        if not unlogged:
+            return []
         return [w for w in self.as_seen_by(sid) if spans_contain(unlogged, w.zxid)]
 
     def known_to(self, sid: int, state: ClusterState) -> list[Write]:
         """Return the writes on a server's disk or in its memory, oldest first."""
-        return sorted({*self.held_by(sid, state), *self.unlogged_on(sid, state)})
+        return [*self._known_newest_first(sid, state)][::-1]
 
     def blocks_on(self, sid: int, state: ClusterState) -> list[Block]:
         """Return a server's newest writes as JSON data for the page to draw."""
         unlogged = self.unlogged_on(sid, state)
+        newest = islice(self._known_newest_first(sid, state), BLOCKS_MAX)
         return [
             write.block() | ({"unlogged": True} if write in unlogged else {})
-            for write in self.known_to(sid, state)[-BLOCKS_MAX:]
+            for write in reversed([*newest])
         ]
 
     def holders(self, write: Write, state: ClusterState) -> tuple[int, ...]:
@@ -159,6 +165,13 @@ class Writes:
         last_write = writes[-1].zxid if writes else 0
         spans = (*stored(peer.log, state.agreed), *peer.unlogged)
         return count(spans) - count(spans_up_to(spans, last_write))
+
+    def _known_newest_first(self, sid: int, state: ClusterState) -> Iterator[Write]:
+        unlogged = state.peers[sid].unlogged
+        for write in sorted(self.as_seen_by(sid), reverse=True):
+            zxid = write.zxid
+            if self._holds(sid, zxid, state) or spans_contain(unlogged, zxid):
+                yield write
 
     def _has(self, sid: int, write: Write, state: ClusterState) -> bool:
         return (sid, write.zxid) not in self.replaced and self._holds(

@@ -11,8 +11,10 @@ from labctl.pictures import plain
 from labctl.pictures.html import html
 from labctl.pictures.spacetime import Scope, layout, scope_around
 from labctl.pictures.svg import svg
+from labctl.pictures.thinning import EVENTS_MAX, thin_for
 from labctl.system.durations import parse_seconds
 
+_DIAGRAMS = ("html", "svg", "mermaid", "text")
 _TEXT_WRITERS = {
     "mermaid": plain.to_mermaid,
     "text": plain.columns,
@@ -30,9 +32,16 @@ class TimeOptions(NamedTuple):
     at: str
 
 
+class Drawing(NamedTuple):
+    """An export, and what to tell the user if it lacks events."""
+
+    content: str
+    omission: Text | None
+
+
 def draw(
     run: Recording, times: TimeOptions, file_format: str, lang: str, *, real_time: bool
-) -> str:
+) -> Drawing:
     """Render the selected part of a recording in the given format."""
     first, last, at = times
     start = _event_number(run, first) if first else 1
@@ -41,16 +50,29 @@ def draw(
         raise LabError.of("picture.order", USAGE, first=first or "e1", last=last)
     scope = Scope(start, end)
     focus = _event_number(run, at) if at else 0  # 0: where everything has settled
-    if file_format == "html":
-        return html(run, scope, lang, focus)
-    if at and (first or last):
-        raise LabError.of("picture.at-alone", USAGE)
-    if at:
+    if at and file_format != "html":
+        if first or last:
+            raise LabError.of("picture.at-alone", USAGE)
         scope = Scope(*scope_around(run, focus))
-    if file_format == "svg":
+    if file_format == "html":
+        content = html(run, scope, lang, focus)
+    elif file_format == "svg":
         title = text(Text("picture.title", {"run": run.name}), lang)
-        return svg(layout(run, scope, real=real_time), title, lang)
-    return escape_controls(_TEXT_WRITERS[file_format](run, scope, lang))
+        content = svg(layout(run, scope, real=real_time), title, lang)
+    else:
+        content = escape_controls(_TEXT_WRITERS[file_format](run, scope, lang))
+    is_diagram = file_format in _DIAGRAMS
+    return Drawing(content, _omission(run, scope, focus) if is_diagram else None)
+
+
+def _omission(run: Recording, scope: Scope, focus: int) -> Text | None:
+    count = thin_for(run.records, *scope, focus).left_out(*scope)
+    params = {
+        "count": count,
+        "total": scope.last - scope.first + 1,
+        "limit": EVENTS_MAX,
+    }
+    return Text("picture.thinned", params) if count else None
 
 
 def _event_number(run: Recording, moment: str, *, is_end: bool = False) -> int:

@@ -17,8 +17,9 @@ from labctl.events.recording import Recording
 from labctl.i18n.quoting import join_command
 from labctl.i18n.text import Text, text
 from labctl.pictures.plain import columns
-from labctl.pictures.spacetime import EVENTS_MAX, Scope, for_phone, layout, scope_around
+from labctl.pictures.spacetime import Scope, for_phone, layout, scope_around
 from labctl.pictures.svg import svg
+from labctl.pictures.thinning import EVENTS_MAX, thin_for
 from node.events import Record
 
 
@@ -66,10 +67,12 @@ class Moment(NamedTuple):
 
     def _draw(self, draw: Callable[[Scope], str]) -> str:
         """Call `draw`, tolerating inconsistent or excessive untrusted events."""
-        if not self.is_decisive or len(self.run.records) > EVENTS_MAX:
+        if not self.is_decisive:
             return ""
         try:
-            return draw(scope_around(self.run, self.number))
+            scope = scope_around(self.run, self.number)
+            is_excessive = len(thin_for(self.run.records, *scope).records) > EVENTS_MAX
+            return "" if is_excessive else draw(scope)
         except (ArithmeticError, LookupError, TypeError, ValueError):
             return ""
 

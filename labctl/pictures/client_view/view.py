@@ -49,19 +49,10 @@ class ClientView:
         usual: Caption | None,
     ) -> Caption | None:
         """Apply a record and return its caption; `usual` is that beside the servers."""
-        event = record.event
-        before, old_tree = dict(self.sessions.by_id), self.trees.decided
-        self._note(event)
-        if record.node not in self.sessions.java:
-            self.trees.update(record, state, writes.snapshots)
-        self.sessions.update(record, state, self.trees, names)
-        after, tree = self.sessions.by_id, self.trees.decided
-        has_changed = tree is not old_tree and tree.znodes != old_tree.znodes
-        if has_changed:
-            self._earlier, self._closed = old_tree, old_tree.sessions - tree.sessions
-        session = after.get(self.sessions.subject_of(event))
-        if session and session.coordinates:
-            self.has_coordination = True
+        before = dict(self.sessions.by_id)
+        has_changed = self.track(record, state, writes, names)
+        after = self.sessions.by_id
+        session = after.get(self.sessions.subject_of(record.event))
         frame = self._next_frame(state, record.at_ms)
         result = (
             captions.event_caption(record, session, after, usual)
@@ -82,6 +73,24 @@ class ClientView:
                 show(k): s.name for k, s in after.items() if s.is_lasting
             }
         return result
+
+    def track(
+        self, record: Record, state: ClusterState, writes: Writes, names: Sessions
+    ) -> bool:
+        """Apply a record without drawing it; return whether any znode has changed."""
+        old_tree = self.trees.decided
+        self._note(record.event)
+        if record.node not in self.sessions.java:
+            self.trees.update(record, state, writes.snapshots)
+        self.sessions.update(record, state, self.trees, names)
+        tree = self.trees.decided
+        has_changed = tree is not old_tree and tree.znodes != old_tree.znodes
+        if has_changed:
+            self._earlier, self._closed = old_tree, old_tree.sessions - tree.sessions
+        session = self.sessions.by_id.get(self.sessions.subject_of(record.event))
+        if session and session.coordinates:
+            self.has_coordination = True
+        return has_changed
 
     def _note(self, event: object) -> None:
         match event:
