@@ -10,7 +10,7 @@ from contextlib import contextmanager, suppress
 
 from labctl.classroom.attempts import attempt
 from labctl.classroom.attempts.attempt import Attempt
-from labctl.classroom.attempts.step_status import StepStatus
+from labctl.classroom.attempts.step_status import QuickStatus, StepStatus
 from labctl.classroom.exercises.exercise import Step, split_commands
 from labctl.classroom.scoring.marking import Marks
 from labctl.console.console import Console
@@ -39,7 +39,7 @@ def settle_before(command: Command, active: Attempt, console: Console) -> None:
     if attempt.is_finished(active.journal) or not _comes_after(command, step):
         return
     with suppress(LabError):  # an unreadable lab must still be removable
-        status = StepStatus(active, console)
+        status = QuickStatus(active, console)
         if status.is_done:
             status.finish()
             console.remark(Text("ex.kept.step"))
@@ -77,7 +77,7 @@ def reporting_loss(active: Attempt, console: Console) -> Iterator[None]:
 def _open_points(active: Attempt, console: Console) -> float | None:
     """Return the current step's points; None if they are final or cannot be read."""
     with suppress(LabError, OSError):
-        status = StepStatus(attempt.reread(active), console)
+        status = QuickStatus(attempt.reread(active), console)
         if not status.is_finished:
             return sum(mark.score for mark in status.step_marks)
     return None

@@ -16,7 +16,7 @@ from labctl.classroom.attempts.feedback import (
     suggest_onward,
 )
 from labctl.classroom.attempts.obstacles import Obstacle
-from labctl.classroom.attempts.step_status import Action, StepStatus
+from labctl.classroom.attempts.step_status import Action, QuickStatus, StepStatus
 from labctl.classroom.exercises.exercise import split_commands
 from labctl.classroom.journal import CommandGiven, events_of
 from labctl.classroom.scoring.plan import Command, plan
@@ -49,7 +49,7 @@ def forfeiting(active: Attempt, console: Console, *, sure: bool) -> Iterator[Non
 
 def _stake(active: Attempt, console: Console) -> dict[str, Any]:
     """Return the texts' parameters if predictions can still earn points, or else {}."""
-    status = StepStatus(active, console)
+    status = QuickStatus(active, console)
     questions = [question for question in status.open_questions if question.points]
     if not questions:
         return {}
@@ -62,7 +62,7 @@ def _stake(active: Attempt, console: Console) -> dict[str, Any]:
 
 def show_next_action(active: Attempt, console: Console, *, has_failed_up: bool) -> None:
     """Suggest the next command, after a warning if the step has gone wrong."""
-    status = StepStatus(active, console)
+    status = QuickStatus(active, console)
     step = status.step
     match status.next_action:
         case Action.ADVANCE:

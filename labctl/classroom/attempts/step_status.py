@@ -12,6 +12,7 @@ from labctl.classroom.attempts import attempt
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.obstacles import Obstacle, find_obstacle
 from labctl.classroom.exercises.exercise import Hint, Question, split_commands
+from labctl.classroom.exercises.matching import TREE_WRITE, patterns_of
 from labctl.classroom.journal import (
     HintTaken,
     PredictionLocked,
@@ -25,11 +26,18 @@ from labctl.classroom.scoring.plan import Command
 from labctl.classroom.scoring.verdicts import can_come_true, is_action
 from labctl.console.console import Console
 from labctl.events.lab_events import LabOpened
+from labctl.events.recording import parse, parse_merged
+from labctl.events.routine import WRITE_STEPS
 from labctl.execution.recorded import shell_invocation
 from labctl.i18n.quoting import join_command, lab_option
 from node.events import Record
+from node.service_events import ReplicationCodeStep
 
 _DOWN_COMMAND = "labctl down --yes"
+_WRITE_EVENTS = {
+    TREE_WRITE,
+    *(it.__name__ for it in (*WRITE_STEPS, ReplicationCodeStep)),
+}
 
 
 class Action(Enum):
@@ -291,6 +299,21 @@ class StepStatus:
         if is_up and not {default_runtime, "docker"} & set(self.exercise.runtimes):
             command = [*command, "--runtime", "process"]
         return join_command(command) + lab_option(self.attempt.lab)
+
+
+class QuickStatus(StepStatus):
+    """The status for the advice around each command; it skips long runs of writes."""
+
+    @cached_property
+    def records(self) -> list[Record]:
+        """The records, with such runs merged unless a check looks at their writes."""
+        events = {pattern["event"] for pattern in patterns_of(self.exercise.steps, {})}
+        parser = parse_merged if events.isdisjoint(_WRITE_EVENTS) else parse
+        return attempt.records(self.attempt, self._console, parser)
+
+    def finish(self) -> None:
+        """Record that the step is done, with all of its events."""
+        StepStatus(self.attempt, self._console).finish()
 
 
 def current_status(console: Console) -> StepStatus:

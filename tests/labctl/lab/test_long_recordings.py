@@ -10,6 +10,8 @@ from unittest.mock import patch
 
 import pytest
 
+from labctl.classroom.attempts import attempt
+from labctl.classroom.attempts.step_status import QuickStatus, StepStatus
 from labctl.console.console import Console
 from labctl.events import lines, recording
 from labctl.events.recording import parse, parse_condensed
@@ -24,6 +26,7 @@ from labctl.runtimes.files import saved_lines
 from node.events import Record, TxnsCommitted, TxnsLogged, decode, encode
 from node.service_events import ReplicationCodeLoaded, ReplicationCodeStep
 from node.zxid import make_zxid, show
+from tests.support.busy_runs import busy_run
 
 WRITES = 1000
 ZXIDS = [make_zxid(1, counter) for counter in range(1, WRITES + 1)]
@@ -119,6 +122,36 @@ def test_condensed_writes_of_several_nodes_leave_the_same_logs(zxids):
     whole, condensed = Timeline(parse("", mixed)), Timeline(parse_condensed("", mixed))
     assert len(condensed) < len(whole)
     assert condensed.at(condensed.end) == whole.at(whole.end)
+
+
+def test_story_of_clients_is_the_same_without_each_write(labctl, tmp_path):
+    path = tmp_path / "busy.jsonl.gz"
+    run = busy_run(1, 600)
+    runs.write(path, run.records)
+    with patch.object(lines, "_LONG_RUN_LINES", len(run.records)):
+        whole = labctl(f"why clients --run {path}")
+    with (
+        patch.multiple(lines, _BATCH_LINES=10_000),
+        patch.object(recording, "decode_line", wraps=recording.decode_line) as spy,
+    ):
+        assert labctl(f"why clients --run {path}") == whole
+    assert spy.call_count < len(run.records) / 2
+
+
+@pytest.mark.parametrize(
+    ("exercise", "is_merged"), [("kill-leader", True), ("zombie-leader", False)]
+)
+def test_advice_skips_the_writes_that_no_check_looks_at(labctl, exercise, is_merged):
+    for line in (f"ex start {exercise}", "up --runtime sim", "load --for 3s"):
+        labctl(line)
+    active, console = attempt.current(), Console("en")
+    whole, quick = StepStatus(active, console), QuickStatus(active, console)
+    with patch.multiple(lines, _LONG_RUN_LINES=30, _LONG_RUN_RECENT_LINES=5):
+        assert (len(quick.records) < len(whole.records)) == is_merged
+        assert quick.marks.marks == whole.marks.marks
+        assert quick.window.cluster == whole.window.cluster
+        quick.finish()
+    assert attempt.records(attempt.current(), console)[:-1] == whole.records
 
 
 def test_early_step_of_a_students_zab_outlasts_later_writes():
