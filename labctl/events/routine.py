@@ -1,5 +1,6 @@
 """The kinds of event that a healthy lab under load consists of."""
 
+from labctl.events.lab_events import ProgramPrinted
 from node.client_events import ClientDid, ClientUnrecorded, WatchFired, WatchRequested
 from node.events import TxnsCommitted, TxnsLogged, TxnsProposed
 from node.service_events import ReplicationCodeStep
@@ -7,4 +8,6 @@ from node.service_events import ReplicationCodeStep
 WRITE_STEPS = (TxnsProposed, TxnsLogged, TxnsCommitted)
 # These change the state of no server.
 CLIENT_TRAFFIC = (ClientDid, WatchRequested, WatchFired, ClientUnrecorded)
-ROUTINE = frozenset((*WRITE_STEPS, *CLIENT_TRAFFIC, ReplicationCodeStep))
+ROUTINE = frozenset(
+    (*WRITE_STEPS, *CLIENT_TRAFFIC, ReplicationCodeStep, ProgramPrinted)
+)

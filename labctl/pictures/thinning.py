@@ -10,6 +10,7 @@ from collections.abc import Iterator, Sequence
 from itertools import pairwise
 from typing import NamedTuple
 
+from labctl.events.lab_events import ProgramPrinted
 from labctl.events.routine import ROUTINE, WRITE_STEPS
 from labctl.i18n.text import Text
 from labctl.pictures.client_view.session import SetWatch
@@ -166,7 +167,7 @@ def _lasting_traffic(records: Sequence[Record], stretches: Sequence[range]) -> s
     """Return the indexes of the requests and watches that a gap must not forget.
 
     These begin or end a watch or an ephemeral znode that is not confined to one
-    stretch, or are a session's last write or last notice of unrecorded traffic there.
+    stretch, or are a client's last write, output or notice of unrecorded traffic there.
     """
     starts = [stretch.start for stretch in stretches]
     ends = [stretch.stop for stretch in stretches]
@@ -185,6 +186,8 @@ def _lasting_traffic(records: Sequence[Record], stretches: Sequence[range]) -> s
         elif isinstance(event, WatchFired):
             watches = (SetWatch(event.path, op, None) for op in _WATCH_OPS)
             ended = [watch.op for watch in watches if watch.is_fired_by(event)]
+        elif isinstance(event, ProgramPrinted):
+            latest[place(index), event.client] = index
         elif isinstance(event, ClientUnrecorded):
             latest[place(index), event.session, event.what] = index
         elif isinstance(event, ClientDid) and event.op in WRITE_OPS:
