@@ -11,6 +11,7 @@ BENCH_ENV = .venv/python
 #   commands    `up` and `kill 2` on real servers; `code check` and `sim`
 #   long_lab    `log`, `why` and `down` after 100,000 writes
 #   busy_clients  what recording its clients costs a lab, beside another version
+#   large_labs  the longest waits of old labs and large classes, beside another version
 #   first_run   `make up` in a fresh clone, on a current Docker engine
 #   simulated   commands in a simulated lab
 #   code_check  `labctl code check`, in a terminal and in a browser
@@ -24,7 +25,7 @@ BENCH_ENV = .venv/python
 SUITE = compare
 SERVER_SUITES = compare pythons scale steps
 OTHER_SUITES = stalls commands long_lab first_run simulated code_check lint feedback \
-  assignments \
+  assignments large_labs \
   busy_clients class_size slides page site
 ifneq ($(filter $(SERVER_SUITES),$(SUITE)),)
 bench: $(BENCH_ENV)/ready  ## run a benchmark: make bench SUITE=steps ARGS=--help

@@ -1,7 +1,7 @@
 """`make bench SUITE=busy_clients`: what recording its clients costs a lab.
 
 Two labs run side by side, one of this checkout and one of `--against FOLDER`, a
-checkout of another version with its own `.venv`. They are measured in turn: throughput
+checkout of another version. They are measured in turn: throughput
 under full load; then `status` and a kill of the leader, after twenty kazoo clients have
 worked on each for `--minutes`. Half of those stay just within the recording's budget,
 which makes the longest recording, and the others far exceed it.
@@ -10,21 +10,18 @@ which makes the longest recording, and the others far exceed it.
 import argparse
 import json
 import logging
-import os
 import subprocess
 import tempfile
 import time
-from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 from functools import partial
 from pathlib import Path
-from statistics import median
 from typing import Any
 
 from bench.commands import ROOT
 from bench.measure import build_zkload
-from labctl.config.topology import free_base_port
+from bench.pairs import Side, compare
 from tools.harness.kazoos import connected
 
 CLIENTS = 20
@@ -32,47 +29,11 @@ PAUSES_S = (0.5, 0.05)  # between a client's rounds of three requests
 LOADS = {"set": 40_000, "get": 600_000, "mixed": 200_000}  # requests in one run
 
 
-class Side:
-    """The lab of one checkout."""
-
-    def __init__(self, checkout: Path, home: Path) -> None:
-        """The lab keeps its files in `home`, and is named after it."""
-        self.checkout = checkout
-        self.home = home
-        self.hosts = ""
-
-    def labctl(self, line: str) -> float:
-        """Run a command, and return its seconds."""
-        began = time.perf_counter()
-        subprocess.run(
-            [self.checkout / ".venv/bin/labctl", *line.split()],
-            env={
-                **os.environ,
-                "LABCTL_HOME": str(self.home),
-                "LABCTL_LAB": self.home.name,
-            },
-            stdout=subprocess.DEVNULL,
-            check=True,
-        )
-        return time.perf_counter() - began
-
-    def up(self, runtime: str) -> None:
-        """Start three servers."""
-        port = free_base_port()
-        self.labctl(f"up --runtime {runtime} --base-port {port}")
-        self.hosts = ",".join(f"127.0.0.1:{port + n}" for n in range(3))
-
-    def load(self, tool: Path, operation: str) -> float:
-        """Return the seconds of one run under full load."""
-        options = f"-s {self.hosts} -o {operation} -c 6 -w 32 -n {LOADS[operation]} -j"
-        run = subprocess.run([tool, *options.split()], capture_output=True, check=True)
-        return float(json.loads(run.stdout)["seconds"])
-
-    def kill_leader(self) -> float:
-        """Return the seconds of a kill, and start the server again."""
-        seconds = self.labctl("kill leader")
-        self.labctl("start all")
-        return seconds
+def load(side: Side, tool: Path, operation: str) -> float:
+    """Return the seconds of one run under full load."""
+    options = f"-s {side.hosts} -o {operation} -c 6 -w 32 -n {LOADS[operation]} -j"
+    run = subprocess.run([tool, *options.split()], capture_output=True, check=True)
+    return float(json.loads(run.stdout)["seconds"])
 
 
 def work(client: Any, number: int, seconds: float) -> None:
@@ -86,24 +47,6 @@ def work(client: Any, number: int, seconds: float) -> None:
         client.get(other, watch=id)
         client.get_children("/busy")
         time.sleep(PAUSES_S[number % 2])
-
-
-def compare(
-    name: str, sides: Sequence[Side], measure: Callable[[Side], float], rounds: int
-) -> None:
-    """Print the medians and the paired ratio; the sides take turns at going first."""
-    pairs = []
-    for number in range(rounds):
-        order = sides if number % 2 else sides[::-1]
-        seconds = {side: measure(side) for side in order}
-        pairs.append([seconds[side] for side in sides])
-    ours, theirs = (median(side) for side in zip(*pairs, strict=True))
-    ratios = [new / old for new, old in pairs]
-    print(
-        f"{name:<12} {ours:.2f} s, against {theirs:.2f} s:",
-        f"ratio {median(ratios):.2f}; in the first pair {ratios[0]:.2f}",
-        flush=True,
-    )
 
 
 def main() -> None:
@@ -126,8 +69,8 @@ def main() -> None:
             side.up(options.runtime)
             stack.callback(side.labctl, "down --yes")
         for name in LOADS:
-            load = partial(Side.load, tool=tool, operation=name)
-            compare(name, sides, load, options.rounds)
+            measure = partial(load, tool=tool, operation=name)
+            compare(name, sides, measure, options.rounds)
         for side in sides:  # an empty recording
             side.labctl("down --yes")
             side.up(options.runtime)
