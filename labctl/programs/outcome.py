@@ -13,7 +13,7 @@ from labctl.narration.program_findings import program_findings
 from labctl.narration.timeline import Timeline
 from labctl.programs.consequences import Consequences
 from node.client_events import WatchFired
-from node.events import Record
+from node.events import Record, SessionExpired
 
 
 @dataclass
