@@ -5,6 +5,7 @@ same work, and then they take turns. Name some parts to run only those.
 """
 
 import argparse
+import json
 import logging
 import shutil
 import tempfile
@@ -79,8 +80,11 @@ def _labctl(side: Side, line: str) -> float:
     return side.labctl(line, codes)
 
 
-def first_picture(side: Side) -> float:
-    """Return the seconds until `watch --web` has served the page and a scene."""
+def first_picture(side: Side, *, is_live: bool = False) -> float:
+    """Return the seconds until `watch --web` has served the page and a scene.
+
+    An old lab's first scene is a still; with `is_live`, wait until it is replaced.
+    """
     began = time.perf_counter()
     browser = build_opener(ProxyHandler({}), HTTPCookieProcessor())
     with side.start("watch --web") as server:
@@ -88,10 +92,14 @@ def first_picture(side: Side) -> float:
             assert server.stdout
             words = (word for line in server.stdout for word in line.split())
             link = next(word for word in words if word.startswith("http://"))
-            for address in (link, link.partition("?")[0] + "window"):
-                with browser.open(address) as response:
-                    response.read()
-            return time.perf_counter() - began
+            with browser.open(link) as page:
+                page.read()
+            while True:
+                with browser.open(link.partition("?")[0] + "window") as window:
+                    is_still = len(json.load(window)["entries"]) == 1
+                if not (is_live and is_still):
+                    return time.perf_counter() - began
+                time.sleep(0.1)
         finally:
             server.kill()
 
@@ -108,6 +116,8 @@ def web(pair: Pair) -> None:
                 for number in range(WRITES):
                     clients[number % CLIENTS].create(f"/n{number}")
         pair.compare("web, old lab", first_picture)
+        live_s = first_picture(pair.sides[0], is_live=True)
+        print(f"{'':<12} it moves after {live_s:.2f} s", flush=True)
 
 
 def site(pair: Pair) -> None:
@@ -161,7 +171,7 @@ def tree(pair: Pair) -> None:
 
 def exercise(pair: Pair) -> None:
     """Time a kill in an exercise, after a long load."""
-    pair.run("ex start kill-leader", "up --runtime sim", "ex predict 3")
+    pair.run("ex start kill-leader", "ex predict 3", "up --runtime sim")
     pair.run(f"load --for {LOAD_S}s")
     pair.compare("ex: kill", Side.kill_leader)
     pair.compare_command("ex check", "ex check")
