@@ -9,6 +9,7 @@ from node.events import Record
 
 NO_LAB = initial_state((), ())
 _TRANSITIONS_MAX = 20_000
+_ONE_RECORDING_MAX = 500_000
 
 # By the identities of a state and a record, since a state is not hashable. An entry
 # holds both objects, so no other object can take their identities.
@@ -27,7 +28,10 @@ def state_after(cluster: ClusterState, record: Record) -> ClusterState:
         after = initial_state(event.voters, event.observers)
     else:
         after = advance(cluster, record)
-    if len(_transitions) >= _TRANSITIONS_MAX:
+    # A long recording must not push out its own beginning: it is replayed again.
+    is_new_recording = cluster is NO_LAB
+    limit = _TRANSITIONS_MAX if is_new_recording else _ONE_RECORDING_MAX
+    if len(_transitions) >= limit:
         _transitions.clear()
     _transitions[key] = cluster, record, after
     return after
