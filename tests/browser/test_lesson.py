@@ -6,6 +6,7 @@
 import base64
 import json
 import re
+from contextlib import contextmanager
 from urllib.parse import urlencode
 from urllib.request import ProxyHandler, build_opener
 
@@ -22,22 +23,28 @@ from tools.harness.waiting import wait_for
 pytestmark = pytest.mark.browser
 
 TEACHING_DIR = ROOT / "docs" / "teaching"
-VOTE_COUNTS_JS = (
-    "[...document.querySelectorAll('.bars b')].map(e => e.innerText).join()"
-)
+VOTE_COUNTS_JS = """[...document.querySelectorAll('.bars :not([hidden]) b')]
+  .map(e => e.innerText).join()"""
 TALLY_JS = "document.querySelector('#tally').innerText"
 # Loopback counts as unreachable for phones; spelt like this, it gets its QR code.
 HOST = "127.1"
 
 
-@pytest.fixture
-def links(cli):
+@contextmanager
+def presenting(cli):
+    """Serve the lesson, and yield the links for the projector and for phones."""
     port = str(cli.base_port)
     with cli.popen("ex", "present", "lesson", "--host", HOST, "--port", port) as server:
         try:
             yield re.findall(r"http\S+", "".join(next(server.stdout) for _ in range(3)))
         finally:
             server.terminate()
+
+
+@pytest.fixture
+def links(cli):
+    with presenting(cli) as printed:
+        yield printed
 
 
 def post_form(link, **form):
@@ -98,6 +105,36 @@ def test_slides_count_phone_votes_and_raised_hands_before_the_answer(
     browser.press("ArrowLeft")
     wait_for(lambda: post_form(link, phone="late")["poll"], "the poll to open")
     assert browser.console_errors == []
+
+
+@pytest.mark.full
+def test_votes_and_hands_survive_a_second_window_a_failed_start_and_a_restart(
+    browser, cli, tmp_path
+):
+    with presenting(cli) as (projector_link, link), Page(tmp_path / "second") as second:
+        browser.open_fresh_tab()
+        browser.open(f"{projector_link}#6")
+        wait_for(lambda: post_form(link, phone="a")["poll"], "the poll to open")
+        second.open(f"{projector_link}#3")
+        requests_js = "performance.getEntriesByType('resource').length"
+        for count in range(1, 6):
+            second.until(f"{requests_js} >= {count}")
+            assert not post_form(link, phone="a", poll="copies", answer=2)["refusal"]
+        second.evaluate("quorumlab.go(5, {counts: true})")
+        second.evaluate("document.querySelector('input').focus()")
+        second.press("7")
+        browser.press("ArrowRight")
+        browser.until(f"{VOTE_COUNTS_JS} === '7,1,0'")
+        port = str(cli.base_port)
+        assert cli.run("ex", "present", "lesson", "--again", "--port", port).returncode
+    with presenting(cli) as (projector_link, _):
+        browser.open_fresh_tab()
+        browser.open(f"{projector_link}#6")
+        browser.press("ArrowRight")
+        browser.until(f"{VOTE_COUNTS_JS} === '7,1,0'")
+        assert browser.evaluate("document.querySelector('input').value") == "7"
+        browser.open_fresh_tab()
+    browser.console_errors.clear()  # the requests while labctl was not running
 
 
 @pytest.mark.slow

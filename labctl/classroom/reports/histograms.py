@@ -10,10 +10,8 @@ from collections.abc import Hashable, Iterable, Iterator, Sequence
 from difflib import SequenceMatcher
 from typing import NamedTuple
 
-from labctl.classroom.exercises.exercise import Exercise, Variables
 from labctl.classroom.grader.grading import Graded
-from labctl.classroom.scoring.mark import Mark
-from labctl.classroom.scoring.marking import ON_TIME
+from labctl.classroom.reports.class_answers import Answer, class_answers
 from labctl.i18n.text import Text, text
 
 _TOKEN = re.compile(r"[\w/-]+|.", re.ASCII | re.DOTALL)  # a word, number or path
@@ -37,35 +35,20 @@ class Histogram(NamedTuple):
     bars: Sequence[Bar]  # the longest first
 
 
-class _Answer(NamedTuple):
-    exercise: Exercise
-    variables: Variables
-    mark: Mark
-
-
 def histograms(graded: Sequence[Graded], lang: str) -> Iterator[Histogram]:
     """Yield a histogram of the predictions made in time, for each question."""
-    by_question: dict[tuple[str, int, int], list[_Answer]] = defaultdict(list)
-    for result in graded:
-        if result.marks is None or result.why:
-            continue
-        exercise = result.marks.exercise
-        for position, mark in enumerate(result.lines):
-            if mark.timing == ON_TIME:  # a check has no timing
-                key = (exercise.name, exercise.version, position)
-                by_question[key].append(_Answer(exercise, result.variables, mark))
-    for (name, version, _), answers in sorted(by_question.items()):
+    for (name, version, _), answers in sorted(class_answers(graded).items()):
         question = _shared_wording(
             x.mark.title.render(lang, x.variables) for x in answers
         )
         yield Histogram(name, version, question, _bars(answers, lang))
 
 
-def _bars(answers: Sequence[_Answer], lang: str) -> list[Bar]:
+def _bars(answers: Sequence[Answer], lang: str) -> list[Bar]:
     """Return the bars. That of the right answers is there even if nobody gave one."""
     shown = {x.mark.shown(x.mark.correct_answer, lang, x.variables) for x in answers}
     truths = tuple(sorted(shown - {""}))
-    groups: dict[Hashable, list[_Answer]] = defaultdict(list)
+    groups: dict[Hashable, list[Answer]] = defaultdict(list)
     for answer in answers:
         groups[_meaning(answer, has_one_truth=len(truths) <= 1)].append(answer)
     bars = [_bar(group, lang) for group in groups.values()]
@@ -77,7 +60,7 @@ def _bars(answers: Sequence[_Answer], lang: str) -> list[Bar]:
     return sorted(bars, key=lambda bar: (-bar.students, not bar.passed, bar.answers))
 
 
-def _meaning(answer: _Answer, *, has_one_truth: bool) -> Hashable:
+def _meaning(answer: Answer, *, has_one_truth: bool) -> Hashable:
     """Return a value that is equal for the answers of one bar."""
     mark = answer.mark
     if mark.reply is not None:  # its text differs between cases, but not its position
@@ -89,7 +72,7 @@ def _meaning(answer: _Answer, *, has_one_truth: bool) -> Hashable:
     return mark.passed, None
 
 
-def _bar(group: Sequence[_Answer], lang: str) -> Bar:
+def _bar(group: Sequence[Answer], lang: str) -> Bar:
     given = sorted({x.mark.shown(x.mark.predicted, lang, x.variables) for x in group})
     reply = _shared_wording(
         x.mark.reply.render(lang, x.variables) if x.mark.reply else "" for x in group

@@ -1,8 +1,8 @@
-// The class's votes: those of its phones, which labctl counts, and hands that the lecturer types in.
+// The class's votes: those of its phones, and hands that the lecturer types in. labctl keeps both, if it serves the slides.
 /** @import {Slide} from "./types.js" */
 import { el } from "../core/dom.js";
 import { t } from "../core/i18n.js";
-import { marked } from "./words.js";
+import { OTHER, marked } from "./words.js";
 
 /** @param {string} typed Null if it is no number. */
 function handsIn(typed = "") {
@@ -13,12 +13,23 @@ function handsIn(typed = "") {
 /** @type {(poll: string, answer: string) => string} Each run of `ex present` has its own path. */
 const keyOf = (poll, answer) => `${location.pathname} ${poll} ${answer}`;
 
+/**
+ * A student with another case may have given an answer that is none of the choices.
+ * @param {Slide} slide
+ * @returns {Slide["choices"]}
+ */
+const rowsOf = ({ choices }) => (choices.some(([answer]) => answer === OTHER) ? choices : [...choices, [OTHER, [t("slides.other")]]]);
+
 export class Votes {
   /** @type {Record<string, Record<string, number>>} By poll and answer. */
   #phones = {};
   #isOffline = false;
   /** @type {Record<string, string>} As typed, by poll and answer. */
   hands = {};
+  /** @type {Map<string, [poll: string, answer: string, typed: string]>} Hands that labctl has yet to get, by key. */
+  #unsent = new Map();
+  /** What labctl last heard of this window. */
+  #reported = { poll: "", isOpen: false };
 
   /** @param {() => void} onChange */
   constructor(onChange) {
@@ -29,14 +40,29 @@ export class Votes {
   }
 
   /**
-   * Tell labctl which poll is on the screen, and get its votes.
+   * Get the votes of the poll on the screen. labctl is told only of changes, so that a second window undoes nothing.
    * @param {string} poll
    * @param {boolean} isOpen
    */
   async refresh(poll, isOpen) {
-    const body = new URLSearchParams({ poll, kind: isOpen ? "ask" : "count" });
+    const body = new URLSearchParams({ poll });
+    const before = this.#reported;
+    if (poll !== before.poll || isOpen !== before.isOpen) {
+      body.set("kind", isOpen ? "ask" : "count");
+      if (before.isOpen) body.set("left", before.poll);
+    }
+    const sent = new Map(this.#unsent);
+    if (sent.size) body.set("hands", JSON.stringify([...sent.values()]));
     try {
-      this.#phones[poll] = await (await fetch(location.pathname, { method: "POST", body })).json();
+      const { votes, hands } = await (await fetch(location.pathname, { method: "POST", body })).json();
+      this.#reported = { poll, isOpen };
+      this.#phones[poll] = votes;
+      for (const [key, entry] of sent) {
+        if (this.#unsent.get(key) === entry) this.#unsent.delete(key);
+      }
+      for (const [answer, typed] of Object.entries(hands)) {
+        if (!this.#unsent.has(keyOf(poll, answer))) this.hands[keyOf(poll, answer)] = typed;
+      }
       this.#isOffline = false;
     } catch {
       this.#isOffline = true;
@@ -45,17 +71,20 @@ export class Votes {
   }
 
   /** @param {Slide} slide */
-  #countsOf({ poll, choices }) {
-    return choices.map(([answer]) => (handsIn(this.hands[keyOf(poll, answer)]) ?? 0) + (this.#phones[poll]?.[answer] ?? 0));
+  #countsOf(slide) {
+    const { poll } = slide;
+    return rowsOf(slide).map(([answer]) => (handsIn(this.hands[keyOf(poll, answer)]) ?? 0) + (this.#phones[poll]?.[answer] ?? 0));
   }
 
   /** @param {Slide} slide */
-  histogram({ poll, choices }) {
-    const rows = choices.map(([answer, label]) => {
+  histogram(slide) {
+    const { poll } = slide;
+    const rows = rowsOf(slide).map(([answer, label]) => {
       const key = keyOf(poll, answer);
       /** @param {{target: HTMLInputElement}} event */
       const oninput = ({ target }) => {
         this.hands[key] = target.value;
+        this.#unsent.set(key, [poll, answer, target.value]);
         this.onChange();
       };
       return el("label", {}, el("span", {}, ...marked(label)), el("b"), el("input", { inputmode: "numeric", placeholder: "+", value: this.hands[key], oninput }));
@@ -71,10 +100,14 @@ export class Votes {
   drawBars(slide, container) {
     const counts = this.#countsOf(slide);
     container.querySelectorAll("label").forEach((row, index) => {
-      const [, count, input] = row.children;
+      const [, count] = row.children;
+      const input = /** @type {HTMLInputElement} */ (row.lastChild);
+      const typed = this.hands[keyOf(slide.poll, rowsOf(slide)[index][0])] ?? "";
+      if (input.value !== typed) input.value = typed; // in another window, or before a restart
+      row.hidden = index >= slide.choices.length && !counts[index];
       row.style.setProperty("--share", `${(100 * counts[index]) / Math.max(1, ...counts)}%`);
       count.textContent = String(counts[index]);
-      input.ariaInvalid = String(handsIn(/** @type {HTMLInputElement} */ (input).value) === null);
+      input.ariaInvalid = String(handsIn(typed) === null);
     });
   }
 
@@ -87,7 +120,7 @@ export class Votes {
     const counts = this.#countsOf(slide);
     const total = counts.reduce((sum, count) => sum + count, 0);
     if (slide.kind === "answer") {
-      const right = counts.reduce((sum, count, index) => sum + (slide.right.includes(slide.choices[index][0]) ? count : 0), 0);
+      const right = counts.reduce((sum, count, index) => sum + (slide.right.includes(rowsOf(slide)[index][0]) ? count : 0), 0);
       return total && slide.right.length ? t("slides.right", { right, total }) : "";
     }
     const typed = slide.choices.map(([answer]) => this.hands[keyOf(slide.poll, answer)]).find((hands) => handsIn(hands) === null);

@@ -4,7 +4,7 @@
 import { el, icon } from "../core/dom.js";
 import { local, t } from "../core/i18n.js";
 
-const OTHER = "?"; // the choice "something else"
+export const OTHER = "?"; // the choice "something else"
 const SHORT_CHOICE_MAX = 3; // characters; such choices stand in a row
 const SHORT_TEXT_MAX = 110;
 const SIZES = [1, 0.9, 0.8, 0.7, 0.6, 0.5];

@@ -21,7 +21,8 @@ def student(size, answer):
     exercise = exercise._replace(steps=exercise.steps[:1])
     records = perform(exercise, 1)
     records = predicted(exercise, records, {}, ("in-order", "leader", str(answer)))
-    return Graded("w.sub.gz", "Ada", exercise.id, mark(exercise, records, 1), None)
+    name = f"s{size}-{answer}"
+    return Graded(f"{name}.sub.gz", name, exercise.id, mark(exercise, records, 1), None)
 
 
 @pytest.mark.system
@@ -68,7 +69,7 @@ def test_question_leaves_out_the_values_that_differ_between_students(lang):
         records = perform(exercise, 1)
         records = predicted(exercise, records, mark(exercise, records, 1).variables)
         marks = mark(exercise, records, 1)
-        graded.append(Graded("w.sub.gz", "Ada", exercise.id, marks, None))
+        graded.append(Graded(f"{case}.sub.gz", f"s{case}", exercise.id, marks, None))
     granted, _ = histograms(graded, lang)
     assert (
         granted.question

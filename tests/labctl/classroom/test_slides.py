@@ -10,8 +10,9 @@ import pytest
 from labctl.classroom.exercises import library
 from labctl.classroom.projector import show
 from labctl.classroom.projector.polls import Polls
-from labctl.classroom.projector.slides import OTHER, slides_of
+from labctl.classroom.projector.slides import slides_of
 from labctl.classroom.projector.talk import prepare_talk
+from labctl.classroom.projector.tally import OTHER
 from labctl.i18n.text import Text, translations
 from labctl.live.http import HttpRequest
 from labctl.live.served_site import announcing
@@ -205,7 +206,7 @@ def test_votes_that_a_release_stored_are_counted(tmp_path):
     for poll, votes in stored.items():
         request = HttpRequest("POST", f"/{polls.secret}", {}, f"poll={poll}".encode())
         counts = json.loads(asyncio.run(polls.respond(request)).body)
-        assert counts == Counter(votes.values())
+        assert counts["votes"] == Counter(votes.values())
 
 
 def test_a_rule_that_two_answers_share_explains_neither():

@@ -1,0 +1,90 @@
+"""Counts the predictions in a folder of submissions, as answers to the presented case.
+
+Students have drawn different cases, so an answer counts by what it means.
+"""
+
+from collections import Counter
+from contextlib import suppress
+from functools import cache
+from pathlib import Path
+
+from labctl.classroom.attempts.submission import is_submission_file
+from labctl.classroom.exercises import answers
+from labctl.classroom.exercises.exercise import Question, Step, Variables
+from labctl.classroom.exercises.matching import UnresolvedVariable
+from labctl.classroom.grader.downloads import FILES_MAX
+from labctl.classroom.grader.grading import Graded, grade
+from labctl.classroom.projector.talk import Talk
+from labctl.classroom.reports.class_answers import Answer, class_answers
+from labctl.console.console import Console
+from labctl.i18n.text import ENGLISH
+
+OTHER = "?"  # stands for every answer that has no button, or no equal in this case
+
+
+def count_predictions(talk: Talk, step_id: str, question_id: str) -> Counter[str]:
+    """Count the students who gave each answer, if the talk has a folder."""
+    exercise = talk.exercise
+    step = exercise.step(step_id)
+    question = next(x for x in step.questions if x.id == question_id)
+    return Counter(
+        _as_presented(answer, talk, step, question)
+        for key, given in class_answers(graded_files(talk)).items()
+        if (key.exercise, key.version) == (exercise.name, exercise.version)
+        for answer in given
+        if answer.mark.id == f"{step_id}/{question_id}"
+    )
+
+
+def graded_files(talk: Talk) -> list[Graded]:
+    """Grade the folder's submissions; a file is read again only when it changes."""
+    if talk.folder is None:
+        return []
+    paths = sorted(filter(is_submission_file, talk.folder.glob("*")))
+    graded = []
+    for path in [talk.folder] if talk.folder.is_file() else paths[:FILES_MAX]:
+        with suppress(OSError):
+            graded.append(_graded(path, path.lstat().st_mtime_ns))
+    return graded
+
+
+@cache
+def _graded(path: Path, _mtime_ns: int) -> Graded:
+    return grade(path, Console(ENGLISH))
+
+
+def _as_presented(answer: Answer, talk: Talk, step: Step, question: Question) -> str:
+    """Return the answer that means the same in the talk's case, or else `OTHER`."""
+    given = answer.mark.predicted
+    their_question = answer.mark.question
+    assert their_question is not None
+    truth = _normalized(question, talk.variables)
+    their_truth = _normalized(their_question, answer.variables)
+    if not (truth and their_truth):  # it is an open question, or has yet to be run
+        is_same_case = answer.exercise.case == talk.exercise.case
+        return given if is_same_case or question.answer is None else OTHER
+    if their_truth == truth:
+        return given
+    if answers.right(their_question, given, answer.variables):
+        return truth
+    theirs = answer.exercise.misconceptions_of(step, their_question)
+    ours = talk.exercise.misconceptions_of(step, question)
+    for their_mistake, mistake in zip(theirs, ours, strict=False):
+        mistaken = their_question._replace(answer=their_mistake.answer)
+        equal = _normalized(question._replace(answer=mistake.answer), talk.variables)
+        if answers.right(mistaken, given, answer.variables) and equal not in (
+            "",
+            truth,
+        ):
+            return equal
+    return OTHER
+
+
+def _normalized(question: Question, variables: Variables) -> str:
+    """Return a question's answer as a prediction stores it; "" if it is unknown."""
+    if question.answer is None:
+        return ""
+    try:
+        return answers.normalize(question, answers.correct_answer(question, variables))
+    except (UnresolvedVariable, answers.InvalidAnswer):
+        return ""

@@ -1,0 +1,73 @@
+"""The slides and the class page count the same students, whatever their cases."""
+
+import asyncio
+import json
+import shutil
+from collections import Counter
+from urllib.parse import urlencode
+
+import pytest
+
+from labctl.classroom.exercises import library
+from labctl.classroom.exercises.exercise import case_of, seed_of
+from labctl.classroom.grader.grading import grade
+from labctl.classroom.projector.polls import Polls
+from labctl.classroom.projector.slides import Slide
+from labctl.classroom.projector.talk import prepare_talk
+from labctl.classroom.projector.tally import OTHER, count_predictions
+from labctl.classroom.reports.histograms import histograms
+from labctl.console.console import Console
+from labctl.execution.sandbox import Sandbox
+from labctl.live.http import HttpRequest
+
+NAME = "kill-leader"
+
+
+def hand_in(folder, student, prediction, file=""):
+    """Do the first step, in which the highest id wins and the leader dies."""
+    size = 3 if case_of(seed_of(student, NAME), 5) < 2 else 5
+    answer = {"right": size, "dead": size // 2 + 1}.get(prediction, prediction)
+    with Sandbox() as box:
+        box.run(f"ex start {NAME} --student {student}")
+        box.run(f"ex predict {answer}")
+        for line in box.run("ex solve").out.splitlines():
+            if line.strip().startswith("labctl "):
+                box.run(line.strip())
+        assert box.run(f"ex submit -o {folder / (file or student)}.sub.gz").code == 0
+    return size
+
+
+@pytest.mark.system
+def test_students_with_other_cases_count_as_on_the_class_page(tmp_path):
+    given = {"Mai": "right", "Moi": "right", "Mao": "dead", "Mei": "dead", "Ada": 1}
+    sizes = {name: hand_in(tmp_path, name, answer) for name, answer in given.items()}
+    assert (sizes["Mai"], sizes["Moi"], sizes["Mao"], sizes["Mei"]) == (3, 5, 5, 3)
+    shutil.copy(tmp_path / "Mai.sub.gz", tmp_path / "Mai (1).sub.gz")
+    hand_in(tmp_path, "Moi", "right", "on-another-computer")
+    counts = count_predictions(
+        prepare_talk(library.find(NAME), tmp_path), "equal", "next"
+    )
+    graded = [grade(path, Console("en")) for path in tmp_path.glob("*.sub.gz")]
+    (histogram,) = histograms(graded, "en")
+    assert len(graded) == 7
+    assert sum(bar.students for bar in histogram.bars) == counts.total() == 5
+    assert (
+        [bar.students for bar in histogram.bars if bar.passed] == [counts["3"]] == [2]
+    )
+    assert set(counts) <= {"1", "2", "3", OTHER}
+
+
+def test_a_window_opens_and_closes_only_what_it_turns_to_and_from(tmp_path):
+    slides = [Slide("ask", (), title=("?", "?"), poll=name) for name in "ab"]
+    polls = Polls(slides, "en", tmp_path / "votes.json", lambda _: Counter())
+
+    def open_after(**form):
+        request = HttpRequest("POST", f"/{polls.secret}", {}, urlencode(form).encode())
+        assert "votes" in json.loads(asyncio.run(polls.respond(request)).body)
+        return polls.open_poll
+
+    assert open_after(poll="a", kind="ask") == "a"
+    assert open_after(poll="") == open_after(poll="b") == "a"  # it stays on its slide
+    assert open_after(poll="b", kind="ask") == "b"
+    assert open_after(poll="", kind="count", left="b") == "a"
+    assert open_after(poll="a", kind="count") == ""
