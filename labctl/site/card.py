@@ -52,6 +52,7 @@ def card(lang: str, last_line: str = "") -> Json | None:
     return {
         "id": exercise.id,
         "attempt": active.began_ms,
+        "student": active.student,
         "names": "; ".join((active.student, *partners_of(active))),
         "title": exercise.title.render(lang, {}),
         "subject": "clients"

@@ -21,6 +21,7 @@ from labctl.execution.sandbox import Sandbox
 from labctl.i18n.text import ENGLISH, LANGUAGES, Text
 from labctl.pictures.json_data import to_json
 from labctl.shipped import SHIPPED
+from labctl.site.names import correct_name
 from labctl.usercode.source import SIZE_MAX, Source
 from node import rules
 
@@ -47,6 +48,8 @@ def answer(request: Json, box: Sandbox) -> Json | None:
             name: [TRACKS[name].starter(lang) for lang in LANGUAGES] for name in TRACKS
         }
     with box.entered():
+        if has_attempt:
+            correct_name(request.get("corrections", {}))
         result["step"] = _current_step() if has_attempt else None
         result["attempts"] = _packed_files(attempt.classroom(), box.home.parent)
     return result
@@ -151,6 +154,7 @@ def _current_step() -> Json:
     status = current_status(Console(ENGLISH))
     step, marks, hint = status.step, status.marks, status.next_hint
     return {
+        "student": status.attempt.student,
         "track": step.track,
         "step": status.number,
         "steps": len(status.exercise.steps),

@@ -1,19 +1,19 @@
 """The browser's list of exercises, which is that of `labctl ex ls`."""
 
-from collections.abc import Sequence
-from pathlib import Path
+from contextlib import suppress
 from typing import Any
 
 from labctl.classroom import listing
+from labctl.classroom.attempts.attempt import exercise_name
 from labctl.classroom.attempts.feedback import duration_of
 from labctl.classroom.exercises import library
-from labctl.classroom.exercises.course import CHAPTER_OF, OPTIONAL, next_exercise
+from labctl.classroom.exercises.course import CHAPTER_OF, OPTIONAL
 from labctl.classroom.exercises.exercise import DEFAULT_STUDENT, seed_of
 from labctl.console.console import Console
 from labctl.console.content import plain, resolve
 from labctl.console.theme import Mark
+from labctl.errors import LabError
 from labctl.i18n.text import Text, text
-from labctl.system.home import environment
 
 Json = dict[str, Any]
 
@@ -41,20 +41,24 @@ def _row(name: str, lang: str) -> Json:
     }
 
 
-def progress(homes: Sequence[Path], lang: str, after: str) -> Json:
-    """Return the standing of each attempt in these folders, and the next exercise."""
+def progress(lang: str, after: str) -> Json:
+    """Return the standing of each attempt, and the next exercise."""
     console = Console(lang)
+    found = listing.read_progress(console)
     standings = {}
-    finished = set()
-    for home in homes:
-        with environment(LABCTL_HOME=str(home)):
-            found = listing.read_progress(console)
-            finished |= found.finished
-            for exercise in (x for x in found.exercises if x.id in found.attempts):
-                mark, words = listing.standing_of(exercise, found, console)
-                standings[exercise.id] = (
-                    mark is Mark.GOOD,
-                    plain(resolve(words, lang, "")),
-                )
-    following = next_exercise(library.summaries(), standings, finished, after)
+    for exercise in found.exercises:
+        if exercise.id in found.attempts:
+            mark, words = listing.standing_of(exercise, found, console)
+            standings[exercise.id] = (
+                mark is Mark.GOOD,
+                plain(resolve(words, lang, "")),
+            )
+    following = found.next_exercise(after)
     return {"standings": standings, "next": following and following.id}
+
+
+def id_of(name: str) -> str:
+    """Return the id of the exercise that `ex start` takes this name for, or ""."""
+    with suppress(LabError):  # the command says what is wrong
+        return library.find(exercise_name(name)).id
+    return ""

@@ -285,7 +285,7 @@ def test_reopened_tab_restores_its_lab_offline(browser, site, tmp_path):
 def test_browser_storage_from_an_earlier_release_is_restored(still_reader, url):
     reader = still_reader
     reader.visit(url)
-    import_storage_js = "import('quorumlab/site/storage.js')"
+    import_storage_js = "import('quorumlab/site/saved-labs.js')"
     reader.page.evaluate(
         f"{import_storage_js}.then((it) => it.saveLab({STORED_RECORD_JSON}, null))"
     )
@@ -311,7 +311,7 @@ def test_progress_stored_by_a_released_site_is_shown(entry, still_reader, url):
     reader.page.evaluate(f"void Object.assign(localStorage, {settings})")
     for lab in STORAGE[entry]["labs"]:
         save = f"(it) => it.saveLab({json.dumps(lab)}, null)"
-        reader.page.evaluate(f"import('quorumlab/site/storage.js').then({save})")
+        reader.page.evaluate(f"import('quorumlab/site/saved-labs.js').then({save})")
     reader.visit(f"{url}#lab")
     assert reader.leader == 5
     reader.click("#to-exercises")
@@ -592,7 +592,7 @@ def test_the_page_says_when_a_link_or_a_saved_lab_replays_differently(url, tmp_p
         script["verbs"][0]["digest"] = "0" * 16
         compressed_script = zlib.compress(json.dumps(script).encode())
         record["state"]["files"][name] = base64.b64encode(compressed_script).decode()
-        import_storage_js = "import('quorumlab/site/storage.js')"
+        import_storage_js = "import('quorumlab/site/saved-labs.js')"
         save = f"(it) => it.saveLab({json.dumps(record)}, null)"
         reader.page.evaluate(f"{import_storage_js}.then({save})")
         reader.visit(f"{url}#lab")

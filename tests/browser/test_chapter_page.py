@@ -28,7 +28,7 @@ VERDICT = wording("tab.course.wrong", answer="None", right="One")
 EXPLANATION = "So one leader remains."
 SCORE = wording("tab.course.finished.score", right=0, made=1)
 TERM = wording("tab.course.term", term="herd effect", number=8)
-STORE_LAB_JS = """import('quorumlab/site/storage.js').then((storage) =>
+STORE_LAB_JS = """import('quorumlab/site/saved-labs.js').then((storage) =>
   storage.saveLab({...quorumlab.lab.saved, %s}, null))"""
 STEP_FITS_JS = """(() => {
   const step = document.querySelectorAll('.step')[%d].getBoundingClientRect();

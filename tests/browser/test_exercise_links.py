@@ -114,21 +114,6 @@ def test_link_resumes_its_attempt_whatever_was_done_since(still_reader, url):
     assert reader.commands == ["up", "kill 1"]
 
 
-@pytest.mark.full
-def test_link_finds_its_attempt_after_two_tabs_went_on_from_one_lab(still_reader, url):
-    reader = still_reader
-    reader.visit(url)
-    begin(reader, "kill-leader")
-    reader.page.evaluate("void (window.otherTab = quorumlab.lab.saved)")
-    answer(reader)
-    reader.page.evaluate(
-        "import('quorumlab/site/storage.js').then((storage) =>"
-        " storage.saveLab({...otherTab, id: Date.now() + 1}, null))"
-    )
-    reader.visit(f"{url}#exercise=kill-leader")
-    assert reader.texts("#ex-run code") == ["labctl up --nodes 5"]
-
-
 def test_list_leads_to_each_exercise_and_back(still_reader, url):
     reader = still_reader
     reader.visit(f"{url}#exercise=<b>typo")

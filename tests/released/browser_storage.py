@@ -14,7 +14,7 @@ from labctl.execution.sandbox import Sandbox
 from tests.browser.levels import solve_level
 from tools.harness.browser.site import Reader, open_reader, serve_site
 
-_STORAGE_JS = """import('quorumlab/site/storage.js').then(async (storage) =>
+_STORAGE_JS = """import('quorumlab/site/saved-labs.js').then(async (storage) =>
   JSON.stringify({labs: await storage.savedLabs(), settings: {...localStorage}}))"""
 
 

@@ -5,6 +5,7 @@ from hashlib import sha256
 from typing import NamedTuple
 
 from labctl.classroom.attempts.submission import Submission
+from labctl.classroom.exercises.exercise import DEFAULT_STUDENT, Exercise, case_of
 from labctl.classroom.journal import (
     CommandsUndone,
     HintTaken,
@@ -47,6 +48,21 @@ def conduct_of(submission: Submission) -> Conduct:
         retries=_voluntary_retries(records),
         undone=sum(event.commands for event in events_of(CommandsUndone, records)),
     )
+
+
+def name_of_other_case(submission: Submission, exercise: Exercise) -> str:
+    """Return the name before a correction, if the new one draws another case."""
+    former = submission.initial_student
+    if former in (submission.student, DEFAULT_STUDENT):
+        return ""
+    seeds = (
+        submission.seed,
+        submission.origin.seed_for(submission.student, submission.exercise),
+    )
+    drawn, due = (
+        (case_of(seed, exercise.cases), exercise.variables_for(seed)) for seed in seeds
+    )
+    return "" if drawn == due else former
 
 
 def _voluntary_retries(records: Sequence[Record]) -> int:

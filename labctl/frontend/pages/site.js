@@ -8,7 +8,7 @@ import { LevelsScreen } from "../site/levels.js";
 import { migrateSettings } from "../site/migration.js";
 import { Python } from "../site/python.js";
 import { Session } from "../site/session.js";
-import { readSetting, writeSetting } from "../site/storage.js";
+import { followProfile, readSetting, writeSetting } from "../site/storage.js";
 import { StoriesScreen } from "../site/stories.js";
 import { Stage } from "../stage/stage.js";
 import { PACE_NAMES } from "../stage/transport.js";
@@ -16,6 +16,7 @@ import { expose, startPage } from "./shell.js";
 
 const data = startPage();
 migrateSettings();
+followProfile();
 const stage = new Stage();
 const python = new Python(data.bundle, data.worker);
 const session = new Session(python, stage);

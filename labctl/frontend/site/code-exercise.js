@@ -3,10 +3,12 @@
 import { button, el, singleClick } from "../core/dom.js";
 import { local, t } from "../core/i18n.js";
 import { partnerOptions, partnersField } from "./partners.js";
+import { studentButton } from "./student.js";
 
 /**
  * As labctl/site/code.py describes it.
  * @typedef {object} Step
+ * @property {string} student
  * @property {string} track
  * @property {number} step
  * @property {number} steps
@@ -52,6 +54,7 @@ export function stepView(step, { exercise, track, hasFailed, submission, run, sh
       button({ id: "code-submit", class: done && isLast ? "primary" : undefined }, singleClick(submit), t("do.ex.submit")),
       done && isLast && track === "rules" && button({ id: "code-reference" }, showReference, t("code.reference")),
       !done && !isLast && button({ id: "code-skip", class: "plain" }, skip, t("code.skip"))),
+    studentButton(step.student),
     partnersField("code-partners", exercise),
   ];
 }

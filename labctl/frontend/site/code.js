@@ -16,8 +16,8 @@ import { fileOf, stepView } from "./code-exercise.js";
 import { lessonView, markStep } from "./code-lesson.js";
 import { RecipeReplay, RulesReplay } from "./code-replay.js";
 import { base64Of, download } from "./files.js";
-import { readSetting, requestPersistence, writeSetting } from "./storage.js";
-import { nameForm } from "./student.js";
+import { onSettingChange, readSetting, requestPersistence, writeSetting } from "./storage.js";
+import { nameCorrections, nameForm, onNameChange } from "./student.js";
 
 /** @param {Span[]} spans */
 const plainText = (spans) => spans.map(([text]) => text).join("").trimEnd();
@@ -46,6 +46,8 @@ export class CodeScreen {
   #hasLibrary = false;
   /** The stored attempts as this tab last saw them. */
   #attempts = "";
+  /** @type {string | null} The stored code as the editor last read or wrote it. */
+  #editedVersion = null;
   /** @type {RecipeReplay | RulesReplay | null} The failing run on the stage. */
   #replay = null;
   editor = new CodeEditor({
@@ -83,6 +85,15 @@ export class CodeScreen {
     this.tracks = app.data.tracks;
     this.track = this.tracks[0];
     app.stage.player.addEventListener("change", () => this.#drawReplay());
+    onSettingChange((name) => {
+      if (app.screen === this && name === `code ${this.track}`) this.#followOtherTab();
+    });
+    onNameChange(() => app.screen === this && this.#refreshStep());
+    document.addEventListener("visibilitychange", () => {
+      if (app.screen !== this || document.hidden) return;
+      this.#followOtherTab();
+      if (this.#isBehindAnotherTab) this.#refreshStep();
+    });
     onLanguageChange(() => {
       if (app.screen !== this) return;
       if (this.#saved === null) this.#openEditor();
@@ -248,7 +259,7 @@ export class CodeScreen {
    * @param {"open" | "check"} action
    */
   async #request(job, action, body = {}) {
-    const request = { action, track: this.track, ...body };
+    const request = { action, track: this.track, corrections: nameCorrections(), ...body };
     let answer;
     do {
       if (this.#isBehindAnotherTab) await this.#restoreAttempts(job);
@@ -266,6 +277,11 @@ export class CodeScreen {
       this.step = answer.step;
     }
     return answer;
+  }
+
+  #refreshStep() {
+    this.#submission = "";
+    this.#queue((job) => this.#request(job, "open"));
   }
 
   /** @param {Job} job */
@@ -318,14 +334,30 @@ export class CodeScreen {
   }
 
   #openEditor() {
-    const source = this.#saved ?? local(this.starter);
+    this.#editedVersion = this.#saved;
+    const source = this.#editedVersion ?? local(this.starter);
     this.editor.open(source, fileOf(this.track));
     this.editor.textarea.disabled = this.#saved === null && !this.starter;
   }
 
+  /** @returns {boolean} Whether another tab has changed the code, which the editor now shows. */
+  #followOtherTab() {
+    if (this.#saved === this.#editedVersion) return false;
+    this.#clearLesson();
+    this.#openEditor();
+    this.#draw();
+    return true;
+  }
+
   /** @param {string} source */
   #save(source) {
+    if (this.#followOtherTab()) { // a frozen tab gets no events
+      this.error = t("code.elsewhere");
+      this.#draw();
+      return;
+    }
     writeSetting(`code ${this.track}`, source);
+    this.#editedVersion = this.#saved;
     requestPersistence();
     if (this.#saved !== source) this.error = t("code.unsaved");
     if (!this.#replay || this.error) this.#draw();

@@ -14,7 +14,8 @@ import { CourseBar } from "./course-bar.js";
 import { CourseProgress } from "./course-progress.js";
 import { releasedPlace } from "./course-released.js";
 import { Lab } from "./lab.js";
-import { readSetting, savedLabs, writeSetting } from "./storage.js";
+import { savedLabs } from "./saved-labs.js";
+import { readSetting, writeSetting } from "./storage.js";
 import { Workbench } from "./workbench.js";
 
 /** @returns {Promise<Place>} */

@@ -6,6 +6,7 @@ import { button, el, singleClick } from "../core/dom.js";
 import { t } from "../core/i18n.js";
 import { partnerOptions, partnersField } from "./partners.js";
 import { storageNotice } from "./storage.js";
+import { studentButton } from "./student.js";
 import { printout } from "./terminal.js";
 
 /** @typedef {{id: string, ask: string, options: string[], choices: string[]}} Question */
@@ -15,6 +16,7 @@ import { printout } from "./terminal.js";
  * @typedef {object} Card
  * @property {string} id
  * @property {number} attempt
+ * @property {string} student
  * @property {string} names The student, and the partners in the last submission.
  * @property {string} title
  * @property {import("../core/types.js").Subject} subject
@@ -135,13 +137,17 @@ export class ExerciseStep {
 
   /** @param {boolean} isPrimary */
   #handIn(isPrimary) {
-    const { card: { id, submission }, pane } = this;
+    const { card: { id, student, submission }, pane } = this;
     /** @param {number} code */
     const onExit = (code) => {
       pane.savedFile = code ? "" : submission;
     };
     const submit = () => pane.run(commandLine(["ex", "submit", "-o", submission, ...partnerOptions(id)]), { download: true, onExit });
-    return [partnersField("ex-partners", id), button({ id: "ex-submit", class: isPrimary && "primary" }, singleClick(submit), t("do.ex.submit"))];
+    return [
+      studentButton(student),
+      partnersField("ex-partners", id),
+      button({ id: "ex-submit", class: isPrimary && "primary" }, singleClick(submit), t("do.ex.submit")),
+    ];
   }
 
   /**

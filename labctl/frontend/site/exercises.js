@@ -4,25 +4,17 @@
 /** @import {Card} from "./exercise-step.js" */
 /** @import {RunOptions} from "./lab.js" */
 /** @import {Job, Span} from "./session.js" */
-/** @import {SavedLab} from "./storage.js" */
 /** @import {Workbench} from "./workbench.js" */
 import { commandLine } from "../core/commands.js";
 import { el, fill } from "../core/dom.js";
 import { language, t } from "../core/i18n.js";
+import { filesOfAllAttempts } from "./attempts.js";
 import { addressOf, chapterTitle, listView } from "./exercise-list.js";
 import { ExerciseStep, isFinished, prose } from "./exercise-step.js";
-import { readSetting } from "./storage.js";
-import { nameForm, studentName } from "./student.js";
+import { nameCorrections, nameForm, onNameChange, studentButton, studentName } from "./student.js";
 import { printout } from "./terminal.js";
 
 const LIST = "exercises=all";
-
-/**
- * How far an attempt has come in a lab, by the size of its journal; 0 if it has none.
- * @param {SavedLab | null} saved
- * @param {Listed | null} exercise
- */
-export const workIn = (saved, exercise) => saved?.state.files[`home/classroom/${exercise?.id}/lab.jsonl`]?.length ?? 0;
 
 export class ExercisesPane {
   #box = el("div", { id: "card", class: "prose" });
@@ -55,6 +47,14 @@ export class ExercisesPane {
       if (!this.#box.ariaBusy) this.#forgetOutput(); // the command was typed
       if (this.#isShown) this.lab.queue((job) => this.#update(job, true));
     });
+    this.lab.addEventListener("follow", () => {
+      this.#forgetOutput();
+      if (this.#isShown) this.refresh();
+    });
+    onNameChange(() => {
+      this.#forgetOutput(); // the saved file has the former name
+      if (this.#isShown) this.refresh();
+    });
     this.lab.playback.addEventListener("end", () => this.#isShown && this.draw());
   }
 
@@ -68,14 +68,14 @@ export class ExercisesPane {
   }
 
   /** @param {unknown} wanted An id or a name. */
-  #find(wanted) {
+  find(wanted) {
     return this.#contents.exercises.find(({ id, name }) => wanted === id || wanted === name) ?? null;
   }
 
   /** @param {URLSearchParams} route */
   open(route) {
     const name = route.get("exercise") ?? "";
-    this.chosen = this.#find(name.toLowerCase());
+    this.chosen = this.find(name.toLowerCase());
     this.#unknown = this.chosen ? "" : name;
     this.#forgetOutput();
     this.#isListing = Boolean(this.#unknown || route.get("exercises"));
@@ -83,11 +83,12 @@ export class ExercisesPane {
 
   /** Show what the address asks for. An attempt is resumed; only the student's click begins one. */
   refresh() {
-    const { lab, chosen } = this;
+    const { lab } = this;
     this.draw();
     lab.queue(async (job) => {
-      const isPaused = chosen && workIn(lab.saved, chosen) && (await job.request("exercise"))?.id !== chosen.id;
-      if (isPaused && job.isCurrent()) await this.#enterStep(job, ["start", chosen.name, "--yes"]);
+      const attempt = lab.saved?.attempt;
+      const isPaused = attempt && !this.#isListing && !(await job.request("exercise"));
+      if (isPaused && job.isCurrent()) await this.#enterStep(job, ["start", this.find(attempt)?.name ?? attempt, "--yes"]);
       await this.#update(job, false);
     });
   }
@@ -102,22 +103,27 @@ export class ExercisesPane {
     const request = { last: lab.terminal.history.at(-1), columns: lab.terminal.columnsIn(this.#settled ? this.bench.stage.overlay : undefined) };
     /** @type {Card | null} */
     let card = await job.request("exercise", request);
+    if (card && Object.hasOwn(nameCorrections(), card.student)) {
+      await job.request("correct-name", { corrections: nameCorrections() });
+      await lab.save(job);
+      card = await job.request("exercise", request);
+    }
     if (card?.isSolved && !card.isChecked) {
       card = await job.request("exercise", { ...request, check: true }); // from now on, playing on costs no points
       await lab.save(job);
     }
-    if (card) lab.setExercise(card.title);
     if (!job.isCurrent()) return;
     const hasSwitched = followsCommand && card?.attempt !== this.#latest?.attempt;
     if (hasSwitched || card?.id === this.chosen?.id) this.chosen = null;
     if (hasSwitched) this.#isListing = false;
     this.#latest = card;
     const isListing = !this.chosen && (this.#isListing || !card);
+    this.#isListing = isListing;
     if (isListing || isFinished(card)) {
-      this.#progress = await job.request("exercises", { after: isListing ? "" : card?.id, code: readSetting("code attempts") ?? {} });
+      this.#progress = await job.request("exercises", { after: isListing ? "" : card?.id, attempts: await filesOfAllAttempts() });
     }
     if (!job.isCurrent()) return;
-    const shown = this.chosen ?? this.#find(card?.id);
+    const shown = this.chosen ?? this.find(card?.id);
     const address = shown && !shown.track ? addressOf(shown) : "exercises";
     lab.app.setAddress(isListing ? LIST : address);
     this.draw();
@@ -173,7 +179,7 @@ export class ExercisesPane {
   /** What a student does after an exercise: read on, or take the next one. */
   get onward() {
     if (this.#latest?.id === this.fromCourse) return { label: t("ex.to-course"), address: "course" };
-    const next = this.#find(this.#progress?.next);
+    const next = this.find(this.#progress?.next);
     return next ? { label: t("ex.onward", next), address: addressOf(next) } : { label: t("ex.all"), address: LIST };
   }
 
@@ -187,19 +193,19 @@ export class ExercisesPane {
 
   draw() {
     const { lab } = this;
-    const chosen = this.#find(this.chosen?.id);
+    const chosen = this.find(this.chosen?.id);
     if (lab.playback.isOver || this.#settled?.attempt !== this.#latest?.attempt) this.#settled = this.#latest;
     const card = this.#settled;
     const loading = el("p", { id: "ex-loading", role: "status" }, t("ex.loading"), lab.app.session.python.download);
-    if (chosen && !workIn(lab.saved, chosen) && (lab.isSelected || !studentName())) {
+    if (chosen && lab.saved?.attempt !== chosen.id && (lab.isSelected || !studentName())) {
       this.#show(`about ${chosen.id}`, "panel", [...this.#introduction(chosen), loading]);
       performance.mark("exercise"); // for bench/site.py
-    } else if (!chosen && (this.#isListing || !(card || lab.exercise))) {
+    } else if (!chosen && (this.#isListing || !(card || lab.saved?.attempt))) {
       const progress = this.#progress ?? { standings: {}, next: studentName() ? null : this.#contents.exercises[0].id };
       const notice = this.#unknown && el("blockquote", { role: "alert" }, t("ex.unknown", { name: this.#unknown }));
-      this.#show("list", "panel", [el("h2", {}, t("screen.exercises")), notice, listView(this.#contents, progress), loading]);
+      this.#show("list", "panel", [el("div", { class: "title-row" }, el("h2", {}, t("screen.exercises")), studentButton()), notice, listView(this.#contents, progress), loading]);
     } else if (!card || (chosen && chosen.id !== card.id)) {
-      this.#show("waiting", "split", [this.heading(chosen?.title ?? lab.exercise, t("loading.saved")), loading]);
+      this.#show("waiting", "split", [this.heading((chosen ?? this.find(lab.exercise))?.title ?? lab.exercise, t("loading.saved")), loading]);
       this.bench.offerMoves(false);
     } else {
       this.#show(`${card.attempt} ${card.step} ${card.isSolved}`, card.hasLab ? "split" : "panel", new ExerciseStep(this, card).view());

@@ -1,16 +1,15 @@
-// The reader's own labs: Exercises opens the one in which an exercise was begun, and Lab another.
+// The reader's own labs: each exercise has one, and Lab has others.
 // A link opens a lab of its own, so it cannot touch the reader's work.
 /** @import {App} from "./app.js" */
-/** @import {SavedLab} from "./storage.js" */
+/** @import {SavedLab} from "./saved-labs.js" */
 import { onLanguageChange, t } from "../core/i18n.js";
+import { continueCopy, isCopy, migrateAttempts } from "./attempts.js";
 import { addressOf } from "./exercise-list.js";
-import { ExercisesPane, workIn } from "./exercises.js";
-import { Lab } from "./lab.js";
+import { ExercisesPane } from "./exercises.js";
+import { EXERCISE_COMMAND, Lab } from "./lab.js";
 import { listLabs } from "./lab-list.js";
-import { keyOf, savedLabs } from "./storage.js";
+import { keyOf, onLabsChange, savedLabs } from "./saved-labs.js";
 import { Workbench, commandsOf, tool } from "./workbench.js";
-
-const EXERCISE_COMMAND = /^(\$ +)?(labctl +)?ex\b/;
 
 export class LabScreen {
   name = "lab";
@@ -19,6 +18,10 @@ export class LabScreen {
   #visit = 0;
   /** Settles when the address that was opened last has its lab. */
   #opening = Promise.resolve();
+  /** Settles when each attempt that a release stored has its own record. */
+  migrated = migrateAttempts().catch(console.info);
+  /** Another tab has saved since this one last looked. */
+  #isBehind = false;
 
   /** @param {App} app */
   constructor(app) {
@@ -31,7 +34,13 @@ export class LabScreen {
     this.panel = this.bench.panel;
     this.drawer = this.lab.terminal.element;
     this.tools = this.bench.tools;
-    this.tools.append(tool("labs", () => listLabs((saved) => this.#switchTo(saved))));
+    this.tools.append(tool("labs", () => listLabs({
+      titleOf: (exercise) => this.exercises.find(exercise)?.title ?? exercise,
+      onChoose: (saved) => this.#switchTo(saved),
+      onDelete: () => this.#catchUp(true),
+    })));
+    onLabsChange(() => this.#catchUp(true));
+    document.addEventListener("visibilitychange", () => this.#catchUp(this.#isBehind));
     this.lab.addEventListener("change", () => this.lab.isOnStage && this.#showAddress());
     onLanguageChange(() => this.lab.isOnStage && this.#draw());
   }
@@ -85,17 +94,26 @@ export class LabScreen {
     bench.enter(lab.link || bench.openings[0].link);
     const labs = await this.#labs();
     if (!labs) return;
-    const current = lab.isSelected ? lab.saved : labs[0];
-    let saved = current;
-    if (this.#showsExercises && !current?.exercise) saved = labs.find(({ exercise }) => exercise) ?? current;
-    if (!this.#showsExercises && current?.exercise && hasStarted) saved = labs.find(({ exercise }) => !exercise) ?? null;
     const { chosen } = this.exercises;
-    if (chosen && !saved?.exercise) saved = null; // it must not replace the reader's own servers
-    for (const other of labs) { // two tabs may have gone on from one lab
-      if (workIn(other, chosen) > workIn(saved, chosen)) saved = other;
+    const current = lab.isSelected ? lab.saved : labs[0];
+    if (chosen) {
+      const saved = labs.find(({ attempt }) => attempt === chosen.id) ?? null;
+      lab.select(saved, saved?.link ?? "", chosen.id);
+    } else {
+      const stored = current?.attempt ? labs.find(({ attempt }) => attempt === current.attempt) : current;
+      let saved = stored;
+      if (this.#showsExercises && !stored?.attempt) saved = labs.find(({ attempt }) => attempt) ?? stored;
+      if (!this.#showsExercises && stored?.attempt && hasStarted) saved = labs.find(({ attempt }) => !attempt);
+      const staysOnLink = lab.isSelected && !lab.exercise && !current && !saved;
+      if (!staysOnLink) lab.select(saved ?? null, saved?.link ?? bench.openings[0].link);
     }
-    if (saved !== current || !lab.isSelected || chosen) lab.select(saved ?? null, saved?.link ?? (chosen ? "" : bench.openings[0].link));
     this.#show();
+  }
+
+  /** @param {boolean} isBehind A hidden tab waits until it is looked at. */
+  #catchUp(isBehind) {
+    this.#isBehind = isBehind && document.hidden;
+    if (isBehind && !document.hidden && this.lab.isOnStage) this.#draw();
   }
 
   /** @param {string} address */
@@ -114,8 +132,9 @@ export class LabScreen {
   /** The saved labs, once this one's commands have ended; null if the reader has gone elsewhere meanwhile. */
   async #labs() {
     const visit = ++this.#visit;
+    await this.migrated;
     await this.lab.idle;
-    const labs = await savedLabs();
+    const labs = (await savedLabs()).filter((lab) => !isCopy(lab));
     return visit === this.#visit ? labs : null;
   }
 
@@ -151,8 +170,9 @@ export class LabScreen {
   /** @param {SavedLab | null} saved Null for a new lab. */
   async #switchTo(saved) {
     await this.lab.idle;
+    if (saved && isCopy(saved)) await continueCopy(saved);
     this.lab.select(saved, saved?.link ?? this.bench.openings[0].link);
-    this.app.navigate(saved?.exercise ? "exercises" : "lab");
+    this.app.navigate(saved?.attempt ? "exercises" : "lab");
   }
 
   /** @param {boolean} showsExercises On a phone they come first; a lab opens on its picture. */

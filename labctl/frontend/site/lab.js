@@ -1,14 +1,16 @@
 // The lab of one screen: runs commands, shows their output and saves the result, from the first command on.
-// It fires "change" after every command, and "select" when it becomes another lab.
+// It fires "change" after every command, "select" when it becomes another lab, and "follow" when it has taken over another tab's work.
 /** @import {App} from "./app.js" */
 /** @import {Job, Span} from "./session.js" */
-/** @import {SavedLab} from "./storage.js" */
+/** @import {SavedLab} from "./saved-labs.js" */
 import { button, closeDialog, el, openDialog } from "../core/dom.js";
 import { t } from "../core/i18n.js";
 import { STORY } from "../core/timeline.js";
+import { asAttempt, exercisesIn, filesOfAllAttempts, personalFiles, saveAttempt, savedAttempt } from "./attempts.js";
 import { base64Of, download } from "./files.js";
 import { Playback } from "./playback.js";
-import { keyOf, requestPersistence, saveLab, setUnsavedCommand, takeUnsavedCommand } from "./storage.js";
+import { keyOf, saveLab } from "./saved-labs.js";
+import { requestPersistence, setUnsavedCommand, takeUnsavedCommand } from "./storage.js";
 import { Terminal } from "./terminal.js";
 
 /**
@@ -24,9 +26,13 @@ import { Terminal } from "./terminal.js";
 
 const FILE_BYTES_MAX = 20e6;
 const HISTORY_MAX = 200;
+export const EXERCISE_COMMAND = /^(\$ +)?(labctl +)?ex\b/;
 
 /** @param {Span[]} spans */
 const plainText = (spans) => spans.map(([text]) => text).join("");
+
+/** @type {(one: SavedLab | null, other: SavedLab | null) => boolean} */
+const isSameSave = (one, other) => one?.id === other?.id && one?.savedAt === other?.savedAt;
 
 export class Lab extends EventTarget {
   /** @type {SavedLab | null} */
@@ -36,7 +42,7 @@ export class Lab extends EventTarget {
   /** The link that makes the lab as it is now. */
   link = "";
   linkLimitMs = 60_000;
-  /** The title of the exercise that is under way. */
+  /** The id of the exercise that is done in this lab, or is about to be started in it. */
   exercise = "";
   /** @type {number[]} Servers to draw as not started while the lab has none. */
   planned = [];
@@ -47,6 +53,8 @@ export class Lab extends EventTarget {
   /** @type {(line: string) => boolean} Lets the owner take a typed command elsewhere. */
   divert = () => false;
   #isLoaded = false;
+  /** The running job was asked for while this tab still showed an earlier state of the attempt. */
+  #isJobOutdated = false;
 
   /**
    * @param {App} app
@@ -77,14 +85,20 @@ export class Lab extends EventTarget {
   }
 
   /**
-   * Queue a job, before which Python gets this lab if it holds another.
+   * Queue a job, before which Python gets this lab if it holds another, or if another tab has gone on with its attempt.
    * @param {(job: Job) => unknown} work
    */
   queue(work) {
     /** @param {string} message */
     const onError = (message) => this.terminal.print([[`✗ ${message}`, "red"]]);
     this.idle = this.app.session.queue(async (job) => {
+      this.#isJobOutdated = await this.#selectNewerAttempt();
       if (job.fresh || !this.#isLoaded) await this.#load(job);
+      if (this.#isJobOutdated && job.isCurrent()) {
+        await this.show(job);
+        this.playback.skip();
+        this.dispatchEvent(new Event("follow"));
+      }
       await work(job);
     }, { owner: this.owner, onError });
     return this.idle;
@@ -94,14 +108,15 @@ export class Lab extends EventTarget {
    * Switch to a saved lab, or to a link. No job of this lab may be running.
    * @param {SavedLab | null} saved
    * @param {string} link
+   * @param {string} exercise
    */
-  select(saved, link) {
-    const isSame = saved ? saved.id === this.saved?.id : !this.saved && link === this.link;
+  select(saved, link, exercise = saved?.attempt ?? "") {
+    const isSame = saved ? isSameSave(saved, this.saved) : !this.saved && link === this.link;
+    this.exercise = exercise;
     if (isSame && this.isSelected) return;
     this.saved = saved;
     this.link = link;
     this.key = saved ? keyOf(saved) : Date.now();
-    this.exercise = saved?.exercise ?? "";
     this.#isLoaded = false;
     this.terminal.clear();
     this.dispatchEvent(new Event("select"));
@@ -157,6 +172,13 @@ export class Lab extends EventTarget {
   async execute(job, line, options = {}) {
     const { terminal } = this;
     const { stage } = this.app;
+    if (this.#isJobOutdated) {
+      if (job.isCurrent()) stage.notify(t("ex.elsewhere"));
+      return;
+    }
+    const isAboutExercises = EXERCISE_COMMAND.test(line);
+    if (isAboutExercises) await this.#enterAttempt(job, await job.request("started-by", { line }));
+    const attempts = isAboutExercises && !options.quiet ? await filesOfAllAttempts() : {}; // for a typed `ex ls`
     const { input = [], output = terminal.echo(line) } = options;
     if (job.isCurrent()) {
       stage.player.end();
@@ -165,7 +187,7 @@ export class Lab extends EventTarget {
     const { last: before, latest: sceneBefore } = stage.player.timeline;
     setUnsavedCommand(line);
     const columns = terminal.columnsIn(options.beside);
-    const result = await job.request("do", { line, input, columns, forCard: Boolean(options.beside) });
+    const result = await job.request("do", { line, input, columns, attempts, forCard: Boolean(options.beside) });
     await stage.player.holdDuring(async () => {
       await this.show(job);
       if (job.isCurrent()) this.playback.begin();
@@ -205,7 +227,8 @@ export class Lab extends EventTarget {
     const previous = this.saved && keyOf(this.saved) === this.key ? this.saved : null;
     const { voters, observers, latest } = this.app.stage.player.timeline;
     const preview = job.isCurrent() ? { voters, observers, scene: latest } : undefined;
-    this.saved = {
+    /** @type {SavedLab} */
+    const lab = {
       id: Date.now(),
       key: this.key,
       owner: this.owner,
@@ -214,21 +237,41 @@ export class Lab extends EventTarget {
       screen: this.terminal.outputs,
       history: this.terminal.history.slice(-HISTORY_MAX),
       preview,
-      exercise: this.exercise,
     };
+    [this.exercise = ""] = exercisesIn(lab);
+    this.saved = this.exercise ? asAttempt(lab, this.exercise) : lab;
     if (job.isCurrent()) this.app.remember(this.owner);
     if (!this.isExperiment) {
       requestPersistence();
-      await saveLab(this.saved, previous).catch(() => this.app.stage.notify(t("unsaved")));
+      const save = this.exercise ? saveAttempt : saveLab;
+      await save(this.saved, previous).catch(() => this.app.stage.notify(t("unsaved")));
     }
     takeUnsavedCommand();
   }
 
-  /** @param {string} title */
-  setExercise(title) {
-    if (title === this.exercise) return;
-    this.exercise = title;
-    if (this.saved) saveLab(Object.assign(this.saved, { exercise: title }), null).catch(console.info);
+  /** @returns {Promise<boolean>} Whether another tab has begun, changed or deleted this lab's attempt. */
+  async #selectNewerAttempt() {
+    const stored = this.exercise ? await savedAttempt(this.exercise).catch(() => this.saved) : this.saved;
+    if (isSameSave(stored, this.saved)) return false;
+    this.select(stored, stored?.link ?? "", this.exercise);
+    return true;
+  }
+
+  /**
+   * Become the lab of the exercise that a command is about to start.
+   * @param {Job} job
+   * @param {string} exercise None if the command starts none.
+   */
+  async #enterAttempt(job, exercise) {
+    if (!exercise || exercise === this.exercise || this.isExperiment) return;
+    const files = this.saved ? personalFiles(this.saved) : {};
+    const stored = await savedAttempt(exercise).catch(() => null);
+    const { history } = this.terminal;
+    this.select(stored, stored?.link ?? "", exercise);
+    this.terminal.setHistory(history);
+    await this.#load(job);
+    await job.request("add-files", { files });
+    await this.show(job);
   }
 
   /**

@@ -4,6 +4,7 @@
 import { el } from "../core/dom.js";
 import { local, t } from "../core/i18n.js";
 import { isImpossible } from "./level-progress.js";
+import { studentButton } from "./student.js";
 
 /**
  * @param {{title: Translated, levels: Level[]}[]} chapters
@@ -22,6 +23,7 @@ export function mapView(chapters, progress) {
     ...chapters.map(({ title, levels }) => el("section", {},
       el("h3", {}, local(title)),
       el("div", { class: "tiles" }, ...levels.map((level) => tile(level, all.indexOf(level) + 1, progress))))),
+    studentButton(),
   ];
 }
 

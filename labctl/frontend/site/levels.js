@@ -12,7 +12,8 @@ import { hasMoves, levelMoves } from "./level-moves.js";
 import { LevelPanel } from "./level-panel.js";
 import { Progress, isImpossible, newAttempt, resumedAttempt, solutionForfeitsGoal } from "./level-progress.js";
 import { shareLink } from "./share.js";
-import { readSetting, writeSetting } from "./storage.js";
+import { onSettingChange, readSetting, writeSetting } from "./storage.js";
+import { onNameChange } from "./student.js";
 
 /** @param {Status} status */
 const triesIn = ({ played, refusals }) => played.length + refusals;
@@ -49,6 +50,8 @@ export class LevelsScreen {
       this.#finishIfSolved();
     });
     onLanguageChange(() => this.#draw());
+    onNameChange(() => this.#draw());
+    onSettingChange((name) => name === "levels" && this.#draw());
   }
 
   /** @param {URLSearchParams} route */
@@ -102,19 +105,21 @@ export class LevelsScreen {
   }
 
   #keepAttempt() {
-    if (this.level) this.progress.keepAttempt(this.level, this.attempt);
+    if (this.level && !this.status?.solved) this.progress.keepAttempt(this.level, this.attempt);
     this.app.setAddress(location.hash.slice(1), { progress: this.attempt });
   }
 
   /** @param {{id: string, played?: string[]} | {args: string[]}} body */
   request(body) {
-    const { session, stage } = this.app;
+    const { level, attempt, app: { session, stage } } = this;
     this.choosingReason = false;
     stage.player.hurries = Boolean(readSetting("election seen"));
     return session.queue(async (job) => {
       if (!job.isCurrent()) return;
       /** @type {Status} */
       const status = await job.request("level", body);
+      // The player may leave before the winning move has played.
+      if (level && status.solved) this.progress.finish(level, status.played.length, { ...attempt, played: status.played });
       await job.show();
       if (!job.isCurrent()) return;
       if (this.status && triesIn(status) > triesIn(this.status)) this.attempt.tried++;

@@ -1,49 +1,72 @@
-// What the browser keeps for this site: small settings, and saved labs.
-/** @import {Recording} from "../core/types.js" */
-/** @import {Span} from "./session.js" */
+// What the browser keeps for this site: settings, and the labs of saved-labs.js. Each student at this browser has a profile.
 import { el } from "../core/dom.js";
 import { t } from "../core/i18n.js";
 
-/**
- * A stored format. The first released site wrote the fields up to `chapter`; releases also wrote some that are not read.
- * @typedef {object} SavedLab
- * @property {number} id When it was saved.
- * @property {string} link
- * @property {{files: Record<string, string>}} state Python's files.
- * @property {Span[][]} screen The terminal's last outputs.
- * @property {string[]} history
- * @property {string | number} [chapter] The reader's place in the course, with `card`; only releases wrote these.
- * @property {number} [card]
- * @property {number} [key] The same in every save of one lab.
- * @property {string} [exercise] The title of the exercise that is under way.
- * @property {string} [owner] The screen that it belongs to; by default the Lab.
- * @property {Recording} [preview] Shown until Python has started.
- */
+const SITE = `quorumlab ${location.pathname.replace(/index\.html$/, "")}`;
+const PROFILE_KEY = `${SITE} profile`;
 
-const siteName = () => `quorumlab ${location.pathname.replace(/index\.html$/, "")}`;
+/** @param {number} number The first student's storage has the name that releases used. */
+const nameOfProfile = (number) => (number ? `${SITE} #${number}` : SITE);
 
 /**
- * @param {string} name
+ * @param {string} key
  * @returns {any} Null if it was never written, or if the browser keeps nothing.
  */
-export function readSetting(name) {
+function read(key) {
   try {
-    return JSON.parse(localStorage.getItem(`${siteName()} ${name}`) ?? "null");
+    return JSON.parse(localStorage.getItem(key) ?? "null");
   } catch {
     return null;
   }
 }
 
 /**
- * @param {string} name
+ * @param {string} key
  * @param {unknown} value
  */
-export function writeSetting(name, value) {
+function write(key, value) {
   try {
-    localStorage.setItem(`${siteName()} ${name}`, JSON.stringify(value));
+    localStorage.setItem(key, JSON.stringify(value));
   } catch (error) {
     console.info(error); // the site works without it
   }
+}
+
+/** @type {number} Whose storage this page uses. It never changes, so no page writes into another student's. */
+export const profile = read(PROFILE_KEY) ?? 0;
+export const storageName = nameOfProfile(profile);
+
+/** @returns {number} */
+export const profileCount = () => read(`${SITE} profiles`) ?? 1;
+
+/** @param {number} number That of a student, or `profileCount()` for a new one. Every tab follows. */
+export function switchProfile(number) {
+  write(`${SITE} profiles`, Math.max(profileCount(), number + 1));
+  write(PROFILE_KEY, number);
+  reloadForOtherStudent();
+}
+
+function reloadForOtherStudent() {
+  history.replaceState(null, ""); // it may hold a level's moves
+  location.reload();
+}
+
+export function followProfile() {
+  window.addEventListener("storage", ({ key }) => key === PROFILE_KEY && reloadForOtherStudent());
+}
+
+/**
+ * @param {string} name
+ * @param {number} owner A profile.
+ */
+export const readSetting = (name, owner = profile) => read(`${nameOfProfile(owner)} ${name}`);
+
+/** @type {(name: string, value: unknown, owner?: number) => void} */
+export const writeSetting = (name, value, owner = profile) => write(`${nameOfProfile(owner)} ${name}`, value);
+
+/** @param {(name: string) => unknown} listener Called when another tab has written a setting. */
+export function onSettingChange(listener) {
+  window.addEventListener("storage", ({ key }) => key?.startsWith(`${storageName} `) && listener(key.slice(storageName.length + 1)));
 }
 
 /**
@@ -52,7 +75,7 @@ export function writeSetting(name, value) {
  */
 export function setUnsavedCommand(line) {
   try {
-    sessionStorage.setItem(`${siteName()} command`, line);
+    sessionStorage.setItem(`${storageName} command`, line);
   } catch (error) {
     console.info(error);
   }
@@ -61,58 +84,13 @@ export function setUnsavedCommand(line) {
 /** Return the noted command, if any, and forget it. */
 export function takeUnsavedCommand() {
   try {
-    const line = sessionStorage.getItem(`${siteName()} command`);
-    sessionStorage.removeItem(`${siteName()} command`);
+    const line = sessionStorage.getItem(`${storageName} command`);
+    sessionStorage.removeItem(`${storageName} command`);
     return line;
   } catch {
     return null;
   }
 }
-
-/**
- * Run one transaction on the saved labs.
- * @param {(labs: IDBObjectStore) => IDBRequest} use
- * @returns {Promise<any>}
- */
-function transact(use) {
-  return new Promise((resolve, reject) => {
-    const opening = indexedDB.open(siteName());
-    opening.onupgradeneeded = () => opening.result.createObjectStore("labs", { keyPath: "id" });
-    opening.onerror = () => reject(opening.error);
-    opening.onsuccess = () => {
-      const transaction = opening.result.transaction("labs", "readwrite");
-      const request = use(transaction.objectStore("labs"));
-      transaction.oncomplete = () => resolve(request.result);
-      transaction.onabort = () => reject(transaction.error);
-      opening.result.close();
-    };
-  });
-}
-
-/** @returns {Promise<SavedLab[]>} Those of one screen, the newest first. */
-export async function savedLabs(owner = "lab") {
-  /** @type {SavedLab[]} */
-  const labs = await transact((store) => store.getAll()).catch(() => []);
-  return labs.filter((lab) => (lab.owner ?? "lab") === owner).sort((a, b) => b.id - a.id);
-}
-
-/**
- * Each save has a new id, so two tabs that go on from one lab do not overwrite each other.
- * @param {SavedLab} lab
- * @param {SavedLab | null} previous
- */
-export function saveLab(lab, previous) {
-  return transact((store) => {
-    if (previous) store.delete(previous.id);
-    return store.put(lab);
-  });
-}
-
-/** @param {SavedLab} lab */
-export const keyOf = (lab) => lab.key ?? lab.id;
-
-/** @param {SavedLab} lab */
-export const deleteLab = (lab) => transact((store) => store.delete(lab.id));
 
 /** @type {Promise<void> | undefined} */
 let persistence;

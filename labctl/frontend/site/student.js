@@ -1,14 +1,77 @@
 // The student's name. Exercises, levels and code share it, so it is typed only once.
-import { el } from "../core/dom.js";
-import { t } from "../core/i18n.js";
+// A dialog corrects it, or hands the browser to another student.
+import { button, closeDialog, el, openDialog } from "../core/dom.js";
+import { language, t } from "../core/i18n.js";
 import { setPartners } from "./partners.js";
-import { readSetting, writeSetting } from "./storage.js";
+import { onSettingChange, profile, profileCount, readSetting, switchProfile, writeSetting } from "./storage.js";
+
+const CORRECTIONS = "name corrections";
+const NAME_FIELD = { type: "text", autocomplete: "name", required: true, pattern: ".*\\S.*", maxlength: 200 };
+const changes = new EventTarget();
 
 /** @returns {string} */
 export const studentName = () => readSetting("student") ?? "";
 
+/** @returns {Record<string, string>} By former name. An attempt takes its new name when it is next opened. */
+export const nameCorrections = () => readSetting(CORRECTIONS) ?? {};
+
 /** @param {string} name */
-export const rememberStudent = (name) => writeSetting("student", name);
+export function rememberStudent(name) {
+  writeSetting("student", name);
+  const corrections = nameCorrections();
+  delete corrections[name];
+  writeSetting(CORRECTIONS, corrections);
+}
+
+/** @param {() => unknown} listener Called when a name has been corrected, in any tab. */
+export function onNameChange(listener) {
+  changes.addEventListener("change", listener);
+  onSettingChange((name) => name === CORRECTIONS && listener());
+}
+
+/**
+ * @param {string} former
+ * @param {string} name
+ */
+function correctName(former, name) {
+  const earlier = Object.entries(nameCorrections()).map(([from, to]) => [from, to === former ? name : to]);
+  writeSetting(CORRECTIONS, Object.fromEntries([...earlier, [former, name]]));
+  rememberStudent(name);
+  changes.dispatchEvent(new Event("change"));
+}
+
+/** @param {number} number A profile. */
+function handOver(number) {
+  if (!readSetting("language", number)) writeSetting("language", language(), number);
+  switchProfile(number);
+}
+
+/** @param {string} shownName None if this student has given none yet. */
+function openStudentDialog(shownName) {
+  const field = el("input", { id: "student-name", ...NAME_FIELD, value: shownName });
+  /** @param {Event} event */
+  const onsubmit = (event) => {
+    event.preventDefault();
+    correctName(shownName, field.value.trim());
+    closeDialog();
+  };
+  const others = [...Array(profileCount()).keys()].filter((number) => number !== profile);
+  /** @param {number} number */
+  const nameOf = (number) => readSetting("student", number) ?? t("student.unnamed", { number: number + 1 });
+  openDialog(t("student.title"),
+    shownName && el("form", { class: "student-form", onsubmit },
+      el("label", {}, t("code.student"), field), el("button", { id: "student-correct", class: "primary" }, t("student.correct"))),
+    el("p", {}, t("student.others")),
+    el("div", { id: "students", class: "buttons" },
+      ...others.map((number) => button({}, () => handOver(number), t("student.continue", { name: nameOf(number) }))),
+      button({ id: "student-new" }, () => handOver(profileCount()), t("student.new"))));
+}
+
+/** @param {string} name As the work on the screen is signed. */
+export function studentButton(name = studentName()) {
+  if (!name && profileCount() === 1) return null;
+  return button({ class: "student plain" }, () => openStudentDialog(name), name ? t("student.not", { name }) : t("student.title"));
+}
 
 /**
  * The form that starts an exercise. It offers the last one's names.
@@ -16,8 +79,8 @@ export const rememberStudent = (name) => writeSetting("student", name);
  * @param {(student: string) => unknown} start
  * @param {() => string} exercise Its id.
  */
-export function nameForm({ field, button, why }, start, exercise) {
-  const name = el("input", { id: field, type: "text", autocomplete: "name", required: true, pattern: ".*\\S.*" });
+export function nameForm({ field, button: buttonId, why }, start, exercise) {
+  const name = el("input", { id: field, ...NAME_FIELD });
   const partners = el("input", { id: `${field}-partners`, type: "text", autocomplete: "off" });
   [name.value, partners.value] = [studentName(), readSetting("last partners") ?? ""];
   /** @param {Event} event */
@@ -31,5 +94,5 @@ export function nameForm({ field, button, why }, start, exercise) {
     start(student);
   };
   return el("form", { onsubmit }, el("p", {}, why), el("label", {}, t("code.student"), name),
-    el("label", {}, t("ex.partners"), partners), el("button", { id: button, class: "primary" }, t("ex.begin")));
+    el("label", {}, t("ex.partners"), partners), el("button", { id: buttonId, class: "primary" }, t("ex.begin")), studentButton());
 }

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { beforeEach, test } from "node:test";
-import { CourseProgress } from "../../../labctl/frontend/site/course-progress.js";
 
 const store = new Map();
 const localStorage = { getItem: (key) => store.get(key) ?? null, setItem: (key, value) => store.set(key, value) };
 Object.defineProperty(globalThis, "localStorage", { value: localStorage });
 globalThis.location = { pathname: "/" };
+const { CourseProgress } = await import("../../../labctl/frontend/site/course-progress.js");
 beforeEach(() => store.clear());
 
 const CHAPTER = {

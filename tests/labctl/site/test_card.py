@@ -7,6 +7,8 @@ from contextlib import closing
 import pytest
 
 from labctl.classroom.exercises import folders
+from labctl.classroom.grader.grading import grade
+from labctl.console.console import Console
 from labctl.site.exercise_list import rows
 from labctl.site.tab import Tab
 from tests.browser.solver import solve_in
@@ -119,8 +121,14 @@ def test_suggested_guide_command_shows_the_list_or_the_step(tab):
 def test_list_is_that_of_the_terminal_and_includes_the_code_screen_s_attempts(tab):
     run(tab, "ex start first-quorum --student Ada", "ex predict 3", "up --nodes 4")
     run(tab, "ex next", "ex predict 1", DOWN, "up --nodes 3 --together")
-    progress = ask(tab, "exercises", code={}, after="")
+    ask(tab, "exercise", check=True)
+    files = ask(tab, "save")["files"]
+    attempts = {name: files[name] for name in files if "/first-quorum/" in name}
     lines = tab.box.run("ex ls").out.splitlines()
+    ask(tab, "follow", link="")  # another lab
+    progress = ask(tab, "exercises", attempts=attempts, after="")
+    spans = ask(tab, "do", line="ex ls", attempts=attempts)["spans"]
+    assert "✓ first-quorum" in "".join(text for text, _ in spans)
     names = [row["name"] for row in rows("en")]
     assert [word for line in lines for word in line.split()[:4] if word in names][
         : len(names)
@@ -131,7 +139,7 @@ def test_list_is_that_of_the_terminal_and_includes_the_code_screen_s_attempts(ta
     assert any(f"→ {progress['next']} " in line for line in lines)
 
     code = STORAGE["042d60e20"]["settings"]["quorumlab /lab/ code attempts"]
-    standings = ask(tab, "exercises", code=json.loads(code), after="")["standings"]
+    standings = ask(tab, "exercises", attempts=json.loads(code), after="")["standings"]
     assert standings["write-recipes"] == [False, wording("ex.ls.begun")]
 
 
@@ -144,3 +152,20 @@ def test_finished_exercise_does_not_claim_another_s_servers(tab):
     run(tab, "ex start no-majority", "ex predict 1", "ex predict 1", DOWN, up)
     run(tab, "ex start start-order --yes")
     assert not ask(tab, "exercise")["hasLab"]
+
+
+@pytest.mark.parametrize("name", ["Moi", "May"])
+def test_corrected_name_is_noted_only_if_it_draws_another_case(tab, other, name):
+    run(other, f"ex start kill-leader --student {name}")
+    due = other.box.run("ex solve --yes").out
+    run(tab, "ex start kill-leader --student Mai", "ex predict 1")
+    drawn = tab.box.run("ex solve --yes").out
+    assert not ask(tab, "correct-name", corrections={"Bo": name})
+    assert ask(tab, "correct-name", corrections={"Mai": "Typo"})
+    assert ask(tab, "correct-name", corrections={"Typo": name})
+    assert tab.box.run("ex solve --yes").out == drawn
+    run(tab, "ex submit -o work.sub.gz")
+    graded = grade(tab.work_dir / "work.sub.gz", Console("en"))
+    assert (graded.student, graded.why) == (name, None)
+    is_noted = wording("conduct.renamed", name="Mai") in graded.notes("en")
+    assert is_noted == (drawn != due)
