@@ -18,7 +18,7 @@ steps:
       en: |
         Somebody set up three servers and made a copy-and-paste mistake. Read zoo1.cfg,
         zoo2.cfg, zoo3.cfg and the myid files in data1, data2, data3, and predict before
-        you start them. The files are in:
+        you start them.
 
         {files}/ensemble1
 
@@ -28,7 +28,7 @@ steps:
       zh: |
         有人搭了三台服务器，复制配置时漏改了一处。
         请读 zoo1.cfg、zoo2.cfg、zoo3.cfg 和 data1、data2、data3 里的 myid；先预测，
-        再启动。文件在：
+        再启动。
 
         {files}/ensemble1
 
@@ -45,8 +45,8 @@ steps:
         type: choice
         ask: {en: "What would ZooKeeper do if two servers had the same id?", zh: "两台服务器编号相同时，ZooKeeper 会怎样？"}
         options:
-          - {id: cut, en: "both vote, and each displaces the other's connections", zh: "两台都投票，并互相挤掉对方的连接"}
           - {id: renumber, en: "the second one gets a different id", zh: "第二台会分到另一个编号"}
+          - {id: cut, en: "both vote, and each displaces the other's connections", zh: "两台都投票，并互相挤掉对方的连接"}
           - {id: spare, en: "the second one is a spare for the first", zh: "第二台是第一台的备用"}
         answer: cut
         basis: reasoning
@@ -97,27 +97,29 @@ steps:
   - id: swapped
     say:
       en: |
-        The next three: {files}/ensemble2
+        The next three. Read zoo1.cfg, zoo2.cfg and zoo3.cfg side by side, and predict.
 
-        Read zoo1.cfg, zoo2.cfg and zoo3.cfg side by side, and predict. Shut down the
-        running lab, then try to start these. Unlike ZooKeeper, labctl refuses them and
-        points to the line. Fix it, start them, and test as before: all three serve, and
-        a new leader is elected when you kill the old one.
+        {files}/ensemble2
+
+        Shut down the running lab, then try to start these. Unlike ZooKeeper, `labctl
+        up` refuses them and points to the line. Fix it, start them, and test as before:
+        all three serve, and a new leader is elected when you kill the old one.
       zh: |
-        下面三台：{files}/ensemble2
+        再看三台。请对照着读 zoo1.cfg、zoo2.cfg、zoo3.cfg，先预测。
 
-        请对照着读 zoo1.cfg、zoo2.cfg、zoo3.cfg，先预测。结束正在运行的实验环境，
-        再试着启动这三台：labctl 会拒绝并指出是哪一行，ZooKeeper 自己则不会。
-        改好那一行，重新启动，再像刚才那样验证：三台都能服务，
-        杀掉 leader 后能选出新的 leader。
+        {files}/ensemble2
+
+        结束正在运行的实验环境，再试着启动这三台：`labctl up` 会拒绝并指出是哪一行，
+        ZooKeeper 自己则不会。改好那一行，重新启动，再像刚才那样验证：
+        三台都能服务，杀掉 leader 后能选出新的 leader。
     predict:
       - id: wrong
         type: choice
         ask: {en: "server.N=host:A:B. What is wrong in one of the files?", zh: "server.N=host:A:B。其中一个文件错在哪里？"}
         options:
-          - {id: swapped, en: "one server's A and B are swapped", zh: "某台服务器的 A 和 B 写反了"}
           - {id: missing, en: "a server is missing", zh: "缺了一台服务器"}
           - {id: client, en: "a clientPort is used twice", zh: "有 clientPort 用了两次"}
+          - {id: swapped, en: "one server's A and B are swapped", zh: "某台服务器的 A 和 B 写反了"}
         answer: swapped
         basis: reasoning
         points: 2
@@ -125,8 +127,8 @@ steps:
         type: choice
         ask: {en: "What is the symptom?", zh: "会出现什么现象？"}
         options:
-          - {id: elected-not-served, en: "a leader is elected, but nobody can join it", zh: "选出了 leader，其他服务器却连不上它"}
           - {id: no-votes, en: "no votes get through", zh: "任何选票都送不到"}
+          - {id: elected-not-served, en: "a leader is elected, but nobody can join it", zh: "选出了 leader，其他服务器却连不上它"}
           - {id: slow, en: "everything works, but more slowly", zh: "一切正常，只是慢一些"}
         answer: elected-not-served
         basis: reasoning
@@ -179,19 +181,22 @@ steps:
   - id: own-line
     say:
       en: |
+        ZooKeeper would start these three, and on one machine they would even work. On
+        three machines the others could not reach one of them: if it were elected,
+        nobody could follow it. Find the line and predict.
+
         {files}/ensemble3
 
-        ZooKeeper would start these, and on one machine they would even work. On three
-        machines the others could not reach one of them: if it were elected, nobody could
-        follow it. Find the line and predict; `labctl doctor` explains it and `labctl up`
-        warns of it. Write 127.0.0.1 there, in all three files, and test it: kill the
-        leader, so that another server has to take over.
+        `labctl doctor` explains the line and `labctl up` warns of it. Write 127.0.0.1
+        there, in all three files, and test it: kill the leader, so that another server
+        has to take over.
       zh: |
+        ZooKeeper 会启动这三台，在一台机器上它们甚至能工作。但分别部署到三台机器后，
+        有一台是其他服务器连不上的：即使它当选，也没有谁能跟随。找到那一行，先预测。
+
         {files}/ensemble3
 
-        ZooKeeper 会启动这三台，在一台机器上它们甚至能工作。但分别部署到三台机器后，
-        有一台是其他服务器连不上的：即使它当选，也没有谁能跟随。找到那一行，先预测；
-        `labctl doctor` 会解释，`labctl up` 会警告。在三个文件里都把它改成 127.0.0.1，
+        `labctl doctor` 会解释那一行，`labctl up` 会警告。在三个文件里都把它改成 127.0.0.1，
         然后验证：杀掉 leader，让另一台接任。
     predict:
       - id: line
@@ -265,25 +270,28 @@ steps:
   - id: one-admin
     say:
       en: |
-        {files}/ensemble4
-
         The last three share something that cannot be shared. Read the files and
-        predict. Then start them, and read what `labctl up` does about it. Test as before:
-        all three serve, and a new leader is elected when you kill the old one.
-      zh: |
+        predict.
+
         {files}/ensemble4
 
-        最后三台共用了一样不能共用的东西。读文件，先预测，再启动，
-        看看 `labctl up` 如何处理。然后像刚才那样验证：三台都能服务，
-        杀掉 leader 后能选出新的 leader。
+        Then start them, and read what `labctl up` does about it. Test as before: all
+        three serve, and a new leader is elected when you kill the old one.
+      zh: |
+        最后三台共用了一样不能共用的东西。读文件，先预测。
+
+        {files}/ensemble4
+
+        然后启动，看看 `labctl up` 如何处理。再像刚才那样验证：
+        三台都能服务，杀掉 leader 后能选出新的 leader。
     predict:
       - id: shared
         type: choice
         ask: {en: "What do they share?", zh: "它们共用了什么？"}
         options:
-          - {id: admin, en: "the admin port", zh: "管理端口"}
           - {id: client, en: "the client port", zh: "客户端端口"}
           - {id: data, en: "the data folder", zh: "数据目录"}
+          - {id: admin, en: "the admin port", zh: "管理端口"}
         answer: admin
         basis: reasoning
         points: 2
@@ -291,8 +299,8 @@ steps:
         type: choice
         ask: {en: "What would ZooKeeper itself do?", zh: "ZooKeeper 自己会怎样？"}
         options:
-          - {id: warns, en: "form a quorum; two servers warn and carry on without it", zh: "组成集群；其中两台发出警告后照常运行"}
           - {id: ends, en: "only the first server keeps running", zh: "只有第一台能继续运行"}
+          - {id: warns, en: "form a quorum; two servers warn and carry on without it", zh: "组成集群；其中两台发出警告后照常运行"}
           - {id: no-quorum, en: "run, without a quorum", zh: "都在运行，但凑不够多数派"}
         answer: warns
         basis: reasoning

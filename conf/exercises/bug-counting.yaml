@@ -15,15 +15,17 @@ steps:
     say:
       en: |
         Somebody changed a few lines of the server's code, and three of these servers
-        ran in the simulator: `labctl ex look`. After a client's write, the ACKs from n1
-        to n3 were held and n2 was killed. At some point a server leads
-        when it should not. Check the numbers on each line, and compare with correct
-        servers: `labctl up`.
+        ran in the simulator. After a client's write, the ACKs from n1 to n3 were held
+        and n2 was killed. At some point a server leads when it should not. Check the
+        numbers on each line.
+
+        To compare with correct servers: `labctl up`.
       zh: |
-        有人改了服务器的几行代码，并在模拟器里运行了三台：`labctl ex look`。
+        有人改了服务器的几行代码，并在模拟器里运行了三台。
         客户端写入之后，n1 发给 n3 的 ACK 被扣住，n2 被杀掉。这期间，
-        有一台不该当 leader 的服务器当上了 leader。请核对每一行的数字，
-        再用正常的服务器做一遍对照：`labctl up`。
+        有一台不该当 leader 的服务器当上了 leader。请核对每一行的数字。
+
+        可以用正常的服务器做一遍对照：`labctl up`。
     simulated:
       half-is-enough:
         breaks: majority

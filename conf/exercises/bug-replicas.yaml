@@ -15,12 +15,12 @@ steps:
     say:
       en: |
         Again a few lines of the server were changed, and three such servers ran in the
-        simulator. One is killed, and the others keep serving clients: `labctl ex look`.
+        simulator. One is killed, and the others keep serving clients.
         Something is wrong, either before or after the last kill. To find it, look at
         what each server recovers at startup and how it answers.
       zh: |
         服务器又被改了几行，三台这样的服务器在模拟器里运行。一台被杀掉后，
-        其余的继续服务：`labctl ex look`。在最后一次 kill 前后，有个地方不对劲。
+        其余的继续服务。在最后一次 kill 前后，有个地方不对劲。
         线索是每台服务器启动时恢复了什么，以及各自返回了什么。
     simulated:
       diff-never-logged:

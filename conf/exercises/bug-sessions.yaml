@@ -17,12 +17,12 @@ steps:
         One last modified server. A client creates an ephemeral znode through n1. In
         some runs the client is `do`, which closes its session as soon as it has its
         answer; in others it is `do --async --hold 60s`, which keeps pinging n1 for a
-        minute. `labctl ex look` shows your run. Is the znode there when it should be,
+        minute. Is the znode there when it should be,
         and gone when it should be?
       zh: |
         这是最后一个被改过的版本。客户端通过 n1 创建临时 znode。它可能是 `do`，
         收到应答就正常关闭会话；也可能是 `do --async --hold 60s`，
-        会持续向 n1 发送心跳一分钟。用 `labctl ex look` 查看你分到的运行。
+        会持续向 n1 发送心跳一分钟。
         znode 该在的时候在吗？该消失的时候消失了吗？
     simulated:
       touches-lost:

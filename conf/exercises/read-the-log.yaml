@@ -15,11 +15,11 @@ steps:
     say:
       en: |
         Three servers were started one after another. These excerpts from their logs
-        come from an article: Java's own output, without timestamps. `labctl ex look`
-        shows them with line numbers, and with the id of the server that wrote each.
+        come from an article: Java's own output, without timestamps. Each line has its
+        number, and the id of the server that wrote it.
       zh: |
         三台服务器依次启动，下面的日志摘自一篇文章，是 Java 版的原始输出，不带时间戳。
-        `labctl ex look` 会显示行号，每行还带有写下它的服务器的编号。
+        每行都标有行号和写下它的服务器的编号。
     logs: [logs/article.log]
     predict:
       - id: majority
@@ -82,12 +82,11 @@ steps:
   - id: returned
     say:
       en: |
-        Now an Apache ZooKeeper 3.8 server starts again after some time down. Its log
-        is only a screen or two long: `labctl ex look`. Compare its last zxid with the
-        leader's.
+        Now an Apache ZooKeeper 3.8 server starts again after some time down. Its log is
+        only a screen or two long. Compare its last zxid with the leader's.
       zh: |
         一台 Apache ZooKeeper 3.8 服务器停机一段时间后重新启动。
-        日志只有一两屏：`labctl ex look`。请比较它和 leader 各自最后的 zxid。
+        日志只有一两屏。请比较它和 leader 各自最后的 zxid。
     logs: ["logs/{log}-n2.log"]
     predict:
       - id: mode

@@ -98,14 +98,14 @@ steps:
         take {down} s from the leader to n1, and {up} s from n1 to the leader. A client of the
         leader sets {path} to {newer}. Then A reads {path}, calls `sync`, and reads again.
 
-        Run the last two commands within {down} s to catch n1 lagging in A's first read. Your
-        marks do not depend on that.
+        Run the last two `labctl do` within {down} s to catch n1 lagging in A's first read.
+        Your marks do not depend on that.
       zh: |
         恢复链路，让客户端 A 连上 n1。这次链路不是被扣住，而是变慢了：消息从 leader 到 n1 要 {down} 秒，
         从 n1 到 leader 要 {up} 秒。leader 的一个客户端把 {path} 改为 {newer}。
         随后 A 先读 {path}，再调用 `sync`，然后再读一次。
 
-        在 {down} 秒内接连执行最后两条命令，就能在 A 第一次读取时看到 n1 落后。手慢了也不影响得分。
+        在 {down} 秒内接连执行最后两条 `labctl do`，就能在 A 第一次读取时看到 n1 落后。手慢了也不影响得分。
     predict:
       - id: wait
         type: number

@@ -15,14 +15,16 @@ steps:
     say:
       en: |
         Somebody sends you the logs of three Apache ZooKeeper 3.8 servers: "the leader
-        changed last night, nobody touched anything". You know nothing else.
-        `labctl ex look` shows the three files; pipe it into less, or search it. Find
-        out who led, who leads now, and why.
+        changed last night, nobody touched anything". You know nothing else. Find out
+        who led, who leads now, and why.
+
+        You can pipe `labctl ex look` into less, or search it.
       zh: |
         有人把三台 Apache ZooKeeper 3.8 服务器的日志发给你：“昨晚 leader 换了，
-        可谁也没动过。”此外没有别的线索。`labctl ex look` 会显示这三个文件，
-        可以通过管道交给 less 查看或搜索。请查出原来和现在的 leader 各是谁，
+        可谁也没动过。”此外没有别的线索。请查出原来和现在的 leader 各是谁，
         以及更换的原因。
+
+        可以把 `labctl ex look` 的输出通过管道交给 less 查看或搜索。
     logs: ["logs/{log}-n1.log", "logs/{log}-n2.log", "logs/{log}-n3.log"]
     predict:
       - id: first
