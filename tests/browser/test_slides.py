@@ -216,6 +216,25 @@ def test_an_answer_does_not_show_the_next_one(browser, tmp_path):
     assert browser.evaluate("document.querySelector('[data-lease=expired]')") is None
 
 
+@pytest.mark.full(in_system=["held-commit-*"])
+@pytest.mark.parametrize(
+    ("name", "number", "evidence"),
+    [
+        ("held-commit", 4, "score=10"),
+        ("paused-holder", 6, "BAD_VERSION"),
+        ("two-increments", 4, "BAD_VERSION"),
+    ],
+)
+def test_an_answer_keeps_its_evidence_in_view(
+    browser, tmp_path, name, number, evidence
+):
+    open_slides(browser, tmp_path, name)
+    browser.evaluate(f"quorumlab.go({number - 1})")
+    selector = "[data-key=n1] .block, [data-card]"
+    parts_js = f"[...document.querySelectorAll('{selector}')].map(x => x.innerText)"
+    assert evidence in "".join(browser.evaluate(parts_js))
+
+
 def test_printing_shows_every_slide_with_its_picture_and_notes(browser, tmp_path):
     browser.open_fresh_tab()
     slides = open_slides(browser, tmp_path, "lesson")

@@ -5,7 +5,7 @@
 /** @typedef {[style: string, margin: string, words: Translated][]} Sheet */
 /**
  * @typedef {Record<"recording" | "start" | "rest", number> & {
- *   command: string, pins: Record<number, Translated>, hides: ("outcome" | "leader" | "epochs")[], majorities: Scene["majorities"],
+ *   command: string, pins: Record<number, Translated>, hides: ("outcome" | "leader" | "epochs")[], majorities: Scene["majorities"], keeps: Partial<Scene>,
  * }} Shot
  * @typedef {Record<"part" | "title" | "say" | "rule" | "asked", Translated> & Record<"points" | "notes", Translated[]> & {
  *   kind: "title" | "tell" | "ask" | "answer", shot: Shot | null, sheets: Sheet[], commands: string[],

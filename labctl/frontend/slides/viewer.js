@@ -1,5 +1,6 @@
 // The large pane of a slide: a picture that stays from slide to slide, or sheets to read.
 /** @import {Client} from "../core/client-frame.js" */
+/** @import {Entry, Scene} from "../core/types.js" */
 /** @import {Film, Shot, Slide} from "./types.js" */
 import { ClientPicture } from "../clients/picture.js";
 import { serverStrip } from "../clients/strip.js";
@@ -17,6 +18,12 @@ function cast(clients) {
   if (clients.every(({ name }) => Number(name))) return clients;
   const shown = clients.filter(({ name, link }) => !Number(name) || link !== "closed");
   return shown.map((client) => (client.lease?.state === "expired" ? { ...client, lease: null } : client));
+}
+
+/** @type {(entry: Entry, shot: Shot) => Entry} The last entry puts back the evidence that the picture has dropped. */
+function keeping(entry, { keeps }) {
+  const clients = /** @type {Scene["clients"]} */ ({ ...entry.changes?.clients, ...keeps.clients });
+  return { ...entry, changes: { ...entry.changes, ...keeps, clients } };
 }
 
 export class Viewer {
@@ -46,7 +53,8 @@ export class Viewer {
     const film = this.films[shot.recording];
     const continues = previous?.recording === shot.recording && previous.rest <= shot.rest;
     const start = continues ? previous.rest : Math.min(shot.start, shot.rest);
-    const timeline = new Timeline({ ...film, entries: film.entries?.slice(0, shot.rest) });
+    const entries = film.entries?.slice(0, shot.rest) ?? [];
+    const timeline = new Timeline({ ...film, entries: entries.map((entry, index) => (index + 1 === shot.rest ? keeping(entry, shot) : entry)) });
     this.picture.hall = { hasClient: Boolean(film.entries?.some(({ changes }) => changes?.receipts?.length)) };
     player.start = start;
     player.timeline.subject = film.subject;

@@ -2,6 +2,7 @@
 
 import asyncio
 import json
+import re
 from collections import Counter
 from functools import cache, reduce
 
@@ -13,10 +14,13 @@ from labctl.classroom.projector.polls import Polls
 from labctl.classroom.projector.slides import slides_of
 from labctl.classroom.projector.talk import prepare_talk
 from labctl.classroom.projector.tally import OTHER
+from labctl.events.lab_events import RecipeDone
 from labctl.i18n.text import Text, translations
 from labctl.live.http import HttpRequest
 from labctl.live.served_site import announcing
 from labctl.pictures.frames import apply_changes
+from node.client_events import ClientDid
+from node.events import LeaderEstablished
 from tests.labctl.classroom.test_present import all_variants
 
 
@@ -27,7 +31,8 @@ def lesson():
 
 def scene_of(shot):
     entries = shot.recording["entries"][: shot.rest]
-    return reduce(apply_changes, (entry.get("changes", {}) for entry in entries), {})
+    changes = [*(entry.get("changes", {}) for entry in entries), shot.keeps]
+    return reduce(apply_changes, changes, {})
 
 
 def leaders(shot):
@@ -62,6 +67,54 @@ def spoiled(talk, slides):
     return names
 
 
+def unproven(talk, slides):
+    """Return the answers whose picture lacks the event that decides them.
+
+    That is the last request of the evidence, or else its last event in the first
+    command that has any. A request is in view by its receipt and its client's card.
+    """
+    shots = {x.poll: x.shot for x in slides if x.kind == "answer" and x.shot}
+    names = []
+    for step, question in ((s, q) for s in talk.exercise.steps for q in s.questions):
+        name = f"{step.id}/{question.id}"
+        shot = shots.get(f"{talk.exercise.id}/{name}")
+        evidence = [
+            *talk.evidence.get(name, ()),
+            *talk.evidence.get(f"{step.id}/{question.basis}", ()),
+        ]
+        played = [
+            (position, record, cue.start)
+            for cue in talk.cues[step.id]
+            for position, record in enumerate(cue.records, cue.start + 1)
+            if shot and position > shot.start and record in evidence
+            if not isinstance(record.event, RecipeDone)  # the summary of a whole run
+        ]
+        requests = [x for x in played if isinstance(x[1].event, ClientDid)]
+        deciding = requests or [x for x in played if x[2] == played[0][2]]
+        if not deciding:
+            continue
+        position, record, _ = deciding[-1]
+        is_election = isinstance(record.event, LeaderEstablished)
+        has_crown = is_election and str(record.node) in leaders(shot)
+        is_reached = has_crown or position <= shot.rest
+        if not (is_reached and all(is_in_view(shot, x[0]) for x in requests[-2:])):
+            names.append(name)
+    return names
+
+
+def is_in_view(shot, position):
+    then, at_rest = scene_of(shot._replace(rest=position, keeps={})), scene_of(shot)
+    if shot.recording["subject"] == "servers":
+        receipt, shown = then["receipts"][-1], at_rest["receipts"][-2:]
+        is_sync = any(x["label"] == "sync 6 s" for x in shown)
+        return receipt in shown or (is_sync and "=" not in receipt["label"])
+    frame = then["clients"]
+    calls = [x["lastCall"] for x in frame["clients"] if x["name"] == frame["actor"]]
+    shown = [x["lastCall"] for x in at_rest["clients"]["clients"]]
+    was_refused = then["receipts"][-1]["status"] == "error"
+    return not (was_refused or position == shot.rest) or set(calls) <= set(shown)
+
+
 def changed_step(name, **fields):
     exercise = library.find(name)
     step = exercise.steps[0]._replace(**fields)
@@ -73,10 +126,14 @@ def changed_step(name, **fields):
 def test_questions_come_before_their_proof_and_have_one_answer(name, variant):
     talk = prepare_talk(library.find(name, variant), None)
     slides = slides_of(talk)
-    assert spoiled(talk, slides) == []
+    assert spoiled(talk, slides) == unproven(talk, slides) == []
     is_watchable = talk.exercise.can_be_simulated and not talk.exercise.tracks
     for slide in slides:
         assert slide.shot or slide.sheets or not is_watchable
+        if is_watchable and slide.kind != "answer":
+            assert not re.search(
+                r"`labctl ex|…/|marks", "".join((*slide.say, *slide.rule))
+            )
         if slide.kind == "ask":
             assert not slide.right
             assert all(row[0] != "marked" for sheet in slide.sheets for row in sheet)
@@ -90,6 +147,35 @@ def test_questions_come_before_their_proof_and_have_one_answer(name, variant):
 def test_a_question_that_is_asked_too_late_is_noticed():
     talk = changed_step("stale-read", ask_after=5)
     assert spoiled(talk, slides_of(talk)) == ["held/acked", "held/shown"]
+
+
+def test_an_answer_that_stops_before_its_evidence_is_noticed():
+    talk = prepare_talk(library.find("stale-read"), None)
+    *slides, last = slides_of(talk)
+    early = last._replace(shot=last.shot._replace(rest=last.shot.rest - 1))
+    assert unproven(talk, [*slides, early]) == ["slow/read"]
+
+
+@pytest.mark.system
+def test_answers_without_a_request_show_two_leaders_and_no_old_tick():
+    slides = slides_of(prepare_talk(library.find("paused-leader"), None))
+    assert leaders(slides[6].shot) == ["3", "4"]
+    slides = slides_of(prepare_talk(library.find("no-majority"), None))
+    assert [len(scene_of(x.shot)["receipts"]) for x in slides[2:4]] == [1, 0]
+
+
+def test_a_teacher_s_explanation_gets_a_slide(tmp_path):
+    talk = changed_step("kill-leader")
+    own = talk._replace(exercise=talk.exercise._replace(folder=tmp_path))
+    *same, last = slides_of(own)
+    assert same == slides_of(talk)
+    assert last.rule[0].startswith("The survivors had the same data")
+
+
+def test_the_right_option_is_not_always_in_one_place():
+    steps = library.find("broken-ensemble").steps
+    choices = [x for step in steps for x in step.questions if x.kind == "choice"]
+    assert {x.options.index(x.answer) for x in choices} == {0, 1, 2}
 
 
 def test_a_leader_that_is_asked_for_after_its_election_is_hidden():
