@@ -21,6 +21,10 @@ _LIBRARIES = {  # module: distribution
     "typer": "typer",
     "yaml": "PyYAML",
 }
+# `labctl site` runs neither in a browser nor in that container.
+_SITE_ONLY = tuple(
+    f"labctl/frontend/{name}" for name in ("site/", "workers/", "preview.png")
+)
 # Each version of Typer imports some of these.
 _TYPER_LIBRARIES = ("annotated-doc", "click", "shellingham", "typing-extensions")
 
@@ -48,7 +52,8 @@ def files() -> dict[str, Path]:
     for root in roots:
         for path in filter(Path.is_file, (root, *root.rglob("*"))):
             name = path.relative_to(root.parent)
-            if not any(map(_is_unused, name.parts)):
+            is_site_only = name.as_posix().startswith(_SITE_ONLY)
+            if not (is_site_only or any(map(_is_unused, name.parts))):
                 found[name.as_posix()] = path
     return found
 
