@@ -68,7 +68,12 @@ def undo(ctx: Context, count: Annotated[int, typer.Argument(min=1)] = 1) -> None
     from labctl.lab.conclusion import conclude
     from labctl.runtimes.sim_script import CachedClock, read_script, simulated
     from labctl.system import clock
+    from labctl.system.home import lab_folder
 
+    if has_started_exercise() and not lab_folder(ctx.lab).exists():
+        from labctl.classroom.attempts.sim_time import refuse_undo
+
+        refuse_undo(ctx.lab)
     folder = ctx.open_lab().folder
     if not simulated(folder):
         raise LabError.of("undo.real", USAGE, hint="sim.only.hint")

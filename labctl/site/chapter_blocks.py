@@ -2,6 +2,8 @@
 
 from dataclasses import dataclass, field
 
+from labctl.site.experiment import experiment_link
+
 
 @dataclass(frozen=True)
 class LabPicture:
@@ -12,6 +14,11 @@ class LabPicture:
     started: bool = True  # or else its servers before they start
     step: str = ""  # rests on the key moment of this step; without one, on the end
     kind: str = "lab"
+    experiment: str = field(init=False)  # the link for an experiment, if it differs
+
+    def __post_init__(self) -> None:
+        link = experiment_link(self.link)
+        object.__setattr__(self, "experiment", "" if link == self.link else link)
 
 
 @dataclass(frozen=True)

@@ -20,6 +20,7 @@ from tests.browser.course import (
 from tests.browser.test_exported_page import VIEWPORT_SIZES
 from tests.browser.test_small_screens import LAPTOP_SIZES, box_of
 from tests.support.messages import says, wording
+from tools.harness.browser.driver import SHIFT
 from tools.harness.browser.site import open_reader, serve_site
 
 pytestmark = [pytest.mark.browser, pytest.mark.site, pytest.mark.slow]
@@ -110,6 +111,41 @@ def test_page_stops_until_the_prediction_is_made_and_its_step_has_played(reader)
     reader.page.until("Boolean(document.querySelector('.looked-up'))")
     assert 0 < box_of(reader.page, ".looked-up")["top"] < 300
     assert address(reader).endswith("locks&section=a-queue-instead-of-a-crowd")
+
+
+def test_looking_up_a_term_uncovers_nothing_for_good(reader):
+    reader.click("#contents")
+    reader.click("#terms a", reader.texts("#terms a").index(TERM))
+    reader.page.until("Boolean(document.querySelector('.looked-up'))")
+    assert reader.page.evaluate("Boolean(document.activeElement.closest('#chapter'))")
+    reader.page.evaluate("quorumlab.app.navigate('course=watches-and-locks')")
+    assert is_shown(reader, "#skip-question")
+    assert reader.page.evaluate("quorumlab.app.screen.page.stop.key") == (
+        reader.page.evaluate("Object.keys(quorumlab.app.screen.page.predictions)[0]")
+    )
+
+
+@pytest.mark.full
+def test_keyboard_reaches_the_picture_without_scrolling_the_text(reader):
+    reader.click("#show-chapter")
+    scroll_to(reader, ".step", 3)
+    reader.page.evaluate("quorumlab.app.screen.page.focusCurrent()")
+    place = address(reader)
+    for _ in range(12):
+        if not reader.page.evaluate(
+            "Boolean(document.activeElement.closest('#stage'))"
+        ):
+            reader.page.press("Tab", SHIFT)
+    assert reader.page.evaluate("Boolean(document.activeElement.closest('#stage'))")
+    assert (address(reader), len(reader.texts(".server"))) == (place, 5)
+
+
+@pytest.mark.full
+def test_cut_off_leader_steps_down_in_the_chapter_s_experiment(reader):
+    reader.page.evaluate("quorumlab.app.screen.startExperiment()")
+    reader.type("wait 30s")
+    assert reader.leader == 3
+    assert not is_shown(reader, "#patient")
 
 
 def test_picture_follows_the_reading_and_an_experiment_leaves_it_alone(reader):

@@ -214,6 +214,20 @@ def test_last_step_names_the_file_to_submit_and_shows_the_reference_rules(reader
     assert "Zab on one page" in reader.texts("#code-output")[0]
 
 
+@pytest.mark.full
+@pytest.mark.parametrize(
+    ("size", "verdict"), [((1366, 650), "#lesson h2"), ((390, 750), "#code-verdict")]
+)
+def test_verdict_stays_in_sight_while_its_run_plays(reader, url, size, verdict):
+    reader.visit(f"{url}#code=rules", size)
+    reader.click("#code-check")
+    reader.page.evaluate("quorumlab.player.seek(quorumlab.player.timeline.last - 3)")
+    box = box_of(reader.page, verdict)
+    point = f"{box['left'] + 20}, {box['top'] + 8}"
+    on_top_js = f"document.elementFromPoint({point})?.closest('{verdict}')?.textContent"
+    assert says(reader.page.evaluate(on_top_js), "guarantee.lost", path="/a")
+
+
 def test_election_starter_fails_its_first_stage_and_plays_the_run(reader, url):
     reader.visit(f"{url}#code=server-election", (1366, 650))
     assert "16. Write the election" in shown_text(reader, ".code-result")

@@ -203,7 +203,7 @@ def test_lab_opens_on_its_picture_and_shows_a_refused_undo_on_a_phone(reader):
     reader.type("ex start kill-leader")
     reader.page.until("Boolean(document.querySelector('.question'))")
     reader.click("#undo")
-    assert says(shown_text(reader, "#notice"), "undo.too-far")
+    assert says(shown_text(reader, "#notice"), "undo.exercise")
     notice = box_of(reader.page, "#notice")
     assert 0 <= notice["top"] < notice["bottom"] <= 561
 
@@ -213,10 +213,11 @@ def test_lab_and_exercises_keep_their_own_servers(reader):
     reader.type("kill 2")
     reader.type("ex start kill-leader --student Ada")
     reader.page.until("Boolean(document.querySelector('#ex-submit'))")
+    reader.type("up")
     reader.click("#to-lab")
-    assert reader.leader == 2
+    assert reader.commands == ["up", "kill 2"]
     assert reader.texts("#screens [aria-pressed=true]") == [wording("tab.screen.lab")]
     reader.type("kill 1")
     reader.click("#to-exercises")
     assert "The leader dies" in shown_text(reader, "#card")
-    assert reader.commands == ["up", "kill 2"]
+    assert reader.commands == ["up"]

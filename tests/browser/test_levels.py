@@ -179,6 +179,7 @@ def test_attempt_of_an_earlier_release_keeps_its_goal_after_the_solution(
     reader.click("#level-solution")
     reader.page.until("Boolean(document.querySelector('.success'))")
     assert reader.texts(".forfeited") == []
+    assert says(reader.texts("#level-points")[0], "tab.level.points", score=3.5, most=5)
     assert handed_in_score(reader, "next-leader") == 3.5
 
 
@@ -199,6 +200,11 @@ def test_solved_level_is_handed_in_later_with_its_moves_and_all_hints(
     reader.click('.tile[href="#level=two-of-three"]')
     assert reader.texts(".played li") == []
     assert handed_in_score(reader, "two-of-three") == 4.5
+    reader.page.evaluate(
+        "quorumlab.app.screen.progress.noteSolution({id: 'two-of-three'})"
+    )
+    reader.click("#to-levels")
+    assert "★" not in reader.texts(".tile[data-solved]")[0]
 
 
 def test_level_says_when_no_move_is_left(animated_reader, url):
@@ -239,6 +245,7 @@ def test_puzzle_level_solved_in_the_browser_is_submitted_and_graded(still_reader
     reader.visit(f"{url}#level=two-of-three")
     reader.click("#level-hint")
     solve_level(reader, "two-of-three")
+    assert says(reader.texts("#level-points")[0], "tab.level.points", score=4.5, most=5)
     reader.click("#level-hand-in")
     reader.fill("#level-student", "Ada")
     reader.fill("#level-partners", "Bo; Cy")

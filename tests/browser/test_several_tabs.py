@@ -240,7 +240,7 @@ def test_level_is_solved_although_the_player_leaves_during_the_winning_move(
 
 @pytest.mark.full
 def test_forked_copies_of_a_release_open_with_the_furthest_of_each_attempt(tabs):
-    """Three tabs of 0.9.0 each finished one exercise; the newest only began another."""
+    """In 0.9.0, two tabs finished exercises, and the newest ran only one command."""
     reader = tabs.reader
     labs = json.loads(gzip.decompress((HERE / "eb7b50e3a/forks.json.gz").read_bytes()))
     tabs.open("levels")
@@ -254,9 +254,12 @@ def test_forked_copies_of_a_release_open_with_the_furthest_of_each_attempt(tabs)
         assert reader.texts("#ex-result")
     rows = my_labs(reader)
     other = wording("tab.labs.copy", title="The leader dies")
-    assert len(rows) == len(EXERCISES) + 1
+    assert (len(rows), rows.count(other)) == (5, 2)
     reader.click(".saved-lab > :first-child", rows.index(other))
     reader.page.until("Boolean(document.querySelector('#ex-run'))")
     tabs.settle()
-    reader.click(".saved-lab > :first-child", my_labs(reader).index(other))
+    assert sorted(my_labs(reader)) == sorted(rows)
+    reader.click(
+        ".saved-lab > :first-child", reader.texts(".saved-lab code").index(other)
+    )
     reader.page.until("Boolean(document.querySelector('#ex-result'))")

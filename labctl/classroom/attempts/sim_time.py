@@ -15,6 +15,7 @@ from labctl.classroom.journal import (
     PredictionLocked,
     StepBegan,
     StepDone,
+    events_of,
 )
 from labctl.errors import CONFLICT, LabError
 from labctl.events.recorder import FILE
@@ -37,6 +38,13 @@ def rewind_journal(lab: str, at_ms: float, count: int) -> None:
     with attempt.locked("undo"):
         if active := owner_of(lab):
             _rewind(active, at_ms, count)
+
+
+def refuse_undo(lab: str) -> None:
+    """Raise LabError if an attempt has yet to start this lab."""
+    active = owner_of(lab)
+    if active and not events_of(CommandGiven, attempt.journal_of_step(active)):
+        raise LabError.of("undo.exercise", CONFLICT, name=active.exercise.public_name)
 
 
 def _rewind(active: Attempt, at_ms: float, count: int) -> None:

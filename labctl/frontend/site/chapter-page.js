@@ -18,6 +18,10 @@ export class ChapterPage {
   predictions = {};
   /** @type {number | null} Where the block that the reader chose stood then. It stays current until they scroll on. */
   #chosenTop = null;
+  /** @type {Block[]} Those before the place at which the chapter was opened. */
+  #passed = [];
+  /** It was opened at a term, so reaching its end does not finish it. */
+  #isLookUp = false;
   #stopReason = el("p", { class: "note" });
   #skipQuestion = button({ id: "skip-question", class: "plain skip" }, () => this.#skip(this.stop ? [this.stop] : []), t("course.skip.prediction"));
   #stopNotice = el("div", { id: "chapter-stop" }, this.#stopReason, this.#skipQuestion,
@@ -44,7 +48,7 @@ export class ChapterPage {
     this.#ending = el("div", {}, this.#score, el("div", { class: "buttons" },
       button({ id: "next-chapter", class: "primary" }, () => screen.app.navigate(onward), t(next ? "course.next-chapter" : "course.to-levels")),
       button({}, () => window.print(), t("course.print"))));
-    this.element = el("article", { id: "chapter", class: "prose", tabindex: 0, onscroll: () => this.onScroll() },
+    this.element = el("article", { id: "chapter", class: "prose", tabindex: 0, onscroll: () => this.onScroll(), onkeydown: (event) => this.#onTab(event) },
       el("h2", {}, chapter.title), ...this.views.map(({ element }) => element), this.#stopNotice, this.#ending);
     this.draw();
   }
@@ -79,7 +83,7 @@ export class ChapterPage {
   }
 
   draw() {
-    this.stop = this.progress.stopIn(this.chapter);
+    this.stop = this.progress.stopIn(this.chapter, this.#passed);
     const shown = this.#shownViews;
     for (const view of this.views) {
       view.element.classList.toggle("withheld", !shown.includes(view));
@@ -104,7 +108,8 @@ export class ChapterPage {
     const word = [...this.element.querySelectorAll("em, strong")].find(({ textContent }) => textContent === term);
     const index = Math.max(0, this.views.findIndex(({ block, element }) => (word ? element.contains(word) : block.section === section)));
     word?.classList.add("looked-up");
-    this.progress.skip(blocks.slice(0, index));
+    this.#passed = blocks.slice(0, index);
+    this.#isLookUp = Boolean(word);
     this.draw();
     if (index) this.views[index].element.scrollIntoView();
     else this.#scroller.scrollTo(0, 0);
@@ -196,6 +201,30 @@ export class ChapterPage {
     this.attendTo(view.block);
   }
 
+  /**
+   * Tab goes on from the text on the screen. Backwards it then leaves for the picture, which scrolling would change.
+   * @param {KeyboardEvent} event The browser moves the focus afterwards, from wherever it is by then.
+   */
+  #onTab({ key, shiftKey, target }) {
+    if (key !== "Tab" || phone.matches) return;
+    const focused = /** @type {HTMLElement} */ (target);
+    const { top, height } = this.#window;
+    /** @param {Element} part */
+    const isOnScreen = (part) => {
+      const box = part.getBoundingClientRect();
+      return box.height > 0 && box.bottom > top && box.top < top + height;
+    };
+    const stops = [...this.element.querySelectorAll("a[href], button:enabled, summary")].filter(isOnScreen);
+    const hasEarlierStop = stops.some((stop) => stop.compareDocumentPosition(focused) & Node.DOCUMENT_POSITION_FOLLOWING);
+    if (shiftKey && !(hasEarlierStop && isOnScreen(focused))) {
+      this.element.focus({ preventScroll: true });
+    } else if (!shiftKey && (focused === this.element || !isOnScreen(focused))) {
+      const first = this.#shownViews.find(({ element }) => isOnScreen(element))?.element;
+      first?.setAttribute("tabindex", "-1");
+      first?.focus({ preventScroll: true });
+    }
+  }
+
   /** @param {Block[]} blocks */
   #skip(blocks) {
     const { stop = this.current } = this;
@@ -215,7 +244,8 @@ export class ChapterPage {
   #noteFinish() {
     const { id } = this.chapter;
     const { top, height } = this.#window;
-    if (this.stop || this.progress.finished.has(id) || this.#ending.getBoundingClientRect().top > top + height) return;
+    if (this.stop || this.#isLookUp || this.progress.finished.has(id)) return;
+    if (this.#ending.getBoundingClientRect().top > top + height) return;
     this.progress.finished.add(id);
     this.progress.save();
   }

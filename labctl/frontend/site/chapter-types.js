@@ -4,7 +4,7 @@
 /** @import {Span} from "./session.js" */
 
 /**
- * @typedef {{kind: "lab", link: string, subject: Subject | "messages", started: boolean, step: string}} LabPicture
+ * @typedef {{kind: "lab", link: string, experiment: string, subject: Subject | "messages", started: boolean, step: string}} LabPicture
  * @typedef {{kind: "figure", url: string, alt: string, width: number, height: number}} FigurePicture
  * @typedef {LabPicture | FigurePicture} Picture
  * @typedef {{line: string, shown: string[]}} Command

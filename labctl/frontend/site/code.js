@@ -63,6 +63,8 @@ export class CodeScreen {
   #runButtons = el("div", { class: "buttons run-buttons" },
     button({ id: "code-why", "data-text": "code.why" }, () => this.#run(["why"])),
     button({ id: "code-undo", "data-text": "undo" }, () => this.#run(["undo"])));
+  /** On a phone the result is below the picture. */
+  #verdict = el("p", { id: "code-verdict", "aria-hidden": true });
   #error = el("p", { id: "code-error", role: "alert" });
   #exerciseTitle = el("summary");
   #exerciseBody = el("div");
@@ -183,6 +185,7 @@ export class CodeScreen {
       translate(this.#runButtons);
     }
     if (lesson?.messages?.length) this.#exercise.open = false; // a trace needs the room, and its lesson names the stage
+    if (this.#replay) stage.element.prepend(this.#verdict);
     this.#replay?.start();
     this.#draw();
     if (lesson && !lesson.frames?.length && this.editor.value === source) this.editor.markLine(lesson.line ?? 0); // the editor has its height by now
@@ -195,6 +198,7 @@ export class CodeScreen {
     this.#replay?.stop();
     this.lesson = this.#replay = null;
     this.#runButtons.remove();
+    this.#verdict.remove();
     this.editor.markLine(0);
   }
 
@@ -388,6 +392,7 @@ export class CodeScreen {
     this.#lesson.dataset.status = lesson?.status ?? "";
     fill(this.#lesson, ...(lesson ? lessonView(lesson, (line) => this.editor.goToLine(line)) : this.#introduction()));
     this.#drawReplay();
+    this.#verdict.textContent = `✕ ${local(lesson?.summary)}`;
     this.#error.textContent = this.error;
     this.#exerciseTitle.textContent = step ? t("ex.step", step) : t("code.exercise");
     this.#exercise.hidden = !this.exercise;

@@ -2,13 +2,19 @@
 /** @import {ChapterPage} from "./chapter-page.js" */
 /** @import {Chapter} from "./chapter-types.js" */
 /** @import {CourseScreen} from "./course-screen.js" */
-import { button, closeDialog, el, fill, openDialog } from "../core/dom.js";
+import { button, byId, closeDialog, el, fill, openDialog } from "../core/dom.js";
 import { language, t } from "../core/i18n.js";
 import { phone } from "./chapter-page.js";
 import { addressOf } from "./chapter-views.js";
 
+/** The dialog gives the focus back to its button, but the reader goes on in the text. */
+function leaveContents() {
+  closeDialog();
+  byId("chapter").focus({ preventScroll: true });
+}
+
 /** @type {(address: string, label: string) => HTMLAnchorElement} */
-const linkTo = (address, label) => el("a", { href: `#${address}`, onclick: closeDialog }, label);
+const linkTo = (address, label) => el("a", { href: `#${address}`, onclick: leaveContents }, label);
 
 /**
  * The course's terms. Each links to the paragraph that introduces it.

@@ -33,10 +33,12 @@ export class CourseProgress {
   /**
    * The block after which the text would give an answer away: an open prediction, or a step that decides it.
    * @param {Chapter} chapter
+   * @param {Block[]} passed A link has led past these, which counts only for this visit.
    */
-  stopIn(chapter) {
+  stopIn(chapter, passed = []) {
     if (this.finished.has(chapter.id)) return undefined;
-    return chapter.blocks.find((block) => this.#predictionAwaitedAt(block));
+    const ignored = ["", ...passed.map((block) => this.#predictionAwaitedAt(block))];
+    return chapter.blocks.find((block) => !ignored.includes(this.#predictionAwaitedAt(block)));
   }
 
   /** @param {Block[]} blocks The chapter will not stop at any of these. */

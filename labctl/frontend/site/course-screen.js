@@ -40,7 +40,8 @@ export class CourseScreen {
   #address = "";
   #bar = new CourseBar(this);
   #unsaved = el("p", { id: "unsaved", "data-text": "course.unsaved", hidden: true });
-  #pane = el("div", { class: "reading", onclick: (event) => this.#onClick(event) }, this.#bar.element, this.#unsaved);
+  #patient = el("p", { id: "patient", "data-text": "course.patient", hidden: true });
+  #pane = el("div", { class: "reading", onclick: (event) => this.#onClick(event) }, this.#bar.element, this.#unsaved, this.#patient);
 
   /**
    * @param {App} app
@@ -150,13 +151,14 @@ export class CourseScreen {
     const { page, lab, bench } = this;
     if (!page) return;
     if (!this.isExperimenting) {
-      const link = history.state?.experiment?.link ?? (shown?.started ? shown.link : "");
+      const link = history.state?.experiment?.link ?? (shown?.started ? shown.experiment || shown.link : "");
       const { timeline } = this.app.stage.player;
       if (!history.state?.experiment) history.pushState({ experiment: { link } }, "");
       this.#address = location.hash.slice(1);
       this.isExperimenting = true;
       this.picture.leave();
       this.#arrange();
+      this.#patient.hidden = !link.includes("--patient");
       this.#bar.draw(page);
       bench.enter(link);
       if (timeline.sids.length) this.app.stage.player.load(timeline); // until Python has the lab
@@ -206,6 +208,7 @@ export class CourseScreen {
   #arrange() {
     const { page, isExperimenting } = this;
     this.drawer.hidden = this.tools.hidden = this.#unsaved.hidden = this.bench.events.hidden = !isExperimenting;
+    if (!isExperimenting) this.#patient.hidden = true;
     this.#pane.classList.toggle("aside", isExperimenting);
     const hasPane = isExperimenting || (!phone.matches && page?.chapter.pictures.length);
     this.app.setLayout(hasPane ? "split" : "panel");

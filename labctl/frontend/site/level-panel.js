@@ -119,6 +119,7 @@ export class LevelPanel {
       el("div", { class: "success", role: "status" },
         el("h3", {}, `${hasStar ? "★" : "✓"} ${t(headline)}`),
         !claimed && el("p", { class: "count" }, t(sawSolution ? "level.count.solution" : "level.count", { moves: screen.result, par: level.par })),
+        el("p", { id: "level-points" }, t("level.points", screen.progress.pointsOf(level))),
         sawSolution && el("p", {}, claimed ? local(screen.lastClaim?.text) : el("code", {}, screen.attempt.played.join(" · "))),
         el("p", {}, local(level.explanation))),
       el("div", { class: "actions" },

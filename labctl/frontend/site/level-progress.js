@@ -5,7 +5,7 @@ import { readSetting, writeSetting } from "./storage.js";
 /** @typedef {{text: Translated, reply: Translated, correct: boolean}} Reason */
 /**
  * @typedef {Record<"title" | "setting" | "explanation", Translated> & Record<"goals" | "hints", Translated[]> & {
- *   id: string, moves: string[], limits: Record<string, number>, par: number, hintCosts: number[], solution: string[][], reasons: Reason[],
+ *   id: string, moves: string[], limits: Record<string, number>, par: number, goalPoints: number, hintCosts: number[], solution: string[][], reasons: Reason[],
  *   bug: {correct: string, planted: string} | null, recording: Recording}} Level
  */
 
@@ -20,6 +20,7 @@ import { readSetting, writeSetting } from "./storage.js";
 
 const FILE_SCALE = 1;
 const THINKING_SCALE = 2;
+const PAR_POINTS = 1;
 
 /** @returns {Attempt} */
 export const newAttempt = () => ({ played: [], claims: [], hints: 0, tried: 0, scale: THINKING_SCALE });
@@ -90,12 +91,20 @@ export class Progress {
   }
 
   /** @param {Level} level */
-  hasStar({ id, par }) {
-    return this.#read("levels")[id] <= par;
+  hasStar(level) {
+    return this.#read("levels")[level.id] <= level.par && !this.sawSolution(level);
+  }
+
+  /** @param {Level} level A solved one. These are the points that its submission gets. */
+  pointsOf(level) {
+    const isForfeited = this.sawSolution(level) && solutionForfeitsGoal(resumedAttempt(this.bestAttempt(level)));
+    const earned = (isForfeited ? 0 : level.goalPoints) + (this.hasStar(level) ? PAR_POINTS : 0);
+    const costs = level.hintCosts.slice(0, this.hintsSeen(level)).reduce((sum, cost) => sum + cost, 0);
+    return { score: Math.max(0, earned - costs), most: level.goalPoints + PAR_POINTS };
   }
 
   /**
-   * Keep the fewest moves. After the solution they count as over par; an earlier star stays.
+   * Keep the fewest moves. After the solution they count as over par.
    * @param {Level} level
    * @param {number} moves
    * @param {Attempt} attempt

@@ -18,6 +18,13 @@ const CHAPTER = {
   ],
 };
 
+test("a link into a chapter uncovers the answers before it for that visit only", () => {
+  const progress = new CourseProgress();
+  assert.equal(progress.stopIn(CHAPTER, CHAPTER.blocks.slice(0, 1)).key, "second");
+  progress.save();
+  assert.equal(new CourseProgress().stopIn(CHAPTER).key, "first");
+});
+
 test("two tabs keep each other's progress, and the first answer stands", () => {
   const [one, other] = [new CourseProgress(), new CourseProgress()];
   one.finished.add("election");

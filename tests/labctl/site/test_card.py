@@ -169,3 +169,8 @@ def test_corrected_name_is_noted_only_if_it_draws_another_case(tab, other, name)
     assert (graded.student, graded.why) == (name, None)
     is_noted = wording("conduct.renamed", name="Mai") in graded.notes("en")
     assert is_noted == (drawn != due)
+
+
+def test_undo_after_a_prediction_says_that_it_is_final(tab):
+    output = run(tab, "ex start kill-leader", "ex predict 1", "undo")
+    assert says(output, "undo.exercise")

@@ -5,7 +5,7 @@ import json
 import re
 from ast import literal_eval
 from contextlib import closing
-from functools import cache
+from functools import cache, reduce
 from html import unescape
 from itertools import pairwise
 
@@ -15,6 +15,7 @@ from labctl.assignments.check import TRACKS
 from labctl.classroom.exercises import folders
 from labctl.classroom.exercises.names import public_name
 from labctl.errors import LabError
+from labctl.pictures.frames import apply_changes
 from labctl.pictures.page import read
 from labctl.site import chapter_markdown
 from labctl.site.chapter_blocks import Command
@@ -229,6 +230,33 @@ def test_pictures_show_the_run_that_prints_the_books_lines(name, recorder, tmp_p
             elif block.kind == "prose":
                 for line in re.findall(r'"command" value="(.*?)"', block.html):
                     assert ask("do", line=unescape(line))["code"] == 0
+
+
+def outcome_of(tab, link):
+    """Return the writes on each server's disk."""
+    assert json.loads(tab.ask("follow", json.dumps({"link": link})))["code"] == 0
+    tab.ask("events")
+    changes = (x.get("changes", {}) for x in json.loads(tab.ask("window"))["entries"])
+    return reduce(apply_changes, changes, {})["blocks"]
+
+
+@pytest.mark.system
+def test_time_passes_normally_in_an_experiment_that_holds_no_write(tmp_path):
+    labs = [x for item in course("en") for x in item.pictures if x.kind == "lab"]
+    openings = [
+        x.pictures[x.blocks[0].picture or 0] for x in course("en") if x.pictures
+    ]
+    assert not [
+        x for x in openings if x in labs and "patient" in (x.experiment or x.link)
+    ]
+    changed = {x.link: x.experiment for x in labs if x.experiment}
+    with closing(Tab(tmp_path)) as tab:
+        for link, experiment in changed.items():
+            assert outcome_of(tab, link) == outcome_of(tab, experiment), link
+        (cut_off,) = (x for x in changed.values() if "partition" in x)
+        outcome_of(tab, cut_off)
+        tab.box.run("wait 30s")
+        assert "leader n3" in tab.box.run("status").out
 
 
 SAMPLE = """# 9. New
