@@ -126,7 +126,7 @@ def test_votes_and_hands_survive_a_second_window_a_failed_start_and_a_restart(
         browser.press("ArrowRight")
         browser.until(f"{VOTE_COUNTS_JS} === '7,1,0'")
         port = str(cli.base_port)
-        assert cli.run("ex", "present", "lesson", "--again", "--port", port).code
+        assert cli.run("ex", "present", "lesson", "--again", "--port", port).returncode
     with presenting(cli) as (projector_link, _):
         browser.open_fresh_tab()
         browser.open(f"{projector_link}#6")
