@@ -290,9 +290,8 @@ def test_browser_storage_from_an_earlier_release_is_restored(still_reader, url):
         f"{import_storage_js}.then((it) => it.saveLab({STORED_RECORD_JSON}, null))"
     )
     reader.visit(url)
-    reader.click("#to-lab")
-    assert reader.leader == 3
     reader.click("#to-exercises")
+    assert reader.leader == 3
     assert says(reader.texts("#card h2")[0], "tab.ex.step", score=6, most=12)
     reader.click("#ex-next")
     reader.click("#card form button[value=n1]")
