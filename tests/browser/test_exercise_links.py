@@ -72,7 +72,7 @@ def test_pair_on_a_phone_begins_during_the_download_and_hands_in(url, tmp_path):
         reader.click("#ex-begin")
         reader.page.evaluate("quorumlab.app.navigate('exercise=kill-leader')")
         page.until("Boolean(document.querySelector('#ex-result'))")
-        assert box_of(page, "#stage")["height"] == 0, "its servers are gone"
+        assert box_of(page, "#stage")["height"] > 0, "it keeps its own servers"
     with Sandbox() as box:
         (work,) = json.loads(box.run(["grade", str(file), "--json"]).out)["submissions"]
     assert (work["student"], work["partners"], work["score"]) == ("Ada", ["Bo"], 2)
