@@ -213,11 +213,10 @@ def test_lab_and_exercises_keep_their_own_servers(reader):
     reader.type("kill 2")
     reader.type("ex start kill-leader --student Ada")
     reader.page.until("Boolean(document.querySelector('#ex-submit'))")
-    reader.type("up")
     reader.click("#to-lab")
     assert reader.commands == ["up", "kill 2"]
     assert reader.texts("#screens [aria-pressed=true]") == [wording("tab.screen.lab")]
     reader.type("kill 1")
     reader.click("#to-exercises")
     assert "The leader dies" in shown_text(reader, "#card")
-    assert reader.commands == ["up"]
+    assert reader.commands == []
