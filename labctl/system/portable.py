@@ -21,9 +21,13 @@ _LIBRARIES = {  # module: distribution
     "typer": "typer",
     "yaml": "PyYAML",
 }
-# `labctl site` runs neither in a browser nor in that container.
-_SITE_ONLY = tuple(
-    f"labctl/frontend/{name}" for name in ("site/", "workers/", "preview.png")
+# Neither a browser nor that container builds a site, or has Docker's SDK or pytest.
+_LEFT_OUT = (
+    "labctl/frontend/site/",
+    "labctl/frontend/workers/",
+    "labctl/frontend/preview.png",
+    "labctl/runtimes/docker/",
+    "labctl/testing/",
 )
 # Each version of Typer imports some of these.
 _TYPER_LIBRARIES = ("annotated-doc", "click", "shellingham", "typing-extensions")
@@ -52,8 +56,8 @@ def files() -> dict[str, Path]:
     for root in roots:
         for path in filter(Path.is_file, (root, *root.rglob("*"))):
             name = path.relative_to(root.parent)
-            is_site_only = name.as_posix().startswith(_SITE_ONLY)
-            if not (is_site_only or any(map(_is_unused, name.parts))):
+            is_left_out = name.as_posix().startswith(_LEFT_OUT)
+            if not (is_left_out or any(map(_is_unused, name.parts))):
                 found[name.as_posix()] = path
     return found
 
