@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 from posixpath import dirname
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from labctl.console.line import STORY, Line
 from labctl.events import lab_events
@@ -21,8 +21,6 @@ from node.client_events import (
     WatchRequested,
 )
 from node.events import Record
-
-T = TypeVar("T")
 
 READS = ("get", "exists", "children", "watch")
 _OVERTAKING_MS = 100
@@ -134,7 +132,6 @@ class Relevance:
         self._sessions = Sessions()
         self._closed: set[int] = set()
         self._recorded: set[int] = set()  # their requests say that they set a watch
-        self._isolations: set[fault_events.ClientIsolated] = set()
 
     def accepts(self, record: Record) -> bool:
         """Apply the next record, and return whether it belongs in a story."""
@@ -146,21 +143,14 @@ class Relevance:
             case events.SessionOpened() if event.recorded_by:
                 self._recorded.add(event.session)
             case events.SessionClosed():  # every server reports it
-                return _is_first(event.session, self._closed)
-            case fault_events.ClientIsolated():  # of each attempt to connect
-                return _is_first(event, self._isolations)
+                is_first = event.session not in self._closed
+                self._closed.add(event.session)
+                return is_first
             case WatchRequested() if event.session in self._recorded:
                 return event.session in self._sessions.unrecorded
             case _:
                 pass
         return True
-
-
-def _is_first(item: T, seen: set[T]) -> bool:
-    """Add an item to a set; return whether it is new."""
-    is_new = item not in seen
-    seen.add(item)
-    return is_new
 
 
 def _relevant(timeline: Timeline) -> Iterator[Beat]:

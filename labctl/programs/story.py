@@ -21,7 +21,7 @@ from labctl.system.program_files import program_names
 from node.budgets import Budget, Rate
 from node.client_events import ClientDid, WatchFired
 from node.events import ClientLost, Record
-from node.fault_events import ClientDisconnected, SessionRevoked
+from node.fault_events import ClientDisconnected, ClientIsolated, SessionRevoked
 
 _QUIET_S = 0.4  # a story ends after so long without news
 _ANSWER_S = 1.5  # or after so long, if a program has yet to print its answer to some
@@ -58,6 +58,7 @@ class Story:
         self._records: list[Record] = []
         self._budgets: dict[object, Budget] = defaultdict(lambda: Budget(_ROWS))
         self._omitted: Counter[str] = Counter()
+        self._isolations: set[ClientIsolated] = set()
         self._name_cells = max(map(len, [*names, *program_names(lab.folder)]))
         self._news_s = clock.monotonic()
         lab.console.origin_ms = clock.now_ms()
@@ -181,6 +182,11 @@ class Story:
     def _is_left_out(self, line: Line) -> bool:
         """Return whether a line is about another client, or says nothing new."""
         event = line.event
+        if isinstance(event, ClientIsolated):  # there is one for each attempt
+            is_repeat = event in self._isolations
+            self._isolations.add(event)
+            if is_repeat:
+                return True
         if isinstance(event, ClientLost) and self.state.has_ended(line.client):
             return True
         is_about_client = line.client or hasattr(event, "session")
