@@ -15,6 +15,10 @@ pytestmark = [pytest.mark.browser, pytest.mark.site, pytest.mark.slow, pytest.ma
 
 def hand_over(tabs, selector):
     tabs.reader.click(".student")
+    choose(tabs, selector)
+
+
+def choose(tabs, selector):
     tabs.page.evaluate("void (window.isOldPage = true)")
     tabs.page.evaluate(
         f"void setTimeout(() => document.querySelector('{selector}').click())"
@@ -71,3 +75,25 @@ def test_next_student_begins_afresh_and_the_first_finds_everything(still_reader,
     assert reader.texts("#ex-result") == [result]
     tabs.go("code=counter")
     assert reader.page.evaluate(f"{SOURCE_JS}.value").startswith("#a")
+
+
+def test_another_name_on_a_start_form_changes_nothing_until_the_student_chooses(
+    still_reader, url
+):
+    reader, tabs = still_reader, Tabs(still_reader, url)
+    reader.visit(f"{url}#exercise=start-order")
+    result = finish(reader, "Ada")
+    tabs.go("exercise=next-in-line")
+    reader.paste("#student", "Bo")
+    reader.click("#ex-begin")
+    reader.click("#student-name")
+    reader.page.press("Enter")
+    choose(tabs, "#student-new")
+    assert reader.page.evaluate("document.querySelector('#student').value") == "Bo"
+    reader.click(".student")
+    reader.paste("#student-name", "Ada")
+    reader.click("#student-correct")
+    assert reader.page.evaluate("document.querySelector('#student-name:invalid').value")
+    choose(tabs, "#students button")
+    tabs.go("exercise=start-order")
+    assert reader.texts("#ex-result") == [result]

@@ -38,9 +38,11 @@ export const savedAttempt = (exercise) => savedLab(idOf(exercise));
  * If another tab has saved the attempt since `previous`, that version stays, and this one becomes a copy.
  * @param {SavedLab} lab
  * @param {SavedLab | null} previous
+ * @param {boolean} hasWork False if every tab makes this change by itself, so that it needs no copy.
  */
-export async function saveAttempt(lab, previous) {
-  if (!(await updateLab(previous, lab))) await saveLab(asCopy(lab), null);
+export async function saveAttempt(lab, previous, hasWork) {
+  const isSaved = await updateLab(previous, lab);
+  if (!isSaved && hasWork) await saveLab(asCopy(lab), null);
 }
 
 /**

@@ -105,7 +105,7 @@ export class ExercisesPane {
     let card = await job.request("exercise", request);
     if (card && Object.hasOwn(nameCorrections(), card.student)) {
       await job.request("correct-name", { corrections: nameCorrections() });
-      await lab.save(job);
+      await lab.save(job, { hasWork: false });
       card = await job.request("exercise", request);
     }
     if (card?.isSolved && !card.isChecked) {

@@ -223,7 +223,7 @@ export class Lab extends EventTarget {
   }
 
   /** @param {Job} job */
-  async save(job) {
+  async save(job, { hasWork = true } = {}) {
     const previous = this.saved && keyOf(this.saved) === this.key ? this.saved : null;
     const { voters, observers, latest } = this.app.stage.player.timeline;
     const preview = job.isCurrent() ? { voters, observers, scene: latest } : undefined;
@@ -243,8 +243,8 @@ export class Lab extends EventTarget {
     if (job.isCurrent()) this.app.remember(this.owner);
     if (!this.isExperiment) {
       requestPersistence();
-      const save = this.exercise ? saveAttempt : saveLab;
-      await save(this.saved, previous).catch(() => this.app.stage.notify(t("unsaved")));
+      const saving = this.exercise ? saveAttempt(this.saved, previous, hasWork) : saveLab(this.saved, previous);
+      await saving.catch(() => this.app.stage.notify(t("unsaved")));
     }
     takeUnsavedCommand();
   }

@@ -40,31 +40,42 @@ function correctName(former, name) {
   changes.dispatchEvent(new Event("change"));
 }
 
-/** @param {number} number A profile. */
-function handOver(number) {
+/**
+ * @param {number} number A profile.
+ * @param {string} name Of a new student, if it is known.
+ */
+function handOver(number, name = "") {
   if (!readSetting("language", number)) writeSetting("language", language(), number);
+  if (name) writeSetting("student", name, number);
   switchProfile(number);
 }
 
-/** @param {string} shownName None if this student has given none yet. */
-function openStudentDialog(shownName) {
-  const field = el("input", { id: "student-name", ...NAME_FIELD, value: shownName });
-  /** @param {Event} event */
-  const onsubmit = (event) => {
-    event.preventDefault();
-    correctName(shownName, field.value.trim());
-    closeDialog();
-  };
+/**
+ * @param {string} shownName None if this student has given none yet.
+ * @param {string} typedName
+ */
+function openStudentDialog(shownName, typedName = shownName) {
   const others = [...Array(profileCount()).keys()].filter((number) => number !== profile);
   /** @param {number} number */
   const nameOf = (number) => readSetting("student", number) ?? t("student.unnamed", { number: number + 1 });
+  const field = el("input", { id: "student-name", ...NAME_FIELD, value: typedName });
+  const isTaken = () => others.some((number) => nameOf(number) === field.value.trim());
+  const newName = () => (field.value.trim() === shownName || isTaken() ? "" : field.value.trim());
+  // Enter does nothing: only the student knows whether this name is a correction, or somebody else's.
+  const correct = () => {
+    field.setCustomValidity(isTaken() ? t("student.taken") : "");
+    if (!field.reportValidity()) return;
+    correctName(shownName, field.value.trim());
+    closeDialog();
+  };
   openDialog(t("student.title"),
-    shownName && el("form", { class: "student-form", onsubmit },
-      el("label", {}, t("code.student"), field), el("button", { id: "student-correct", class: "primary" }, t("student.correct"))),
+    shownName && el("div", { class: "student-form" }, el("label", {}, t("code.student"), field)),
     el("p", {}, t("student.others")),
     el("div", { id: "students", class: "buttons" },
       ...others.map((number) => button({}, () => handOver(number), t("student.continue", { name: nameOf(number) }))),
-      button({ id: "student-new" }, () => handOver(profileCount()), t("student.new"))));
+      button({ id: "student-new" }, () => handOver(profileCount(), newName()), t("student.new"))),
+    shownName && el("p", {}, t("student.same", { name: shownName })),
+    shownName && el("div", { class: "buttons" }, button({ id: "student-correct" }, correct, t("student.correct"))));
 }
 
 /** @param {string} name As the work on the screen is signed. */
@@ -88,6 +99,10 @@ export function nameForm({ field, button: buttonId, why }, start, exercise) {
     event.preventDefault();
     const [student, others] = [name.value.trim(), partners.value.trim()];
     if (!student) return;
+    if (studentName() && student !== studentName()) {
+      openStudentDialog(studentName(), student);
+      return;
+    }
     rememberStudent(student);
     writeSetting("last partners", others);
     if (others) setPartners(exercise(), others);
