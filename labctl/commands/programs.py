@@ -19,7 +19,7 @@ def _no_command() -> LabError:
 
 
 @command(
-    'labctl run A,B,C -- python3 election.py "{connect}"',
+    'labctl run A,B,C -- python3 election.py "{connect}" "{name}"',
     topic="clients",
     access=Access.CHANGE,
     real_only=True,

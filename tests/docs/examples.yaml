@@ -24,6 +24,7 @@ simulated:
       server_election.py: tests/data/elections/right/eager.txt
       server_replication.py: tests/data/replication/right/zab.txt
   labctl up*: {after: []}
+  labctl run: {exit: 2}  # the prose only names it
   labctl code: {after: [], exit: 2}  # it lists its subcommands
   # The transcripts of chapter 13 run these schedules with their faults.
   labctl sim: {after: [], add: [--faults, none]}
@@ -136,7 +137,7 @@ groups:
   tool_install: ["pipx install *", "uv tool install *"]
   tool_path: [uv tool update-shell]
   pip_install: ["pip install *"]
-  programs: ["labctl run *leader-election*", labctl why C, labctl kill A]
+  programs: ["labctl run *election.py*", labctl why C, labctl kill A]
   programs_pytest: ["pytest test_leader.py *"]
   pytest_guide: [pytest test_my_program.py]
   lose_replies: ["pytest *--zk-lose-repl*"]

@@ -150,7 +150,8 @@ def test_the_commands_of_the_guide_and_the_readme(cli, tmp_path):
         assert result.returncode == 0, result.stdout + result.stderr
         return result.stdout
 
-    starting, breaking, in_readme = scripts_of("programs")
+    starting, breaking, in_reference, in_readme = scripts_of("programs")
+    assert in_reference == in_readme[:1]
     *_, story = map(type_in, (*starting, *breaking))
     assert says(story, "story.ProgramPrinted", line="LEADER")
     cli.ok("kill", "A,C")
