@@ -145,7 +145,7 @@ class FaultHealed(NamedTuple):
 
 
 class ProgramChanged(NamedTuple):
-    """A program of `labctl run` has started, got a signal, or ended."""
+    """A program has started, got a signal, or ended."""
 
     client: str
     # started | paused | resumed | stopping | killed | exited | failed (to start) |

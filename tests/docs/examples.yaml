@@ -24,7 +24,6 @@ simulated:
       server_election.py: tests/data/elections/right/eager.txt
       server_replication.py: tests/data/replication/right/zab.txt
   labctl up*: {after: []}
-  labctl run: {exit: 2}  # the prose only names it
   labctl code: {after: [], exit: 2}  # it lists its subcommands
   # The transcripts of chapter 13 run these schedules with their faults.
   labctl sim: {after: [], add: [--faults, none]}
