@@ -40,7 +40,7 @@ export const savedAttempt = (exercise) => savedLab(idOf(exercise));
  * @param {SavedLab | null} previous
  * @param {boolean} hasWork False if every tab makes this change by itself, so that it needs no copy.
  */
-export async function saveAttempt(lab, previous, hasWork) {
+export async function saveAttempt(lab, previous, hasWork = true) {
   const isSaved = await updateLab(previous, lab);
   if (!isSaved && hasWork) await saveLab(asCopy(lab), null);
 }
