@@ -14,7 +14,7 @@ from labctl.clients.steps import run_in_steps
 from labctl.config.fault_ledger import Ledger
 from labctl.config.selectors import select
 from labctl.errors import NO_MATCH, TIMED_OUT, USAGE, LabError, NoReply, ServerSilent
-from labctl.events.ensemble import PATIENCE_S
+from labctl.events.patience import PATIENCE_S
 from labctl.i18n.text import Text
 from labctl.lab.conclusion import quorum_repair
 from labctl.lab.open_lab import OpenLab

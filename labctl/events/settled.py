@@ -8,8 +8,9 @@ from collections.abc import Iterable
 from enum import Enum, auto
 from typing import NamedTuple
 
+from labctl.events.absences import LOOP_MIN
 from labctl.events.cluster_state import ClusterState, NodeState
-from labctl.events.ensemble import LOOP_MIN, links_of
+from labctl.events.ensemble import links_of
 from labctl.events.states import LEADING, LOOKING, OBSERVING
 
 LinkSet = frozenset[tuple[int, int]]  # one-way links: (sender, receiver)

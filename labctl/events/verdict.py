@@ -4,8 +4,8 @@
 `status` and a command's closing lines take that from the servers' answers; `why`,
 `watch` and the page take it from their events.
 
-Belief and fact differ after a silent fault. Until a timeout, a majority still reports
-the same leader (`quorum`), although no write can pass between them (`can_commit`).
+`ensemble.py` has the theory of operation. After a silent fault, a majority may still
+report the same leader (`quorum`), although no write can commit (`can_commit`).
 
 Each server counts a majority by the members in its own file. If those differ, the
 verdict is that of the rule under which the ensemble gets furthest. While a reconfig is
@@ -15,7 +15,10 @@ in flight, a quorum takes a majority of the proposed voters too.
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import NamedTuple
 
+from labctl.events import patience
+from labctl.events.absences import find_absence, suspects_files, unheard_votes
 from labctl.events.beliefs import Server, awaited
+from labctl.events.caveats import find_caveats, write_ms
 from labctl.events.ensemble import Ensemble
 from labctl.events.fault_kinds import Lose
 from labctl.events.findings import (
@@ -28,6 +31,8 @@ from labctl.events.findings import (
 )
 from labctl.events.lab_events import FaultSet, QuorumRuleChanged
 from labctl.events.quorum import Quorum, most_common
+from labctl.events.repairs import find_repair
+from labctl.events.stalls import find_stall
 from labctl.events.states import FOLLOWING, LEADING, STANDALONE
 
 
@@ -151,7 +156,7 @@ def _split_brain(
             own = own._replace(voters=leader.active_voters).during([leader.proposal])
             voting = [s._replace(quorum=own, abstains=False) for s in servers]
         ensemble = Ensemble(voting, own, faults, own.active_rule(rule))
-        if ensemble.suffice(ensemble.in_contact(leader.sid)):
+        if ensemble.is_enough(ensemble.in_contact(leader.sid)):
             committers.append(leader.sid)
     return tuple(sorted(committers)) if len(committers) > 1 else ()
 
@@ -181,23 +186,21 @@ def _verdict_of(ensemble: Ensemble) -> Verdict:
     quorum = ensemble.quorum
     voters = ensemble.voters.values()
     groups = [(leader, ensemble.backers(leader.sid)) for leader in ensemble.leaders]
-    leader = next((leader for leader, sids in groups if ensemble.agree(sids)), None)
+    leader = next((server for server, sids in groups if ensemble.is_quorum(sids)), None)
     largest_group = max((sids for _, sids in groups), key=len, default=())
     committer = ensemble.committer()
     wait: Wait | None = None
     if committer is None:
-        wait = ensemble.stall() or ensemble.unheard_votes()
-    wait = wait or ensemble.undecided(committer) or ensemble.unconfirmed(committer)
-    wait = wait or ensemble.hindered(committer) or ensemble.misconfigured(committer)
-    wait = wait or ensemble.absence(committer)
+        wait = find_stall(ensemble) or unheard_votes(ensemble)
+    wait = wait or find_absence(ensemble, committer)
     return Verdict(
         by=quorum,
-        sync_limit_s=ensemble.sync_limit_s(wait),
+        sync_limit_s=patience.sync_limit_s(ensemble, wait),
         rule=ensemble.rule,
         stopped=tuple(server.sid for server in voters if not server.up),
         paused=tuple(server.sid for server in voters if server.paused),
         running=tuple(ensemble.running),
-        enough_running=ensemble.suffice(ensemble.running),
+        enough_running=ensemble.is_enough(ensemble.running),
         serving=tuple(server.sid for server in ensemble.serving),
         leaders=tuple(sorted(server.sid for server in ensemble.leaders)),
         backers=ensemble.backers(leader.sid) if leader else largest_group,
@@ -209,14 +212,14 @@ def _verdict_of(ensemble: Ensemble) -> Verdict:
         faults=tuple(fault.fault for fault in ensemble.hindrances),
         cut_off=ensemble.cut_off(committer),
         odd=tuple(server.sid for server in ensemble.alive if server.is_odd),
-        suspects_files=ensemble.suspects_files(wait),
+        suspects_files=suspects_files(ensemble, wait),
         is_stepping=ensemble.is_stepping,
         wait=wait,
-        timeout_s=ensemble.timeout_s(wait),
-        wait_s=ensemble.wait_s(wait),
-        repair=ensemble.repair(wait) if committer is None else Repair(),
-        caveats=() if committer is None else tuple(ensemble.caveats(committer)),
-        write_ms={} if committer is None else ensemble.write_ms(committer),
+        timeout_s=patience.timeout_s(ensemble, wait),
+        wait_s=patience.wait_s(ensemble, wait),
+        repair=find_repair(ensemble, wait) if committer is None else Repair(),
+        caveats=() if committer is None else tuple(find_caveats(ensemble, committer)),
+        write_ms={} if committer is None else write_ms(ensemble, committer),
     )
 
 

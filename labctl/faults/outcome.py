@@ -5,7 +5,8 @@ from typing import Any
 from labctl.config.fault_ledger import Ledger
 from labctl.console.theme import Mark
 from labctl.events.cluster_state import ClusterState
-from labctl.events.ensemble import PATIENCE_S, links_of
+from labctl.events.ensemble import links_of
+from labctl.events.patience import PATIENCE_S
 from labctl.events.quorum import need_text, rule_text
 from labctl.events.settled import (
     blocked_links,

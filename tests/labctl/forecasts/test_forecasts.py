@@ -8,6 +8,7 @@ from unittest.mock import patch
 import pytest
 
 from labctl.config.topology import PATIENT_SETTINGS
+from labctl.events import absences
 from labctl.events.ensemble import Ensemble
 from labctl.events.findings import Backoff
 from labctl.i18n.text import CATALOG, Text
@@ -279,7 +280,7 @@ def test_search_catches_a_warning_when_a_follower_is_to_spare():
 @pytest.mark.slow
 def test_search_catches_a_wait_that_does_not_end():
     with (
-        patch.object(Ensemble, "misconfigured", return_value=Backoff((3,))),
+        patch.object(absences, "misconfigured", return_value=Backoff((3,))),
         pytest.raises(AssertionError, match="still out"),
     ):
         search.carry_out(["up", *WRONG_ELECTION_PORT])
