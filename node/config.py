@@ -440,13 +440,12 @@ class _Reader:
 
     def _check_ensemble(self, servers: dict[int, ServerSpec]) -> dict[int, ServerSpec]:
         voters = [s for s in servers.values() if s.role == PARTICIPANT]
-        error_suffix = self.members_file and f": {self.members_file} lists none"
+        error_suffix = f": {self.members_file} lists none" if self.members_file else ""
         if not voters and self._is_set_to("standaloneEnabled", "false"):
             why = "standaloneEnabled = false then number of participants should be >0"
             self._fail(why + error_suffix, "standaloneEnabled")
-        if (
-            error_suffix and not servers
-        ):  # a lost file must not split us from the ensemble
+        # A lost file must not split us from the ensemble.
+        if self.members_file and not servers:
             why = "no servers to join (a standalone server has no dynamicConfigFile)"
             self._fail(why + error_suffix, "dynamicConfigFile")
         if servers and not voters:

@@ -97,9 +97,10 @@ async def _reconfigure(
     name = ERROR_NAMES.get(err, str(err))
     reason = text_or_literal(f"reconfig.err.{name}", name)
     code = TIMED_OUT if err in _TRANSIENT_ERRORS else ASKED_FALSE
-    observers = {*current.with_role(OBSERVER)} & {*target.voters} & {*changed}
-    if err == Err.NEW_CONFIG_NO_QUORUM and observers:
-        ids = ",".join(map(str, sorted(observers)))
+    observers = current.with_role(OBSERVER)
+    promoted = [sid for sid in changed if sid in observers and sid in target.voters]
+    if err == Err.NEW_CONFIG_NO_QUORUM and promoted:
+        ids = ",".join(map(str, sorted(promoted)))
         raise LabError.of("reconfig.observer", code, why=reason, ids=ids)
     raise LabError.of("reconfig.refused", code, why=reason)
 

@@ -21,6 +21,21 @@ const PATH = "/x";
 const move = (name, args, params = {}) => ({ name, label: t(`do.${name}`, params), args: args.map(String) });
 
 /**
+ * Whether x exists, as far as the picture shows.
+ * @param {number} sid
+ * @param {Scene} scene
+ */
+function isCreated(sid, scene) {
+  const log = scene.blocks[scene.leader ?? sid] ?? [];
+  const lastWrite = log.findLast(({ path }) => path === PATH);
+  if (lastWrite) return lastWrite.label.startsWith("x"); // a delete is labelled "−x"
+
+  // Its writes are too old to be shown, so only a refused create tells.
+  const lastReply = scene.receipts.findLast(({ path }) => path === PATH);
+  return lastReply?.status === "error";
+}
+
+/**
  * Write the next value of x through a server, and read it there.
  * @param {number} sid
  * @param {Scene} scene
@@ -28,11 +43,9 @@ const move = (name, args, params = {}) => ({ name, label: t(`do.${name}`, params
 function clientMoves(sid, scene) {
   const known = [...Object.values(scene.blocks).flat(), ...scene.receipts].filter(({ path }) => path === PATH);
   const value = 1 + Math.max(0, ...known.map(({ label }) => Number(label.split("=")[1]) || 0));
-  const lastWrite = (scene.blocks[scene.leader ?? sid] ?? []).findLast(({ path }) => path === PATH);
-  const lastReply = scene.receipts.findLast(({ path }) => path === PATH);
-  const exists = lastWrite ? lastWrite.label.startsWith("x") : lastReply?.status === "error";
+  const command = isCreated(sid, scene) ? "set" : "create";
   return [
-    move("write", ["do", "--node", sid, `${exists ? "set" : "create"} ${PATH} ${value}`], { value }),
+    move("write", ["do", "--node", sid, `${command} ${PATH} ${value}`], { value }),
     move("read", ["do", "--node", sid, `get ${PATH}`]),
   ];
 }
