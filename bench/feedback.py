@@ -14,7 +14,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from labctl import commands
-from labctl.classroom.attempts import attempt
+from labctl.classroom.attempts import storage
 from labctl.classroom.attempts.step_status import current_status
 from labctl.classroom.exercises.exercise import split_commands
 from labctl.console.console import Console
@@ -29,7 +29,7 @@ def hand_in(name: str, student: str, lang: str, folder: Path) -> None:
     with Sandbox() as box:
         box.run(["ex", "start", name, "--student", student])
         with box.entered():
-            steps = attempt.current().exercise.steps
+            steps = storage.current().exercise.steps
         for step in steps:
             with box.entered():
                 variables = current_status(Console(lang)).marks.variables

@@ -6,7 +6,7 @@ from contextlib import suppress
 from itertools import count
 from pathlib import Path
 
-from labctl.classroom.attempts import attempt, code_files, submission
+from labctl.classroom.attempts import code_files, storage, submission
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.partners import partners_of
 from labctl.classroom.attempts.step_status import StepStatus
@@ -92,7 +92,7 @@ def _stored_score(path: Path, active: Attempt) -> float:
 
 def keep_attempt(exercise_id: str, console: Console) -> None:
     """Save an attempt that has points as a submission, before it is started over."""
-    earlier = attempt.stored_attempts().get(exercise_id)
+    earlier = storage.stored_attempts().get(exercise_id)
     if earlier is None:
         return
     # Starting over is the remedy for an attempt that is damaged or too large.

@@ -5,7 +5,7 @@ from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from typing import NamedTuple
 
-from labctl.classroom.attempts import attempt
+from labctl.classroom.attempts import attempt, storage
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.earned import settle
 from labctl.classroom.attempts.feedback import duration_of
@@ -59,7 +59,7 @@ class Progress(NamedTuple):
 
 def read_progress(console: Console) -> Progress:
     """Return the progress; a last step that is done counts without `ex check`."""
-    attempts = attempt.stored_attempts()
+    attempts = storage.stored_attempts()
     finished = set()
     for name, active in attempts.items():
         with suppress(LabError):  # an unreadable lab must not hide the other exercises
@@ -155,8 +155,8 @@ def _settled_points(active: Attempt, console: Console) -> tuple[float, float]:
     if attempt.is_complete(active):
         marks = StepStatus(active, console).marks
     else:
-        with attempt.locked("ex ls"):
-            marks = settle(attempt.reread(active), console)
+        with storage.locked("ex ls"):
+            marks = settle(storage.reread(active), console)
     return marks.score, marks.max_score
 
 

@@ -6,7 +6,15 @@ from collections.abc import Callable, Sequence
 from contextlib import ExitStack
 from functools import partial
 
-from labctl.classroom.attempts import attempt, earned, guidance, ownership
+from labctl.classroom.attempts import (
+    attempt,
+    attempt_clock,
+    earned,
+    evidence,
+    guidance,
+    ownership,
+    storage,
+)
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.levels.terminal import advising_moves, is_abandoned, require_move
 from labctl.console.roles import Role
@@ -21,7 +29,7 @@ def run_for_attempt(ctx: Context, run: Callable[[], int]) -> int:
     console = ctx.console
     owner = ownership.owner_of(ctx.lab)
     if owner and ctx.command.creates_lab and is_abandoned(owner):
-        console.remark(attempt.leave())
+        console.remark(storage.leave())
         owner = None
     with ExitStack() as stack:
         if owner:  # unlocked: the student may go and predict first
@@ -31,7 +39,7 @@ def run_for_attempt(ctx: Context, run: Callable[[], int]) -> int:
                 stack.enter_context(guidance.forfeiting(owner, console, sure=sure))
             stack.enter_context(earned.reporting_loss(owner, console))
         try:
-            with attempt.locked(ctx.command.name):
+            with storage.locked(ctx.command.name):
                 owner = _record(ctx)
         except OSError:
             if not ctx.command.removes_lab:  # a full disk must not keep servers running
@@ -49,7 +57,9 @@ def _is_spoiler(ctx: Context, owner: Attempt) -> bool:
     """Return whether a prediction after this command comes too late."""
     if not ctx.command.reveals_outcome or attempt.step_of(owner).is_exhibit:
         return False
-    return ctx.command.creates_lab or ctx.has_lab or attempt.has_lab(owner, ctx.console)
+    if ctx.command.creates_lab or ctx.has_lab:
+        return True
+    return evidence.has_lab(owner, ctx.console)
 
 
 def _record(ctx: Context) -> Attempt | None:
@@ -63,7 +73,7 @@ def _record(ctx: Context) -> Attempt | None:
     ownership.pause_others(ctx.lab, owner, console)
     if owner is None:
         return None
-    attempt.allow_for_clock_change(owner)
+    attempt_clock.allow_for_clock_change(owner)
     perform = partial(run_silently, ctx)
     ownership.resume_attempt(owner, command, perform, console, sure=ctx.options.yes)
     args = ctx.invocation.rewrite_args(without=("lab", "lang"))
@@ -74,7 +84,7 @@ def _record(ctx: Context) -> Attempt | None:
 
 
 def _record_line(lab: str, args: Sequence[str], line: str) -> None:
-    with attempt.locked(args[0]):
+    with storage.locked(args[0]):
         if owner := ownership.owner_of(lab):
             ownership.record_command(owner, args, line)
 

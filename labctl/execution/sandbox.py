@@ -113,8 +113,8 @@ class Sandbox(ResidentLabs):
         """The lab's script; None without a lab."""
         if not simulated(self.folder):
             return None
-        simulation = self.simulations.get(self.folder)
-        return simulation.stored_script() if simulation else read_script(self.folder)
+        state = self.states.get(self.folder)
+        return state.stored_script() if state else read_script(self.folder)
 
     @property
     def commands(self) -> list[ScriptEntry]:
@@ -150,13 +150,12 @@ class Sandbox(ResidentLabs):
 
     def rewind(self, script: Script) -> None:
         """Return the lab to the state after a script that it has run."""
-        simulation = self.simulation(self.folder, self.simulations[self.folder].replay)
         with self._environment(), clock.use_clock(CachedClock(self.folder)):
-            simulation.rewind(script, Console(ENGLISH))
+            self.simulations[self.folder].rewind(script, Console(ENGLISH))
 
     def keep_commands(self, count: int) -> None:
         """Take back all but the first commands of the lab."""
-        script = self.simulations[self.folder].script
+        script = self.states[self.folder].script
         self.rewind(script._replace(commands=script.commands[:count]))
 
     def precompute(self) -> None:

@@ -132,7 +132,7 @@ def run_in_virtual_time(ctx: Context, action: Action, new: Script | None = None)
         if ctx.command.removes_lab:
             with _report_violations(ctx):
                 return simulation.remove(args, action, console)
-        script = new or simulation.stored_script()
+        script = new or simulation.state.stored_script()
         has_bug = script.bug or script.rules
         if has_bug:  # the evidence of a bug is in the steps that a summary omits
             ctx.console.prefers_summary = False
@@ -161,6 +161,7 @@ def _report_violations(ctx: Context) -> Iterator[None]:
 def simulation_of(ctx: Context) -> "Simulation":
     """Return the simulation of the command's lab; a sandbox has it in memory."""
     from labctl.simlab.simulation import Simulation  # it imports the whole server
+    from labctl.simlab.state import LabState
 
     caller = Caller(ctx.lab, mute=True, replaying=True)
     name, run_nested = ctx.lab, ctx.run_nested
@@ -181,4 +182,4 @@ def simulation_of(ctx: Context) -> "Simulation":
 
     if ctx.caller.sandbox:
         return ctx.caller.sandbox.simulation(ctx.folder, replay)
-    return Simulation(ctx.folder, replay)
+    return Simulation(LabState(ctx.folder), replay)

@@ -29,6 +29,7 @@ from labctl.runtimes.sim_script import (
 from labctl.simlab import base_files
 from labctl.simlab.checkpoint import BACKUP_FOLDER
 from labctl.simlab.simulation import Simulation
+from labctl.simlab.state import LabState
 from labctl.system import clock
 from labctl.system.home import environment, lab_folder
 from labctl.system.ownership import contents
@@ -63,7 +64,8 @@ def _replays_alike(simulation: Simulation, script: Script) -> bool:
             shutil.copy(folder / name, copy / name)
         for source in sources:
             store_source(source)
-        return Simulation(copy, simulation.replay).reproduces(read_script(copy))
+        spare = Simulation(LabState(copy), simulation.replay)
+        return spare.reproduces(read_script(copy))
 
 
 def _with_restart(lab: OpenLab, script: Script) -> Script:

@@ -21,7 +21,7 @@ from labctl.i18n.text import CATALOG, Text, text_or_literal
 from labctl.narration.guarantees import guarantee_text
 from labctl.operations.schedule import ScheduledLab, scheduled_lab
 from labctl.reports.replay import TimeRange, narrated_lines
-from labctl.simlab.simulation import with_planted_bug
+from labctl.simlab.server_setup import with_planted_bug
 from labctl.system.parallel import mapped
 from simulator.bugs.bug import Bug
 from simulator.bugs.plant import BUGS

@@ -196,6 +196,13 @@ def is_cached_status_stale(folder: Path) -> bool:
         return False
 
 
+def mark_stale_if_edited(folder: Path) -> None:
+    """Backdate the cached status, if the source was edited during this command."""
+    loaded_ns = loaded_source_ns()
+    if loaded_ns < last_edit_ns():
+        os.utime(folder / CACHED_STATUS_FILE, ns=(loaded_ns, loaded_ns))
+
+
 def last_edit_ns() -> int:
     """Return when the source of the simulated servers was last edited."""
     sources = (*SHIPPED.glob("node/**/*.py"), *SHIPPED.glob("simulator/**/*.py"))

@@ -10,9 +10,10 @@ from labctl.events.recording import Parser
 from labctl.lab import runs
 from labctl.narration.timeline import Timeline
 from labctl.runtimes.sim_script import Script
+from labctl.simlab import config_edits
+from labctl.simlab.server_setup import ServerSetup
 from labctl.simlab.simulation import Replay, Simulation
-from labctl.simlab.student_code import STORED_LOADERS
-from labctl.usercode.rules import StudentRules
+from labctl.simlab.state import ResidentState, TrialState
 from simulator.lab.machine import VirtualMachine
 
 
@@ -22,13 +23,12 @@ class ResidentLabs:
     def __init__(self, script: Script, limit_s: float) -> None:
         self.script = script  # the seed, bug and start time of a new lab
         self.limit_s = limit_s
-        self.is_trial = False  # see `Simulation.is_trial`
-        self.runs_checkers = False  # whether the simulator's checkers run
-        self.rules: StudentRules | None = None  # stand in for a script's stored rules
-        self.code_loaders = dict(STORED_LOADERS)
+        self.is_trial = False  # see `TrialState`; set it before the first command
+        self.setup = ServerSetup()
         self.parser = Parser()
         self.cleanup = ExitStack()
         weakref.finalize(self, self.cleanup.close)
+        self.states: dict[Path, ResidentState] = {}
         self.simulations: dict[Path, Simulation] = {}
         self._timeline: Timeline | None = None
 
@@ -44,22 +44,19 @@ class ResidentLabs:
 
     def simulation(self, folder: Path, replay: Replay) -> Simulation:
         """Return the simulation of the lab in this folder."""
-        if folder not in self.simulations:
-            self.simulations[folder] = Simulation(folder, replay)
-            self.cleanup.callback(self.simulations[folder].close)
-        simulation = self.simulations[folder]
-        simulation.stays_in_memory = True
-        simulation.is_trial = self.is_trial
-        simulation.runs_checkers = self.runs_checkers
-        simulation.rules_override = self.rules
-        simulation.code_loaders = dict(self.code_loaders)
-        simulation.limit_s = self.limit_s
-        return simulation
+        if folder not in self.states:
+            state = TrialState(folder) if self.is_trial else ResidentState(folder)
+            self.states[folder] = state
+            self.simulations[folder] = Simulation(
+                state, replay, self.setup, self.limit_s
+            )
+            self.cleanup.callback(state.close)
+        return self.simulations[folder]
 
     def machine(self, folder: Path) -> VirtualMachine | None:
         """Return the simulated world of the lab in this folder, if it is in memory."""
-        simulation = self.simulations.get(folder)
-        return simulation.machine if simulation else None
+        state = self.states.get(folder)
+        return state.machine if state else None
 
     def timeline(self, lab: str, console: Console) -> Timeline:
         """Return a lab's timeline, reusing the prefix shared with the cached one."""
@@ -69,15 +66,20 @@ class ResidentLabs:
 
     def checkpoint(self, folder: Path) -> bool:
         """Cache this lab's state, so that `undo` is quick; False if that fails."""
-        simulation = self.simulations.get(folder)
-        return simulation is not None and simulation.cache_checkpoint()
+        state = self.states.get(folder)
+        if state is None or state.machine is None or not state.script.commands:
+            return False
+        if config_edits.find(folder, state.script):
+            return False
+        with self.setup.patched(state.script):
+            return state.cache.save(folder, state.script, state.machine)
 
     def write_out(self) -> None:
         """Bring the files of trials up to date; other labs' files always are."""
-        for simulation in self.simulations.values():
-            simulation.write_out()
+        for state in self.states.values():
+            state.write_out()
 
     def unload(self) -> None:
         """Drop the labs from memory; the next command replays their scripts."""
-        for simulation in self.simulations.values():
-            simulation.close()
+        for state in self.states.values():
+            state.close()

@@ -3,7 +3,7 @@
 from pathlib import Path
 from typing import Any
 
-from labctl.classroom.attempts import attempt
+from labctl.classroom.attempts import attempt, storage
 from labctl.classroom.attempts.checklist import outcome
 from labctl.classroom.attempts.exhibit import print_exhibit
 from labctl.classroom.attempts.feedback import goal_of, mismatch_params
@@ -34,7 +34,7 @@ def card(lang: str, last_line: str = "") -> Json | None:
     `last_line` was run last. `frontend/site/exercise-step.js` describes the fields.
     """
     try:
-        active = attempt.current()
+        active = storage.current()
     except LabError:
         return None
     status = StepStatus(active, Console(lang))

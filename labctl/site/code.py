@@ -10,7 +10,7 @@ from typing import Any
 from labctl.assignments.check import TRACKS, check
 from labctl.assignments.report import Failure, Report
 from labctl.assignments.track import filename_of
-from labctl.classroom.attempts import attempt
+from labctl.classroom.attempts import attempt, storage
 from labctl.classroom.attempts.code_checks import record_check
 from labctl.classroom.attempts.step_status import current_status
 from labctl.classroom.exercises import library
@@ -37,7 +37,7 @@ def answer(request: Json, box: Sandbox) -> Json | None:
     track = request["track"]
     exercise = exercise_of(track)
     with box.entered():
-        has_attempt = exercise in attempt.stored_attempts()
+        has_attempt = exercise in storage.stored_attempts()
     if has_attempt:  # make it the current one
         box.run(["ex", "start", exercise], mute=True)
     result: Json = {"exercise": exercise}

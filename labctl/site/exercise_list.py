@@ -4,8 +4,8 @@ from contextlib import suppress
 from typing import Any
 
 from labctl.classroom import listing
-from labctl.classroom.attempts.attempt import exercise_name
 from labctl.classroom.attempts.feedback import duration_of
+from labctl.classroom.attempts.storage import exercise_name
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.course import CHAPTER_OF, OPTIONAL
 from labctl.classroom.exercises.exercise import DEFAULT_STUDENT, seed_of

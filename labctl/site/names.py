@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 from contextlib import suppress
 
-from labctl.classroom.attempts import attempt
+from labctl.classroom.attempts import attempt, starting, storage
 from labctl.classroom.attempts.student_name import remember_name
 from labctl.errors import LabError
 
@@ -11,9 +11,9 @@ from labctl.errors import LabError
 def correct_name(corrections: Mapping[str, str]) -> bool:
     """Rename the current attempt if its name was corrected; return whether it was."""
     with suppress(LabError):  # there is none, or it is damaged
-        active = attempt.current()
+        active = storage.current()
         if name := corrections.get(active.student):
-            attempt.correct_student(active, name)
+            starting.correct_student(active, name)
             remember_name(attempt.classroom(), active.student)
             return True
     return False

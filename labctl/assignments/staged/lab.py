@@ -48,7 +48,7 @@ class CodeLab(Sandbox):
     @property
     def recorder(self) -> Recorder:
         """The recorder of this run."""
-        recorder = self.code_loaders[self._code.part]
+        recorder = self.setup.code_loaders[self._code.part]
         assert isinstance(recorder, Recorder)
         return recorder
 
@@ -64,7 +64,7 @@ class CodeLab(Sandbox):
 
     def begin_run(self, recorder: Recorder) -> None:
         """Forget the previous run; the next command must be `up`."""
-        self.code_loaders[self._code.part] = recorder
+        self.setup.code_loaders[self._code.part] = recorder
         self.played = []
         self._read_counts.clear()
 
@@ -90,7 +90,8 @@ class CodeLab(Sandbox):
                 self._up = result
             return result
         self.keep_commands(1)
-        self.code_loaders = dict(self.ensemble.code_loaders)  # with the calls of `up`
+        # These have recorded the calls of `up`.
+        self.setup.code_loaders = dict(self.ensemble.code_loaders)
         return self._up
 
     def new_records(self) -> Iterator[Record]:

@@ -8,7 +8,7 @@ takes points from an open step says so.
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 
-from labctl.classroom.attempts import attempt
+from labctl.classroom.attempts import attempt, evidence, storage
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.step_status import QuickStatus, StepStatus
 from labctl.classroom.exercises.exercise import Step, split_commands
@@ -57,9 +57,9 @@ def _comes_after(command: Command, step: Step) -> bool:
 
 def keep_removed_lab(active: Attempt, console: Console) -> None:
     """Copy a removed lab's events to the attempt; old recordings get deleted."""
-    with suppress(LabError, OSError), attempt.locked("down"):  # `down` has succeeded
-        active = attempt.reread(active)
-        attempt.keep(active, attempt.records(active, console))
+    with suppress(LabError, OSError), storage.locked("down"):  # `down` has succeeded
+        active = storage.reread(active)
+        evidence.keep(active, evidence.records(active, console))
 
 
 @contextmanager
@@ -77,7 +77,7 @@ def reporting_loss(active: Attempt, console: Console) -> Iterator[None]:
 def _open_points(active: Attempt, console: Console) -> float | None:
     """Return the current step's points; None if they are final or cannot be read."""
     with suppress(LabError, OSError):
-        status = QuickStatus(attempt.reread(active), console)
+        status = QuickStatus(storage.reread(active), console)
         if not status.is_finished:
             return sum(mark.score for mark in status.step_marks)
     return None

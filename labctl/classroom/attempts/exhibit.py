@@ -10,7 +10,7 @@ from itertools import islice
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from labctl.classroom.attempts import attempt
+from labctl.classroom.attempts import journaling
 from labctl.classroom.attempts.feedback import (
     CHECK_COMMAND,
     answer_command,
@@ -103,7 +103,7 @@ def reveal(console: Console) -> None:
         entries = read_files(file_names)
         console.render(LogReport(entries, LineFilter(transitions=len(files) > 1)))
     for event in events:
-        attempt.note(active, event)
+        journaling.note(active, event)
         if isinstance(event, RunJudged):
             console.result(
                 Mark.NONE, Text("ex.reveal.broken", {"verdict": event.verdict})

@@ -5,7 +5,7 @@ from contextlib import contextmanager, suppress
 from itertools import pairwise
 from typing import Any
 
-from labctl.classroom.attempts import attempt
+from labctl.classroom.attempts import storage
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.feedback import (
     CHECK_COMMAND,
@@ -43,7 +43,7 @@ def forfeiting(active: Attempt, console: Console, *, sure: bool) -> Iterator[Non
         yield
     finally:
         with suppress(LabError, OSError):  # the action's own error says more
-            if stake and not _stake(attempt.reread(active), console):
+            if stake and not _stake(storage.reread(active), console):
                 console.remark(Text("ex.forfeit.warning", stake))
 
 

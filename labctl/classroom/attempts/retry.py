@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable, Iterator, Sequence
 
-from labctl.classroom.attempts import attempt
+from labctl.classroom.attempts import evidence, journaling
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.earned import reporting_loss
 from labctl.classroom.attempts.ownership import Perform
@@ -38,14 +38,14 @@ def rebuild_step(perform: Perform, console: Console, *, sure: bool) -> None:
         if not sure and not console.confirm(warning):
             raise LabError(warning, Text("ex.retry.hint"), CONFLICT)
         commands.insert(0, ["labctl", "down", "--yes"])
-    attempt.keep(active, records)
+    evidence.keep(active, records)
     with reporting_loss(active, console):
-        attempt.note(active, StepRetried(step.id, ready=False, seal=""))
+        journaling.note(active, StepRetried(step.id, ready=False, seal=""))
         for command in commands:
             if console.shows(Role.BACKGROUND):
                 console.note(Text("ex.retry.runs", {"command": join_command(command)}))
             perform(command[1:], lab=active.lab)
-        attempt.note(active, StepRetried(step.id, ready=True, seal=""))
+        journaling.note(active, StepRetried(step.id, ready=True, seal=""))
     names = tuple(dict.fromkeys(_client_names(commands)))
     if names and outside_records(records, records):
         console.warning(Text("ex.retry.stand-ins", {"names": names, "name": names[-1]}))

@@ -11,7 +11,8 @@ from contextlib import AbstractContextManager
 from functools import partial
 from typing import Any, NamedTuple, TypeVar
 
-from labctl.classroom.attempts.attempt import NOTE_MS, QUIET_MS, merged
+from labctl.classroom.attempts.attempt_clock import NOTE_MS, QUIET_MS
+from labctl.classroom.attempts.evidence import merged
 from labctl.classroom.journal import events_of
 from labctl.config.topology import MAX_NODES_UNCONFIRMED, free_base_port, load
 from labctl.console.console import Console
@@ -67,12 +68,12 @@ class ScriptedLab(AbstractContextManager["ScriptedLab"]):
     ) -> None:
         """With `judged`, the simulator's invariant checkers are enabled.
 
-        A trial is faster, and has no node.log; see `Simulation.is_trial`.
+        A trial is faster, and has no node.log; see `TrialState`.
         """
         self.box = Sandbox()
         self.box.is_trial = is_trial
         self.box.script = Script(seed, bug, EPOCH_MS)
-        self.box.runs_checkers = judged
+        self.box.setup.runs_checkers = judged
         self.past_records: list[Record] = []  # of labs that are down
         self.notes: list[Record] = []
 

@@ -5,8 +5,9 @@ created during an attempt starts after the attempt's last event, and the attempt
 the lab's clock (`AttemptClock`).
 """
 
-from labctl.classroom.attempts import attempt
-from labctl.classroom.attempts.attempt import NOTE_MS, QUIET_MS, Attempt, AttemptClock
+from labctl.classroom.attempts import attempt, journaling, storage
+from labctl.classroom.attempts.attempt import Attempt
+from labctl.classroom.attempts.attempt_clock import NOTE_MS, QUIET_MS, AttemptClock
 from labctl.classroom.attempts.ownership import owner_of
 from labctl.classroom.journal import (
     AttemptResumed,
@@ -27,7 +28,7 @@ _IRREVERSIBLE_EVENTS = PredictionLocked | StepBegan | StepDone | AttemptResumed
 
 def origin_of_next_lab(lab: str) -> float:
     """Return the start time of a new simulated lab; 0 selects the default."""
-    ends_ms = [other.journal[-1].at_ms for other in attempt.unfinished_attempts(lab)]
+    ends_ms = [other.journal[-1].at_ms for other in storage.unfinished_attempts(lab)]
     if owner := owner_of(lab):
         ends_ms.append(AttemptClock(owner).now_ms())
     return max(ends_ms) + 1000 if ends_ms else 0
@@ -35,7 +36,7 @@ def origin_of_next_lab(lab: str) -> float:
 
 def rewind_journal(lab: str, at_ms: float, count: int) -> None:
     """Rewind the journal for `undo`; LabError if that crosses a prediction or step."""
-    with attempt.locked("undo"):
+    with storage.locked("undo"):
         if active := owner_of(lab):
             _rewind(active, at_ms, count)
 
@@ -53,7 +54,7 @@ def _rewind(active: Attempt, at_ms: float, count: int) -> None:
         for record in active.journal
     ):
         raise LabError.of("undo.exercise", CONFLICT, name=active.exercise.public_name)
-    attempt.note(active, CommandsUndone(count))
+    journaling.note(active, CommandsUndone(count))
     idle_ms = at_ms - QUIET_MS - NOTE_MS  # the undone commands came after this
     kept_records = [
         record

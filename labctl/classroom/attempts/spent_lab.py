@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from contextlib import suppress
 
-from labctl.classroom.attempts import attempt
+from labctl.classroom.attempts import attempt, evidence, storage
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.step_status import StepStatus
 from labctl.classroom.exercises.exercise import split_commands
@@ -28,10 +28,10 @@ def is_spent(name: str, console: Console) -> bool:
         if _has_other_clients(records) or any(unread_edits(lab, lab.topology.sids)):
             return False
         actions = _actions(records)
-        for earlier in attempt.stored_attempts().values():
+        for earlier in storage.stored_attempts().values():
             if earlier.lab == name and attempt.is_complete(earlier):
-                evidence = earlier.folder / attempt.EVIDENCE_FILE
-                if evidence.exists() and actions <= _actions(load(evidence).records):
+                path = earlier.folder / evidence.EVIDENCE_FILE
+                if path.exists() and actions <= _actions(load(path).records):
                     return _kept_to_the_commands(earlier, console)
     return False
 

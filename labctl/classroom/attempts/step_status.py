@@ -8,7 +8,7 @@ from enum import Enum, auto
 from functools import cached_property
 from itertools import count
 
-from labctl.classroom.attempts import attempt
+from labctl.classroom.attempts import attempt, evidence, journaling, storage
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.obstacles import Obstacle, find_obstacle
 from labctl.classroom.exercises.exercise import Hint, Question, split_commands
@@ -76,7 +76,7 @@ class StepStatus:
     @cached_property
     def records(self) -> list[Record]:
         """The lab's and the journal's records since the attempt began."""
-        return attempt.records(self.attempt, self._console)
+        return evidence.records(self.attempt, self._console)
 
     @cached_property
     def window(self) -> Window:
@@ -156,7 +156,7 @@ class StepStatus:
 
     def finish(self) -> None:
         """Record that the step is done."""
-        attempt.finish(self.attempt, self.step, self.records)
+        journaling.finish(self.attempt, self.step, self.records)
 
     # --- questions and hints ----------------------------------------------------------
 
@@ -239,7 +239,7 @@ class StepStatus:
     @cached_property
     def has_lab(self) -> bool:
         """Whether the attempt has a lab, or one that can be rebuilt."""
-        return attempt.has_lab(self.attempt, self._console)
+        return evidence.has_lab(self.attempt, self._console)
 
     @property
     def has_lost_lab(self) -> bool:
@@ -309,7 +309,7 @@ class QuickStatus(StepStatus):
         """The records, with such runs merged unless a check looks at their writes."""
         events = {pattern["event"] for pattern in patterns_of(self.exercise.steps, {})}
         parser = parse_merged if events.isdisjoint(_WRITE_EVENTS) else parse
-        return attempt.records(self.attempt, self._console, parser)
+        return evidence.records(self.attempt, self._console, parser)
 
     def finish(self) -> None:
         """Record that the step is done, with all of its events."""
@@ -318,4 +318,4 @@ class QuickStatus(StepStatus):
 
 def current_status(console: Console) -> StepStatus:
     """Return the status of the attempt that was begun or resumed last."""
-    return StepStatus(attempt.current(), console)
+    return StepStatus(storage.current(), console)

@@ -2,7 +2,7 @@
 
 import re
 
-from labctl.classroom.attempts import attempt
+from labctl.classroom.attempts import attempt, storage
 from labctl.classroom.exercises.exercise import fill
 from labctl.i18n.text import LANGUAGES
 from tests.labctl.forecasts.sentences import find
@@ -86,7 +86,7 @@ def mark_of(output_text, title):
 def copied_commands(sandbox):
     """Return the step's commands with another student's variable values."""
     with sandbox.entered():
-        attempt_state = attempt.current()
+        attempt_state = storage.current()
     own_values = attempt_state.exercise.variables_for(attempt_state.seed)
     other_values = {
         name: next(item for item in options if item != own_values[name])

@@ -7,9 +7,9 @@ from pathlib import Path
 import pytest
 
 from labctl.classroom import student
-from labctl.classroom.attempts import attempt
-from labctl.classroom.attempts.attempt import StartOptions
+from labctl.classroom.attempts import attempt, journaling, starting, storage
 from labctl.classroom.attempts.scripted_lab import ScriptedLab
+from labctl.classroom.attempts.starting import StartOptions
 from labctl.classroom.attempts.step_status import StepStatus, current_status
 from labctl.classroom.exercises import library
 from labctl.classroom.journal import Chain, HintTaken, chain_of
@@ -26,17 +26,17 @@ START_OPTIONS = StartOptions("first-quorum", "", "ada", "default", again=False)
 
 def test_commands_fail_without_an_attempt() -> None:
     with pytest.raises(LabError) as caught:
-        attempt.current()
+        storage.current()
     assert caught.value.code == NO_MATCH
 
 
 def test_resumed_attempt_keeps_its_sealed_journal() -> None:
-    attempt_state, is_new = attempt.begin(START_OPTIONS)
+    attempt_state, is_new = starting.begin(START_OPTIONS)
     assert is_new
-    attempt.note(attempt_state, HintTaken("in-order", 1, ""))
-    resumed, is_new = attempt.begin(START_OPTIONS._replace(student=""))
+    journaling.note(attempt_state, HintTaken("in-order", 1, ""))
+    resumed, is_new = starting.begin(START_OPTIONS._replace(student=""))
     assert not is_new
-    assert resumed == attempt_state == attempt.current()
+    assert resumed == attempt_state == storage.current()
     records = resumed.journal
     assert [type(r.event).__name__ for r in records] == ["StepBegan", "HintTaken"]
     assert chain_of(records, attempt_state.seed) is Chain.INTACT
@@ -45,11 +45,11 @@ def test_resumed_attempt_keeps_its_sealed_journal() -> None:
 
 
 def test_starting_as_another_student_requires_the_again_option() -> None:
-    attempt.begin(START_OPTIONS)
+    starting.begin(START_OPTIONS)
     with pytest.raises(LabError) as caught:
-        attempt.begin(START_OPTIONS._replace(student="bob"))
+        starting.begin(START_OPTIONS._replace(student="bob"))
     assert caught.value.code == CONFLICT
-    attempt_state, is_new = attempt.begin(
+    attempt_state, is_new = starting.begin(
         START_OPTIONS._replace(student="bob", again=True)
     )
     assert (attempt_state.student, is_new) == ("bob", True)
@@ -61,7 +61,7 @@ def test_completed_step_stays_completed(
 ) -> None:
     now_s = 4e9
     monkeypatch.setattr(time, "time", lambda: now_s)
-    attempt_state, _ = attempt.begin(START_OPTIONS)
+    attempt_state, _ = starting.begin(START_OPTIONS)
     now_s += 60
     console, runs = Console("en"), home / "runs"
     runs.mkdir()
@@ -70,7 +70,7 @@ def test_completed_step_stays_completed(
     status = StepStatus(attempt_state, console)
     before, found = status.marks, status.records
     assert [mark.passed for mark in before.of("in-order")[1:]] == [True, True]
-    attempt.finish(attempt_state, attempt_state.exercise.steps[0], found)
+    journaling.finish(attempt_state, attempt_state.exercise.steps[0], found)
     second = runs / "20990101-120100-default.jsonl.gz"
     write(
         second,
@@ -88,7 +88,7 @@ def test_evidence_has_no_event_number_after_the_lab_is_gone(
 ) -> None:
     now_s = 4e9
     monkeypatch.setattr(time, "time", lambda: now_s)
-    attempt_state, _ = attempt.begin(START_OPTIONS)
+    attempt_state, _ = starting.begin(START_OPTIONS)
     now_s += 60
     (home / "runs").mkdir()
     records = records_for_command(attempt_state.began_ms, "labctl up --nodes 4")
@@ -102,7 +102,7 @@ def test_evidence_has_no_event_number_after_the_lab_is_gone(
 def test_recorded_prediction_echoes_the_question_with_per_student_values(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
-    attempt_state, _ = attempt.begin(START_OPTIONS._replace(name="stale-read"))
+    attempt_state, _ = starting.begin(START_OPTIONS._replace(name="stale-read"))
     student.predict("22", "shown", Console("en"))
     path = StepStatus(attempt_state, Console("en")).marks.variables["path"]
     output = capsys.readouterr().out
@@ -114,9 +114,9 @@ def test_recorded_prediction_echoes_the_question_with_per_student_values(
 def test_hint_shows_its_cost_and_is_free_after_the_step(
     capsys: pytest.CaptureFixture[str], done: bool
 ) -> None:
-    attempt_state, _ = attempt.begin(START_OPTIONS)
+    attempt_state, _ = starting.begin(START_OPTIONS)
     if done:
-        attempt.finish(attempt_state, attempt_state.exercise.steps[0], [])
+        journaling.finish(attempt_state, attempt_state.exercise.steps[0], [])
     console = Console("en")
     student.hint(console)
     output = capsys.readouterr().out.splitlines()[0]
@@ -138,20 +138,20 @@ def records_for_command(since_ms: float, command: str) -> tuple[Record, ...]:
 
 @pytest.mark.parametrize("written", ["", "{", "[]", '{"exercise": "first-quorum"}'])
 def test_damaged_attempt_gives_a_one_line_error(written: str) -> None:
-    attempt_state, _ = attempt.begin(START_OPTIONS)
+    attempt_state, _ = starting.begin(START_OPTIONS)
     (attempt_state.folder / "attempt.json").write_text(written)
     with pytest.raises(LabError) as caught:
-        attempt.current()
+        storage.current()
     assert caught.value.code == CONFLICT
-    _, is_new = attempt.begin(START_OPTIONS._replace(again=True))
+    _, is_new = starting.begin(START_OPTIONS._replace(again=True))
     assert is_new
 
 
 def test_journal_without_a_step_is_reported_as_damaged() -> None:
-    attempt_state, _ = attempt.begin(START_OPTIONS)
+    attempt_state, _ = starting.begin(START_OPTIONS)
     (attempt_state.folder / "lab.jsonl").write_text("")
     with pytest.raises(LabError):
-        attempt.step_of(attempt.current())
+        attempt.step_of(storage.current())
 
 
 def test_user_exercise_folder_takes_precedence(
@@ -168,10 +168,10 @@ def test_user_exercise_folder_takes_precedence(
     assert library.path_of("small") == own_folder / "small.yaml"
     assert library.find("kill-leader").title.en == "Small"
     assert len(library.files()) == shipped_count + 1
-    attempt_state, _ = attempt.begin(
+    attempt_state, _ = starting.begin(
         START_OPTIONS._replace(name=str(own_folder / "small.yaml"))
     )
-    assert attempt.current().exercise == attempt_state.exercise
+    assert storage.current().exercise == attempt_state.exercise
 
 
 @pytest.mark.parametrize(
@@ -194,14 +194,14 @@ def test_step_knows_the_server_ids_of_its_lab(do: str, sids: tuple[int, ...]) ->
 def test_missing_prediction_error_shows_the_expected_answer_format(
     expected_text: str,
 ) -> None:
-    attempt.begin(START_OPTIONS._replace(student=""))
+    starting.begin(START_OPTIONS._replace(student=""))
     with pytest.raises(LabError) as caught:
         student.predict(expected_text, "", Console("en"))
     assert caught.value.code == USAGE
     assert caught.value.hint is not None
     explanation = text(caught.value.hint, "en")
     assert explanation.startswith("the servers are n1, n2, n3: labctl ex predict N;")
-    assert "PredictionLocked" not in str(attempt.current().journal)
+    assert "PredictionLocked" not in str(storage.current().journal)
 
 
 def test_new_attempt_is_the_one_that_later_commands_read(
@@ -210,7 +210,7 @@ def test_new_attempt_is_the_one_that_later_commands_read(
     """Its exercise is named by a relative path, which only `ex start` can resolve."""
     (tmp_path / "own.yaml").write_text(VALID_EXERCISE, encoding="utf-8")
     monkeypatch.chdir(tmp_path)
-    started, _ = attempt.begin(START_OPTIONS._replace(name="own.yaml"))
+    started, _ = starting.begin(START_OPTIONS._replace(name="own.yaml"))
     monkeypatch.chdir(tmp_path.parent)
     assert started.exercise.folder == tmp_path
-    assert started == attempt.current()
+    assert started == storage.current()

@@ -6,7 +6,7 @@ from typing import Any, get_args, get_origin, get_type_hints
 
 import pytest
 
-from labctl.classroom.attempts.attempt import merged
+from labctl.classroom.attempts.evidence import merged
 from labctl.classroom.exercises import library
 from labctl.classroom.journal import KNOWN_EVENTS, StepBegan
 from labctl.classroom.scoring import bounds, states

@@ -2,11 +2,11 @@
 
 import json
 from functools import cache
-from hashlib import sha256
+from pathlib import Path
 
 import pytest
 
-from labctl.classroom.attempts import attempt
+from labctl.classroom.attempts import storage
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import seed_of
 from labctl.classroom.exercises.folders import versions
@@ -27,6 +27,8 @@ EXERCISES_WITH_CASES = [
     path.stem for path in library.files() if library.has_cases(path.stem)
 ]
 VARYING_EXERCISES = [*EXERCISES_WITH_CASES, "herd-effect", "stale-read"]
+FIRST_VERSIONS_FILE = Path(__file__).with_name("first_versions.json")
+FIRST_VERSIONS = json.loads(FIRST_VERSIONS_FILE.read_bytes())
 
 
 def own_exercise(name, student):
@@ -39,7 +41,7 @@ def test_exercise_variant_depends_only_on_the_student_name_or_seed():
     def start_exercise(lab_sandbox, line):
         assert lab_sandbox.run(f"ex start {line}").code == 0
         with lab_sandbox.entered():
-            exercise = attempt.current().exercise
+            exercise = storage.current().exercise
         return exercise.version, exercise.case
 
     with Sandbox() as sandbox:
@@ -83,42 +85,35 @@ def test_name_given_after_work_selects_the_cases_of_later_exercises():
         for name in ("kill-leader", "observers"):
             sandbox.run(f"ex start {name}")
             with sandbox.entered():
-                exercise = attempt.current().exercise
+                exercise = storage.current().exercise
             assert (exercise.version, exercise.case) == (
                 library.find(name).version,
                 own_exercise(name, "ada").case,
             )
             sandbox.run("ex start first-quorum")
             with sandbox.entered():
-                assert not attempt.current().origin.personal  # its work is kept
+                assert not storage.current().origin.personal  # its work is kept
 
 
-def test_released_exercise_definitions_are_unchanged():
+@pytest.mark.parametrize("name", FIRST_VERSIONS)
+def test_released_exercise_definitions_are_unchanged(name):
     """Old submissions are graded against these files; edit a new version instead."""
-    unreleased_ids = ("ambiguous-write", "paused-holder", "start-order", "next-in-line")
-    paths = [
-        path for path in sorted(library.files()) if path.stem not in unreleased_ids
-    ]
-    exercises = [load(versions(path)[1]) for path in paths]
-    scoring_rules = [
-        [
-            item.correct_only,
-            item.choices,
-            [
-                (q.id, q.options, q.answer, q.tolerance, q.points)
-                for q in step.questions
-            ],
-            [
-                (check.id, check.points, check.needs, check.form)
-                for check in step.checks
-            ],
-            [hint.cost for hint in step.hints],
-            step.captures,
-        ]
-        for item in exercises
-        for step in item.steps
-    ]
-    assert sha256(json.dumps(scoring_rules).encode()).hexdigest()[:12] == "e4c226377e99"
+    exercise = load(versions(library.path_of(name))[1])
+    rules = {step.id: scoring_rules(exercise, step) for step in exercise.steps}
+    assert json.loads(json.dumps(rules)) == FIRST_VERSIONS[name]
+
+
+def scoring_rules(exercise, step):
+    return {
+        "correct_only": exercise.correct_only,
+        "choices": exercise.choices,
+        "questions": [
+            (q.id, q.options, q.answer, q.tolerance, q.points) for q in step.questions
+        ],
+        "checks": [(c.id, c.points, c.needs, c.form) for c in step.checks],
+        "hint_costs": [hint.cost for hint in step.hints],
+        "captures": step.captures,
+    }
 
 
 @pytest.mark.parametrize("name", EXERCISES_WITH_CASES)

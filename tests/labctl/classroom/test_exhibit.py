@@ -5,8 +5,8 @@ from typing import Any
 
 import pytest
 
-from labctl.classroom.attempts import attempt, exhibit
-from labctl.classroom.attempts.attempt import StartOptions
+from labctl.classroom.attempts import attempt, exhibit, starting, storage
+from labctl.classroom.attempts.starting import StartOptions
 from labctl.classroom.exercises import library
 from labctl.classroom.journal import LogChange, LogRead, RunJudged
 from labctl.console.console import Console
@@ -19,14 +19,14 @@ BUG_EXERCISES = ("bug-counting", "bug-replicas", "bug-sessions")
 
 
 def begin_attempt(name: str, student: str = "ada") -> attempt.Attempt:
-    attempt_state, _ = attempt.begin(
+    attempt_state, _ = starting.begin(
         StartOptions(name, "", student, "default", again=True)
     )
     return attempt_state
 
 
 def journal_events(kind: type) -> list[Any]:
-    return [r.event for r in attempt.current().journal if isinstance(r.event, kind)]
+    return [r.event for r in storage.current().journal if isinstance(r.event, kind)]
 
 
 def test_log_exercise_shows_the_raw_log_and_then_explains_it(
@@ -92,7 +92,7 @@ def test_exercise_files_are_filled_with_per_student_values() -> None:
     myid = (attempt_state.files / "ensemble1" / "data3" / "myid").read_text()
     assert myid == f"{variables['twin']}\n"
     (attempt_state.files / "ensemble2" / "zoo2.cfg").write_text("mended")
-    resumed_attempt, is_new = attempt.begin(
+    resumed_attempt, is_new = starting.begin(
         StartOptions("broken-ensemble", "", "", "default", again=False)
     )
     assert not is_new

@@ -6,7 +6,7 @@ import subprocess
 
 import pytest
 
-from labctl.classroom.attempts import attempt
+from labctl.classroom.attempts import attempt, storage
 from labctl.classroom.attempts.step_status import current_status
 from labctl.classroom.exercises import answers, library
 from labctl.classroom.exercises.exercise import split_commands
@@ -79,7 +79,7 @@ def test_next_leads_through_the_exercise(sandbox, name):
         assert sandbox.run("ex check").code == 0
         sandbox.run("ex next")
     with sandbox.entered():
-        assert attempt.is_complete(attempt.current())
+        assert attempt.is_complete(storage.current())
 
 
 @pytest.mark.parametrize("line", ["status", "tree", "why", "kill 2"])

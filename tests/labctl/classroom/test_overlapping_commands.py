@@ -6,7 +6,7 @@ from itertools import permutations
 
 import pytest
 
-from labctl.classroom.attempts import attempt, submission
+from labctl.classroom.attempts import journaling, storage, submission
 from labctl.classroom.attempts.step_status import current_status
 from labctl.classroom.journal import (
     Chain,
@@ -37,7 +37,7 @@ def desk(tmp_path, monkeypatch):
 def overlap(monkeypatch, first, second):
     """Start `second` after `first` has read the journal and before it appends."""
     is_blocked_or_done = threading.Event()
-    open_locked, note = lock._open_locked, attempt.note
+    open_locked, note = lock._open_locked, journaling.note
 
     def run_second():
         run_command_line(second.split(), Caller())
@@ -58,7 +58,7 @@ def overlap(monkeypatch, first, second):
 
     thread = threading.Thread(target=run_second)
     monkeypatch.setattr(lock, "_open_locked", observed_open)
-    monkeypatch.setattr(attempt, "note", delayed_note)
+    monkeypatch.setattr(journaling, "note", delayed_note)
     run_command_line(first.split(), Caller())
     thread.join()
 
@@ -78,16 +78,16 @@ def test_overlapping_commands_act_as_one_after_the_other(
 ):
     restore = desk.back_up()
     desk.ok(first, second)
-    in_turn = [record.event for record in attempt.current().journal]
+    in_turn = [record.event for record in storage.current().journal]
     restore()
     overlap(monkeypatch, first, second)
-    assert [record.event for record in attempt.current().journal] == in_turn
+    assert [record.event for record in storage.current().journal] == in_turn
 
 
 def test_a_command_that_waits_in_vain_names_the_other(desk, monkeypatch):
-    monkeypatch.setattr(attempt, "_LOCK_WAIT_S", 0)
+    monkeypatch.setattr(storage, "_LOCK_WAIT_S", 0)
     results = []
-    with attempt.locked("ex solve"):
+    with storage.locked("ex solve"):
         thread = threading.Thread(target=lambda: results.append(desk.run("ex hint")))
         thread.start()
         thread.join()
@@ -96,15 +96,15 @@ def test_a_command_that_waits_in_vain_names_the_other(desk, monkeypatch):
 
 
 def test_an_event_is_sealed_onto_the_journal_on_disk(desk):
-    stale = attempt.current()
+    stale = storage.current()
     desk.ok("ex predict 2")
-    attempt.note(stale, HintTaken("in-order", 1, ""))
+    journaling.note(stale, HintTaken("in-order", 1, ""))
     assert chain_of(stale.journal, stale.seed) is Chain.INTACT
 
 
 def fork(stale, event):
     """Append as a command without the lock did: onto the journal that it had read."""
-    attempt._append(stale, event, stale.folder)
+    journaling.append(stale, event, stale.folder)
 
 
 def graded(desk):
@@ -115,7 +115,7 @@ def graded(desk):
 
 def test_a_forked_journal_is_graded_with_a_neutral_remark(desk):
     desk.ok("ex predict 2")
-    stale = attempt.current()
+    stale = storage.current()
     desk.ok("ex hint", "up")
     score, row = graded(desk)
     assert (score, "same time" in row) == (2.75, False)
@@ -127,10 +127,10 @@ def test_a_forked_journal_is_graded_with_a_neutral_remark(desk):
 
 def test_events_that_a_fork_put_after_their_step_do_not_count_for_the_next(desk):
     desk.ok("ex predict 2", "up")
-    stale = attempt.current()
+    stale = storage.current()
     desk.ok("ex next")
-    fork(attempt.current(), HintTaken("in-order", 1, ""))
-    fork(attempt.current(), SolutionShown("in-order", ""))
+    fork(storage.current(), HintTaken("in-order", 1, ""))
+    fork(storage.current(), SolutionShown("in-order", ""))
     fork(stale, StepDone("in-order", ""))
     assert current_status(None).hints_taken == []
     desk.ok("ex predict 3", "down --yes", "up --together")
@@ -139,11 +139,11 @@ def test_events_that_a_fork_put_after_their_step_do_not_count_for_the_next(desk)
 
 def test_edits_of_a_forked_journal_are_caught(desk):
     desk.ok("ex predict 3")
-    stale = attempt.current()
+    stale = storage.current()
     desk.ok("ex hint")
     fork(stale, HintTaken("in-order", 1, ""))
     desk.ok("ex next --skip")
-    active = attempt.current()
+    active = storage.current()
     journal = active.journal
     kinds = [StepBegan, PredictionLocked, HintTaken, HintTaken, StepBegan]
     assert [type(record.event) for record in journal] == kinds
@@ -167,7 +167,7 @@ def test_edits_of_a_forked_journal_are_caught(desk):
 
 def test_submit_refuses_what_grade_would_reject_and_keeps_the_last_file(desk):
     desk.ok("ex predict 3", "ex submit -o w.sub.gz")
-    path = attempt.current().folder / "lab.jsonl"
+    path = storage.current().folder / "lab.jsonl"
     path.write_text(path.read_text().replace('"answer":"3"', '"answer":"2"'))
     result = desk.run("ex submit -o w.sub.gz")
     assert result.code == CONFLICT

@@ -2,7 +2,7 @@
 
 import pytest
 
-from labctl.classroom.attempts import attempt, submission
+from labctl.classroom.attempts import starting, submission
 from labctl.classroom.exercises import folders, library, template
 from labctl.classroom.exercises.load import load
 from labctl.classroom.exercises.validation import validate_file
@@ -106,6 +106,8 @@ def test_files_that_a_mac_or_an_editor_leaves_are_ignored(tmp_path, monkeypatch)
         (tmp_path / name).write_bytes(b"\0\5\26\7\0\2\0\0Mac OS X\0\2\16\260")
     (tmp_path / "given" / "zoo.cfg").write_bytes("# 配置\r\n".encode("gbk"))
     assert [name for name in folders.ids() if "mine" in name] == ["mine"]
-    active, _ = attempt.begin(attempt.StartOptions("mine", "", "", "lab", again=False))
+    active, _ = starting.begin(
+        starting.StartOptions("mine", "", "", "lab", again=False)
+    )
     copies = {path.name: path.read_text("utf-8") for path in active.files.iterdir()}
     assert copies == {"zoo.cfg": "# 配置\n"}

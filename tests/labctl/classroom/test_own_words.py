@@ -5,7 +5,7 @@ import re
 
 import pytest
 
-from labctl.classroom.attempts import attempt
+from labctl.classroom.attempts import storage
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import fill
 from labctl.execution.sandbox import Sandbox
@@ -71,7 +71,7 @@ def play(box, script):
     name, *lines = script.split("; ")
     assert box.run(f"ex start {name}").code == 0
     with box.entered():
-        active = attempt.current()
+        active = storage.current()
     variables = active.exercise.variables_for(active.seed)
     return [box.run(fill(line, variables)).out for line in lines]
 

@@ -6,7 +6,7 @@ from unittest.mock import patch
 
 import pytest
 
-from labctl.classroom.attempts import attempt, submission
+from labctl.classroom.attempts import storage, submission
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import split_commands
 from labctl.classroom.exercises.scale import on_current_scale
@@ -77,7 +77,7 @@ def test_pasting_earns_little_and_understanding_earns_all(name, variant):
 def test_pasting_without_repairing_the_files_earns_little(sandbox, student):
     run(sandbox, f"ex start broken-ensemble --student {student}")
     with sandbox.entered():
-        active = attempt.current()
+        active = storage.current()
     variables = {**active.exercise.variables_for(active.seed), "files": active.files}
     for step in active.exercise.steps:
         for question in step.questions:

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from labctl.classroom.attempts import attempt
+from labctl.classroom.attempts import starting
 from labctl.classroom.attempts.scripted_lab import ScriptedLab
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import LOOSE_COMPARISON, fill
@@ -119,7 +119,7 @@ def test_read_without_a_session_needs_no_explanation(student):
 
 
 def test_earlier_attempt_keeps_its_marks_but_is_told_why(student, monkeypatch):
-    monkeypatch.setattr(attempt, "STRICT_COMPARISON", LOOSE_COMPARISON)
+    monkeypatch.setattr(starting, "STRICT_COMPARISON", LOOSE_COMPARISON)
     check = lone_write_with(student, READ)
     assert says(check, "ex.blocked", cause=OPENED_SESSION)
     assert not has_full_marks(json.loads(student.type("ex check --json")))

@@ -68,7 +68,7 @@ def test_stops_once_for_each_call_and_never_in_a_replay(box, monkeypatch):
 
 
 def test_calls_by_the_lab_and_its_checkers_do_not_stop(box):
-    box.runs_checkers = True
+    box.setup.runs_checkers = True
     callers = "p [f.filename for f in __import__('traceback').extract_stack()]\nc\n"
     out = box.run("up --break is_quorum --break epoch_of", stdin=callers * 999).out
     stacks = re.findall(r"\(Pdb\) (\[.*)", out)

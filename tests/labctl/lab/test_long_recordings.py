@@ -10,7 +10,7 @@ from unittest.mock import patch
 
 import pytest
 
-from labctl.classroom.attempts import attempt
+from labctl.classroom.attempts import evidence, storage
 from labctl.classroom.attempts.step_status import QuickStatus, StepStatus
 from labctl.console.console import Console
 from labctl.events import lines, recording
@@ -144,14 +144,14 @@ def test_story_of_clients_is_the_same_without_each_write(labctl, tmp_path):
 def test_advice_skips_the_writes_that_no_check_looks_at(labctl, exercise, is_merged):
     for line in (f"ex start {exercise}", "up --runtime sim", "load --for 3s"):
         labctl(line)
-    active, console = attempt.current(), Console("en")
+    active, console = storage.current(), Console("en")
     whole, quick = StepStatus(active, console), QuickStatus(active, console)
     with patch.multiple(lines, _LONG_RUN_LINES=30, _LONG_RUN_RECENT_LINES=5):
         assert (len(quick.records) < len(whole.records)) == is_merged
         assert quick.marks.marks == whole.marks.marks
         assert quick.window.cluster == whole.window.cluster
         quick.finish()
-    assert attempt.records(attempt.current(), console)[:-1] == whole.records
+    assert evidence.records(storage.current(), console)[:-1] == whole.records
 
 
 def test_early_step_of_a_students_zab_outlasts_later_writes():

@@ -128,9 +128,9 @@ def test_checkpoint_restores_the_students_objects(sandbox):
     save(edited("self.round = 0", "self.round = 0; self.unpicklable = (n for n in ())"))
     sandbox.run(UP)
     sandbox.checkpoint(sandbox.folder)
-    simulation = sandbox.simulations[sandbox.folder]
+    state = sandbox.states[sandbox.folder]
     with sandbox.entered():
-        assert simulation.cache.load(simulation.script) is not None
+        assert state.cache.load(state.script) is not None
     sandbox.run("kill 2")
     first = decisions(sandbox)
     sandbox.run("undo")

@@ -277,7 +277,7 @@ def check_server(lab, frame, sid, names):
     here = {client.name for client in frame.clients if client.server == sid}
     connected = {row["session"] for row in sessions if row["node"] == sid}
     # `sessions` also lists a handshake that the server has not answered.
-    node = lab.box.simulations[lab.box.folder].machine.servers[sid].node
+    node = lab.box.states[lab.box.folder].machine.servers[sid].node
     connected &= {hex(c.session) for c in node.service.connections if c.state == OPEN}
     assert here == {names[session] for session in connected & alive}
     if lab.entries.frames.scene["leader"] == sid:

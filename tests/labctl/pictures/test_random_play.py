@@ -67,7 +67,7 @@ class CheckedGame:
 
     @property
     def processes(self):
-        return self.box.simulations[self.box.folder].machine.servers
+        return self.box.states[self.box.folder].machine.servers
 
     def play(self, line):
         print(line)  # noqa: T201  (shown with a failure)

@@ -4,7 +4,7 @@ import pytest
 
 from labctl.errors import TIMED_OUT
 from labctl.execution.sandbox import Sandbox
-from labctl.simlab import simulation
+from labctl.simlab import guards
 from node.peer import Peer
 from tests.support.messages import says
 
@@ -25,8 +25,8 @@ FOLLOWER_BEHIND_THE_WINDOW = (
 
 @pytest.fixture(autouse=True)
 def small_budget(monkeypatch):
-    monkeypatch.setattr(simulation, "_WORK_PER_SERVER", 1000)
-    monkeypatch.setattr(simulation, "_WORK_PER_SERVER_WITH_RULES", 1000)
+    monkeypatch.setattr(guards, "_WORK_PER_SERVER", 1000)
+    monkeypatch.setattr(guards, "_WORK_PER_SERVER_WITH_RULES", 1000)
 
 
 @pytest.mark.system
@@ -63,6 +63,6 @@ def test_stored_commands_replay_without_a_budget(monkeypatch):
         sandbox.run("up")
         sandbox.run("restart all")
         sandbox.run("kill 1")
-        monkeypatch.setattr(simulation, "_WORK_PER_SERVER", -(10**6))
+        monkeypatch.setattr(guards, "_WORK_PER_SERVER", -(10**6))
         assert sandbox.run("undo").code == 0
         assert sandbox.run("restart all").code == TIMED_OUT
