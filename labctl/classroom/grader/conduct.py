@@ -81,8 +81,11 @@ def fingerprints(submission: Submission) -> frozenset[str]:
 
     A simulated lab's events are not used, because the same commands reproduce them.
     """
-    lines = "".join(map(encode, submission.records))
-    digests = {submission.origin.token or sha256(lines.encode()).hexdigest()}
+    if submission.origin.token:
+        digests = {submission.origin.token}
+    else:
+        lines = "".join(map(encode, submission.records))
+        digests = {sha256(lines.encode()).hexdigest()}
     has_begun = False
     for record in submission.records:
         has_begun = has_begun or isinstance(record.event, StepBegan)
