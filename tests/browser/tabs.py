@@ -19,7 +19,8 @@ class Tabs:
         self.handles: list[str] = []
 
     def open(self, address: str) -> str:
-        self.page.driver.switch_to.new_window("tab")
+        self.page.open_tab()
+        assert not self.page.evaluate("document.hidden")
         self.reader.visit(f"{self.url}#{address}", self.size)
         self.handles.append(self.page.driver.current_window_handle)
         self.settle()

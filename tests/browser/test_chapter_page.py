@@ -145,7 +145,6 @@ def test_cut_off_leader_steps_down_in_the_chapter_s_experiment(reader):
     reader.page.evaluate("quorumlab.app.screen.startExperiment()")
     reader.type("wait 30s")
     assert reader.leader == 3
-    assert not is_shown(reader, "#patient")
 
 
 def test_picture_follows_the_reading_and_an_experiment_leaves_it_alone(reader):

@@ -40,8 +40,7 @@ export class CourseScreen {
   #address = "";
   #bar = new CourseBar(this);
   #unsaved = el("p", { id: "unsaved", "data-text": "course.unsaved", hidden: true });
-  #patient = el("p", { id: "patient", "data-text": "course.patient", hidden: true });
-  #pane = el("div", { class: "reading", onclick: (event) => this.#onClick(event) }, this.#bar.element, this.#unsaved, this.#patient);
+  #pane = el("div", { class: "reading", onclick: (event) => this.#onClick(event) }, this.#bar.element, this.#unsaved);
 
   /**
    * @param {App} app
@@ -158,7 +157,6 @@ export class CourseScreen {
       this.isExperimenting = true;
       this.picture.leave();
       this.#arrange();
-      this.#patient.hidden = !link.includes("--patient");
       this.#bar.draw(page);
       bench.enter(link);
       if (timeline.sids.length) this.app.stage.player.load(timeline); // until Python has the lab
@@ -208,7 +206,6 @@ export class CourseScreen {
   #arrange() {
     const { page, isExperimenting } = this;
     this.drawer.hidden = this.tools.hidden = this.#unsaved.hidden = this.bench.events.hidden = !isExperimenting;
-    if (!isExperimenting) this.#patient.hidden = true;
     this.#pane.classList.toggle("aside", isExperimenting);
     const hasPane = isExperimenting || (!phone.matches && page?.chapter.pictures.length);
     this.app.setLayout(hasPane ? "split" : "panel");

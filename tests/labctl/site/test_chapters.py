@@ -233,28 +233,24 @@ def test_pictures_show_the_run_that_prints_the_books_lines(name, recorder, tmp_p
 
 
 def outcome_of(tab, link):
-    """Return the writes on each server's disk."""
+    """Return the writes on each server's disk, and who leads in which epoch."""
     assert json.loads(tab.ask("follow", json.dumps({"link": link})))["code"] == 0
     tab.ask("events")
     changes = (x.get("changes", {}) for x in json.loads(tab.ask("window"))["entries"])
-    return reduce(apply_changes, changes, {})["blocks"]
+    scene = reduce(apply_changes, changes, {})
+    return scene["blocks"], scene["leader"], scene["epoch"]
 
 
 @pytest.mark.system
-def test_time_passes_normally_in_an_experiment_that_holds_no_write(tmp_path):
+def test_time_passes_normally_in_every_experiment(tmp_path):
     labs = [x for item in course("en") for x in item.pictures if x.kind == "lab"]
-    openings = [
-        x.pictures[x.blocks[0].picture or 0] for x in course("en") if x.pictures
-    ]
-    assert not [
-        x for x in openings if x in labs and "patient" in (x.experiment or x.link)
-    ]
+    assert not [x for x in labs if "patient" in (x.experiment or x.link)]
     changed = {x.link: x.experiment for x in labs if x.experiment}
     with closing(Tab(tmp_path)) as tab:
-        for link, experiment in changed.items():
-            assert outcome_of(tab, link) == outcome_of(tab, experiment), link
-        (cut_off,) = (x for x in changed.values() if "partition" in x)
-        outcome_of(tab, cut_off)
+        (cut_off,) = (link for link in changed if "partition" in link)
+        for link in changed.keys() - {cut_off}:
+            assert outcome_of(tab, link) == outcome_of(tab, changed[link]), link
+        assert outcome_of(tab, cut_off)[0] == outcome_of(tab, changed[cut_off])[0]
         tab.box.run("wait 30s")
         assert "leader n3" in tab.box.run("status").out
 

@@ -74,6 +74,9 @@ class Browser:
         self._collect_logs()
         return self._requests
 
+    def open_tab(self) -> None:
+        self.driver.switch_to.new_window("tab")
+
     def reopen(self) -> None:
         """Close the tab and open another."""
         self._collect_logs()

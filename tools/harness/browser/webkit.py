@@ -64,6 +64,10 @@ class WebKit(Browser):
         self._console_errors += console_errors
         self._requests += requests
 
+    def open_tab(self) -> None:
+        """Open a window: the driver never shows a new tab, so none is laid out."""
+        self.driver.switch_to.new_window("window")
+
     def reopen(self) -> None:
         """Leave the page, so that the next one is loaded afresh."""
         self._collect_logs()
