@@ -1,14 +1,17 @@
-"""Grades for a notebook or a script: `points` returns a submission's score."""
+"""Grades for a notebook or a script: `points` returns a submission's score.
 
+It runs `labctl grade`, so nothing of a submission enters the caller's process.
+"""
+
+import json
+import subprocess
+import sys
 from pathlib import Path
 
-from labctl import commands
 from labctl.classroom.exercises.names import id_of
-from labctl.classroom.grader.grading import grade
-from labctl.classroom.reports.terminal import print_result
-from labctl.console.console import Console
 from labctl.i18n.quoting import join_command
-from labctl.i18n.text import Text
+from labctl.i18n.text import Text, text
+from labctl.shipped import our_environment, python
 
 
 def points(
@@ -20,18 +23,36 @@ def points(
     file that is missing, damaged, of another exercise or with code that is not
     confirmed raises ValueError, which nbgrader scores as zero.
     """
-    commands.load()  # grading a code exercise runs commands
-    console = Console(lang)
-    result = grade(Path(file), console)
-    if result.why is not None:
-        raise ValueError(f"{file}: {console.text(result.why)}")
-    if result.exercise not in (exercise, id_of(exercise)):
-        raise ValueError(f"{file} is a submission of {result.exercise}, not {exercise}")
-    if result.unconfirmed_stages:
+    results = json.loads(_report(file, "json", lang))["submissions"]
+    if len(results) != 1:
+        raise ValueError(f"{file} holds {len(results)} submissions, not one")
+    (result,) = results
+    if result["refused"]:
+        raise ValueError(f"{file}: {result['refused']}")
+    name, score, max_score = result["exercise"], result["score"], result["max_score"]
+    if name not in (exercise, id_of(exercise)):
+        raise ValueError(f"{file} is a submission of {name}, not {exercise}")
+    if result.get("unconfirmed_stages"):
         command = join_command(("labctl", "grade", str(file), "--run-code"))
         params = {"files": (str(file),), "command": command}
-        raise ValueError(console.text(Text("grade.code.unconfirmed.warning", params)))
-    print_result(result, Path(file), console)
-    if out_of is None or not result.max_score:
-        return float(result.score)
-    return out_of * (result.score / result.max_score)
+        raise ValueError(text(Text("grade.code.unconfirmed.warning", params), lang))
+    sys.stdout.write(_report(file, "text", lang))
+    if out_of is None or not max_score:
+        return float(score)
+    return out_of * float(score / max_score)
+
+
+def _report(file: str | Path, form: str, lang: str) -> str:
+    """Return what `labctl grade` prints; ValueError with its error, if nothing."""
+    args = ("grade", "--format", form, "--lang", lang, "--", str(file))
+    done = subprocess.run(  # noqa: S603  (our own program)
+        python("-m", "labctl", *args),
+        env=our_environment(),
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        encoding="utf-8",
+        check=False,
+    )
+    if not done.stdout:
+        raise ValueError(f"{file}: {done.stderr.strip()}")
+    return done.stdout

@@ -8,6 +8,7 @@ from labctl.commands import (
     classroom,
     code,
     data,
+    doctor_hooks,
     faults,
     inspecting,
     lifecycle,
@@ -19,6 +20,7 @@ from labctl.commands import (
 )
 from labctl.execution.declaration import register
 from labctl.execution.execute import ERROR_HOOKS, FINAL_HOOKS, RUN_HOOKS
+from labctl.operations import config_checks
 
 
 def load() -> None:
@@ -39,3 +41,5 @@ def load() -> None:
     RUN_HOOKS[:] = [classroom.record_in_attempt, classroom.lock_attempt]
     ERROR_HOOKS[:] = [next_step.withhold_repair]
     FINAL_HOOKS[:] = [next_step.suggest_next]
+    config_checks.BEFORE_ADOPTING[:] = [doctor_hooks.check_adopted]
+    config_checks.AFTER_STARTING[:] = [doctor_hooks.check_started]

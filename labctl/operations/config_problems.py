@@ -23,6 +23,7 @@ from labctl.lab.open_lab import OpenLab
 from labctl.lab.solo_history import solo_history_texts
 from labctl.lab.spent_faults import full_disk
 from labctl.lab.status import NodeView
+from labctl.operations.config_checks import AFTER_STARTING
 from labctl.runtimes.exits import failed_after_edit
 
 _CONTAINER_KEYS = {  # by the reason for which a container keeps them
@@ -166,11 +167,10 @@ def _started_texts(lab: OpenLab, sid: int) -> Iterator[tuple[Path, str]]:
 
 
 def problems_of(lab: OpenLab, sids: Sequence[int]) -> Iterator[Remark]:
-    """Return the doctor's findings on the files that these nodes started with."""
-    from labctl.diagnosis.doctor.lab_files import file_problems  # it loads the doctor
-
+    """Yield the findings on the files that these nodes started with."""
     concerned = {*sids, *_owners_of_ids(lab, sids)}
-    return file_problems(lab.runtime.topology, lab.folder, concerned, lab.console.lang)
+    for check in AFTER_STARTING:
+        yield from check(lab.runtime.topology, lab.folder, concerned, lab.console.lang)
 
 
 def _owners_of_ids(lab: OpenLab, sids: Sequence[int]) -> Iterator[int]:

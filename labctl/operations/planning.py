@@ -17,6 +17,7 @@ from labctl.console.console import Console
 from labctl.errors import CONFLICT, USAGE, LabError
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab, find_topology
+from labctl.operations.config_checks import BEFORE_ADOPTING
 from labctl.operations.progress import waiting
 from labctl.operations.runtime_choice import choose_runtime
 from labctl.runtimes.java.choice import apply_choices, runtime_for
@@ -79,9 +80,8 @@ def _plan_from_files(name: str, spec: LabSpec, glob: str, console: Console) -> T
     """Return the topology that the user's own zoo.cfg files describe."""
     if has(spec.runtime, Containers):
         raise LabError.of("config.docker", USAGE)
-    from labctl.diagnosis.doctor.report import require_valid_config  # loads YAML
-
-    require_valid_config(console, matches(glob))
+    for check in BEFORE_ADOPTING:
+        check(console, matches(glob))
     topology = adopt(spec, name, lab_folder(name))
     if conflicts := plans.differences(spec, topology):
         in_files = [other for other in conflicts if other.is_set]

@@ -19,7 +19,7 @@ from pathlib import Path
 from subprocess import PIPE
 from typing import Any, cast
 
-from labctl.runtimes.process import FORK_SERVER_MODULE, ProcessRuntime
+from labctl.runtimes.process import ProcessRuntime
 from labctl.shipped import python
 from labctl.system.processes.spawn import spawn
 
@@ -31,7 +31,7 @@ class ForkServer:
 
     def __init__(self) -> None:
         """Start the fork server, which imports the node in the background."""
-        command = python("-m", FORK_SERVER_MODULE)
+        command = python("-m", __name__)
         self.process = spawn(command, stdin=PIPE, stdout=PIPE, stderr=None, cwd="/")
         self.lock = threading.Lock()  # one request at a time is on the pipe
 

@@ -59,7 +59,7 @@ def _await_bytecode(process: subprocess.Popen[str]) -> bool:
 
 def try_command(app: Path) -> None:
     """Run `labctl up` as the page would; LabError if it fails."""
-    code = "from labctl.site.start import try_command; try_command()"
+    code = "from labctl.cli.browser import try_command; try_command()"
     with _running(app, code, _SHORT_RUN) as process:
         _, errors = process.communicate()
     _require_success(process.returncode, errors)

@@ -4,7 +4,7 @@
 const IMPORT_LAB = `
 import sys
 sys.path[0] = "/app"  # not the folder with the reader's files
-from labctl.site.start import preload, start
+from labctl.cli.browser import preload, start
 preload()`;
 
 const GZIP_FIRST_BYTE = 0x1f;

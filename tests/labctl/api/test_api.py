@@ -132,18 +132,6 @@ def test_new_command_is_recorded_from_the_command_line_and_rerun(tmp_path):
     assert rerun(exercise, work.records, work.seed, 5).stopped is not None
 
 
-@pytest.mark.system
-def test_importing_the_grades_module_first_leaves_commands_usable():
-    program = (
-        "from contextlib import suppress\n"
-        "from labctl.classroom.grades import points\n"
-        "from labctl.execution.sandbox import Sandbox\n"
-        "with suppress(ValueError): points('missing.sub.gz', 'write-rules')\n"
-        "print(Sandbox().run('version').code)"
-    )
-    assert subprocess.check_output([sys.executable, "-c", program], text=True) == "0\n"
-
-
 @pytest.mark.system(in_quick=["set"])
 @pytest.mark.parametrize("collection", [list, tuple, set])
 def test_nodes_may_be_given_as_a_collection(collection):

@@ -170,7 +170,7 @@ IN_PLACE = {
     "site/cache.py": "an archive in memory",
     "site/tab.py": "the browser's memory",
     "classroom/grader/code_process.py": "a temporary folder",
-    "cli/replay_worker.py": "a temporary folder",
+    "api/replay_worker.py": "a temporary folder",
     "clients/background.py": "a process's output",
     "clients/load.py": "a process's output",
     "assignments/assignment.py": "a temporary folder",

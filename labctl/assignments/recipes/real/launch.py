@@ -33,7 +33,7 @@ def run_plan(plan: Plan, source: Source, stuck_after_s: float | None = None) -> 
         job = Job(plan, source, Path(folder, "outcome.json"), stuck_after_s)
         try:
             worker = subprocess.run(  # noqa: S603  (our own interpreter and module)
-                python("-m", "labctl.cli.replay_worker"),
+                python("-m", "labctl.api.replay_worker"),
                 input=pickle.dumps(job),
                 env=our_environment() | {"PYTHONBREAKPOINT": "0"},
                 capture_output=True,
