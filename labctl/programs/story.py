@@ -1,27 +1,23 @@
 """Narrates a command on programs, until its consequences are over."""
 
-from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import closing, contextmanager
 
 from labctl.console.line import Line
-from labctl.events.lab_events import OutputUnrecorded, ProgramPrinted
 from labctl.events.recording import parse_with_clients
 from labctl.i18n.text import Text
 from labctl.lab.monitor import Hooks
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.runs import follow
-from labctl.narration.client_timeline import Relevance, story_line
 from labctl.programs.consequences import Consequences
 from labctl.programs.listing import print_programs, program_states
 from labctl.programs.outcome import Outcome
+from labctl.programs.rows import Rows
 from labctl.runtimes.base import wait_until
 from labctl.system import clock
 from labctl.system.program_files import program_names
-from node.budgets import Budget, Rate
-from node.client_events import ClientDid, WatchFired
-from node.events import ClientLost, Record
-from node.fault_events import ClientDisconnected, ClientIsolated, SessionRevoked
+from node.events import Record
+from node.fault_events import ClientDisconnected, SessionRevoked
 
 _QUIET_S = 0.4  # a story ends after so long without news
 _ANSWER_S = 1.5  # or after so long, if a program has yet to print its answer to some
@@ -33,8 +29,6 @@ _REPORT_S = 3.0  # the events of a container arrive a moment later
 _LAG_MS = 120  # or a program's line would overtake the reply that has led to it
 _LONG_WAIT_S = 8.0  # longer than a usual session takes to expire
 _POLL_S = 0.04
-_ROWS = Rate(burst=20, per_s=1)  # for each program, and each of these kinds:
-_FREQUENT_EVENTS = (ClientDid, WatchFired, ProgramPrinted)
 _LOSSES = (SessionRevoked, ClientDisconnected)
 
 
@@ -47,19 +41,16 @@ class Story:
         self.state = Consequences()
         self.remarks: list[Text] = []  # warnings for the end
         self.fault_ends_ms = 0.0  # if the command has set one with `--for`
-        self._relevance = Relevance()
+        name_cells = max(map(len, [*names, *program_names(lab.folder)]))
+        self._rows = Rows(lab.console, self.state, name_cells)
         self._past, self.monitor = follow(
             lab, Hooks(self._show), brief=True, parser=parse_with_clients
         )
         for record in self._past.records:
             self.state.update(record.event)
-            self._relevance.accepts(record)
+            self._rows.skip(record)
         self.state.may_print.clear()
         self._records: list[Record] = []
-        self._budgets: dict[object, Budget] = defaultdict(lambda: Budget(_ROWS))
-        self._omitted: Counter[str] = Counter()
-        self._isolations: set[ClientIsolated] = set()
-        self._name_cells = max(map(len, [*names, *program_names(lab.folder)]))
         self._news_s = clock.monotonic()
         lab.console.origin_ms = clock.now_ms()
 
@@ -119,8 +110,7 @@ class Story:
     def conclude(self) -> None:
         """Print the programs' states, and whatever needs attention."""
         console = self.lab.console
-        for name, count in self._omitted.items():
-            console.note(Text("program.omitted", {"name": name, "count": count}))
+        self._rows.note_omissions()
         console.gap()
         if console.shows_text:  # JSON has its own list
             print_programs(console, program_states(self.lab.folder))
@@ -160,38 +150,11 @@ class Story:
     def _show(self, line: Line, record: Record | None) -> None:
         if record is None:
             return
-        event, console = record.event, self.lab.console
-        self.state.update(event)
+        self.state.update(record.event)
         self._records.append(record)
-        if not self._relevance.accepts(record) or self._is_left_out(line):
-            return
-        self._news_s = clock.monotonic()
-        budget = self._budgets[line.client, type(event)]
-        if isinstance(event, _FREQUENT_EVENTS) and not budget.take(int(line.at_ms)):
-            self._omitted[line.client] += 1
-            return
-        line = story_line(line)
-        if console.on_event:
-            console.on_event(line, record)
-        if console.summarizes:
-            console.narrate_client(line, len("client:") + self._name_cells)
-        else:
-            what = Text("program.row", {"client": line.selector, "what": line.what})
-            console.narrate(line._replace(what=what) if line.client else line)
-
-    def _is_left_out(self, line: Line) -> bool:
-        """Return whether a line is about another client, or says nothing new."""
-        event = line.event
-        if isinstance(event, ClientIsolated):  # there is one for each attempt
-            is_repeat = event in self._isolations
-            self._isolations.add(event)
-            if is_repeat:
-                return True
-        if isinstance(event, ClientLost) and self.state.has_ended(line.client):
-            return True
-        is_about_client = line.client or hasattr(event, "session")
-        is_others = is_about_client and line.client not in self.state.latest
-        return is_others or isinstance(event, OutputUnrecorded)
+        if self._rows.is_news(line, record):
+            self._news_s = clock.monotonic()
+            self._rows.print(line, record)
 
 
 @contextmanager
