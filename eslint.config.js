@@ -1,10 +1,10 @@
 import js from "@eslint/js";
 import globals from "globals";
 
-const files = ["labctl/frontend/**/*.js", "tests/labctl/frontend/**/*.js"];
+const files = ["labctl/web/frontend/**/*.js", "tests/labctl/web/frontend/**/*.js"];
 
 export default [
-  { ignores: ["*", "!labctl/", "labctl/*", "!labctl/frontend/", "labctl/frontend/workers/offline.js", "!tests/", "tests/*", "!tests/labctl/", "tests/labctl/*", "!tests/labctl/frontend/"] },
+  { ignores: ["*", "!labctl/", "labctl/*", "!labctl/web/", "labctl/web/*", "!labctl/web/frontend/", "labctl/web/frontend/workers/offline.js", "!tests/", "tests/*", "!tests/labctl/", "tests/labctl/*", "!tests/labctl/web/", "tests/labctl/web/*", "!tests/labctl/web/frontend/"] },
   {
     files,
     languageOptions: { globals: globals.browser },

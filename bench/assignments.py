@@ -15,7 +15,7 @@ from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from pathlib import Path
 
-from labctl.i18n.quoting import join_command
+from labctl.base.i18n.quoting import join_command
 from tools.harness import java
 
 _ROOT = Path(__file__).parents[1]

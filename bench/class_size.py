@@ -8,8 +8,8 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from bench.feedback import cpu_seconds, hand_in
-from labctl import commands
-from labctl.assignments.check import TRACKS
+from labctl.classroom.assignments.check import TRACKS
+from labctl.cli import commands
 
 SIZES = (30, 300)
 TARGET_RATIO = 12

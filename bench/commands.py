@@ -20,7 +20,7 @@ from functools import partial
 from pathlib import Path
 from statistics import median
 
-from labctl.config.topology import free_base_port
+from labctl.core.config.topology import free_base_port
 
 ROOT = Path(__file__).parents[1]
 RUNTIMES = ("process", "docker", "sim", "exercise")

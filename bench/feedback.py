@@ -13,12 +13,12 @@ import sys
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from labctl import commands
+from labctl.base.console.console import Console
 from labctl.classroom.attempts import storage
 from labctl.classroom.attempts.step_status import current_status
 from labctl.classroom.exercises.exercise import split_commands
-from labctl.console.console import Console
-from labctl.execution.sandbox import Sandbox
+from labctl.cli import commands
+from labctl.core.execution.sandbox import Sandbox
 
 STUDENTS = 40
 TARGET_RATIO = 2

@@ -20,7 +20,7 @@ from urllib.request import HTTPCookieProcessor, ProxyHandler, build_opener
 from bench.busy_clients import CLIENTS, work
 from bench.commands import ROOT
 from bench.pairs import Side, compare
-from labctl.errors import ASKED_FALSE, DONE, INCONCLUSIVE
+from labctl.base.errors import ASKED_FALSE, DONE, INCONCLUSIVE
 from tools.harness.kazoos import connected
 
 WRITES = 6200  # one at a time, they make about 43,000 events

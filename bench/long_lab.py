@@ -18,7 +18,7 @@ from statistics import median
 
 from bench.commands import ROOT
 from bench.measure import build_zkload
-from labctl.config.topology import free_base_port
+from labctl.core.config.topology import free_base_port
 
 WRITES = 100_000
 COMMANDS = ("log", "why", "down --yes")

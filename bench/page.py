@@ -13,8 +13,8 @@ import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
-from labctl.pictures.html import html
-from labctl.pictures.spacetime import full_scope
+from labctl.web.pictures.html import html
+from labctl.web.pictures.spacetime import full_scope
 from tools.harness.browser.chromium import Page
 from tools.harness.browser.live import live_server
 from tools.harness.generated_runs import big_run

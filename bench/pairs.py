@@ -9,7 +9,7 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 from statistics import median
 
-from labctl.config.topology import free_base_port
+from labctl.core.config.topology import free_base_port
 
 
 class Side:

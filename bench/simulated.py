@@ -16,8 +16,8 @@ import time
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
-from labctl.commands import load as load_commands
-from labctl.execution.sandbox import Sandbox
+from labctl.cli.commands import load as load_commands
+from labctl.core.execution.sandbox import Sandbox
 from tools.harness.pages import ENGLISH_PAGES, commands
 
 ROUND = ("do 'create -s /a 1'", "kill leader", "start down", "hold 1-3", "heal --all")

@@ -22,8 +22,8 @@ from pathlib import Path
 
 import psutil
 
-from labctl.commands import load as load_commands
-from labctl.execution.sandbox import Sandbox
+from labctl.cli.commands import load as load_commands
+from labctl.core.execution.sandbox import Sandbox
 from tools.harness.browser.site import BROWSERS, Reader, open_reader, serve_site
 
 VISITS = 3

@@ -10,9 +10,9 @@ if TYPE_CHECKING:
     from labctl.api.fault import Fault, FaultNotFiredError
     from labctl.api.lab import Lab
     from labctl.api.program import NotPrintedError, Program
-    from labctl.console.results import NodeStatus, ProgramStatus, Status
-    from labctl.console.values import Change, Event, Explanation, Output, Reply
-    from labctl.errors import LabError
+    from labctl.base.console.results import NodeStatus, ProgramStatus, Status
+    from labctl.base.console.values import Change, Event, Explanation, Output, Reply
+    from labctl.base.errors import LabError
 
 __all__ = [
     "Change",
@@ -40,7 +40,7 @@ def __getattr__(name: str) -> object:
         return VERSION
     if name in __all__:
         from labctl.api import fault, lab, program
-        from labctl.console import results, values
+        from labctl.base.console import results, values
 
         modules = (results, values, fault, program, lab)
         return next(vars(module)[name] for module in modules if name in vars(module))

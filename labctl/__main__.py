@@ -4,14 +4,14 @@ import gc
 import sys
 from typing import NoReturn
 
-_EXIT_INTERRUPTED = 130  # as in `labctl.errors`, which is not imported yet
+_EXIT_INTERRUPTED = 130  # as in `labctl.base.errors`, which is not imported yet
 
 
 def main() -> NoReturn:
     """Run the command line and exit."""
     gc.set_threshold(50_000)  # imports make many objects and hardly any garbage
     try:
-        from labctl.shipped import SHIPPED
+        from labctl.base.shipped import SHIPPED
 
         sys.path.insert(0, str(SHIPPED))
         from labctl.cli.run import run
@@ -26,9 +26,9 @@ def main() -> NoReturn:
 
 def _report_failed_import(error: Exception) -> None:
     """Print a LabError, such as that for an unsupported Typer, and exit."""
-    from labctl.console.console import Console
-    from labctl.errors import LabError
-    from labctl.execution.language import usable_language
+    from labctl.base.console.console import Console
+    from labctl.base.errors import LabError
+    from labctl.core.execution.language import usable_language
 
     if isinstance(error, LabError):
         Console(usable_language("")).fail(error)

@@ -14,7 +14,7 @@ from shutil import which
 import pytest
 from hypothesis import HealthCheck, settings
 
-from labctl.commands import load
+from labctl.cli.commands import load
 from tests.docker import engine, own_engine
 from tests.e2e import terminal
 from tests.support.kubernetes import own_cluster

@@ -15,9 +15,9 @@ from secrets import token_bytes
 from subprocess import PIPE, TimeoutExpired
 from typing import Any
 
-from labctl.errors import ENVIRONMENT, LabError
-from labctl.shipped import python
-from labctl.system.processes.spawn import spawn
+from labctl.base.errors import ENVIRONMENT, LabError
+from labctl.base.shipped import python
+from labctl.base.system.processes.spawn import spawn
 
 KEY_BYTES = 32
 IDLE_FOLDER = "/"  # between requests: Windows cannot delete a working directory

@@ -4,8 +4,8 @@ import warnings
 from collections.abc import Callable, Iterable
 from typing import Any, Self, TypedDict
 
-from labctl.console.values import Change
-from labctl.errors import USAGE, LabError
+from labctl.base.console.values import Change
+from labctl.base.errors import USAGE, LabError
 
 # A container's events reach the lab a moment after the client has felt the fault.
 REPORT_TIMEOUT_S = 2.0

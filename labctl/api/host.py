@@ -15,10 +15,10 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from labctl.api.connection import IDLE_FOLDER, KEY_BYTES
-from labctl.config.capabilities import HostProcesses, VirtualTime, has
-from labctl.console.streams import redirected
-from labctl.errors import LabError
-from labctl.i18n.text import CATALOG
+from labctl.base.console.streams import redirected
+from labctl.base.errors import LabError
+from labctl.base.i18n.text import CATALOG
+from labctl.core.config.capabilities import HostProcesses, VirtualTime, has
 
 _BACKLOG = 128  # the threads of a test may connect at the same time
 
@@ -83,12 +83,12 @@ def main() -> None:
         runtime = sys.argv[1]
         os.environ["LABCTL_RUNTIME"] = runtime if has(runtime, VirtualTime) else ""
         if has(runtime, HostProcesses) and sys.platform == "linux":
-            from labctl.runtimes.fork_server import fork_nodes
+            from labctl.core.runtimes.fork_server import fork_nodes
 
             cleanup.enter_context(fork_nodes())
         with suppress(LabError):  # an unsupported Typer; each request reports it
             from labctl.api.hosted_lab import remove_all
-            from labctl.commands import load
+            from labctl.cli.commands import load
 
             load()
             cleanup.callback(remove_all)

@@ -12,33 +12,33 @@ from typing import Any, cast
 
 from labctl.api.connection import SwitchedOff
 from labctl.api.outputs import NarratedLine, change_of, explanation_of
-from labctl.clients.background import stop_all
-from labctl.config.capabilities import OwnBridge, VirtualTime, has
-from labctl.config.fault_ledger import Ledger
-from labctl.config.topology import LabSpec, plan
-from labctl.console.console import Console
-from labctl.console.results import Json, Status
-from labctl.console.roles import Role
-from labctl.console.values import Output
-from labctl.errors import ENVIRONMENT, USAGE, LabError
-from labctl.execution.context import Caller
-from labctl.execution.execute import run_command_line
-from labctl.execution.parser import Invocation, parse, tokenize
-from labctl.execution.recorded import invocation_of
-from labctl.execution.sandbox import CaptureStream, Sandbox
-from labctl.faults.firings import has_fired
-from labctl.i18n.quoting import join_command
-from labctl.i18n.text import Text
-from labctl.lab.open_lab import OpenLab, open_lab
-from labctl.lab.runs import current_recording
-from labctl.narration.client_findings import findings, omissions
-from labctl.narration.client_timeline import Subject, beats, steps, story_line
-from labctl.narration.timeline import Timeline
-from labctl.operations.rollback import kill_nodes
-from labctl.programs.ending import end_programs
-from labctl.reports.why import WhyReport
-from labctl.system.home import lab_folder
-from labctl.system.ports import LOOPBACK, is_port_in_use
+from labctl.base.console.console import Console
+from labctl.base.console.results import Json, Status
+from labctl.base.console.roles import Role
+from labctl.base.console.values import Output
+from labctl.base.errors import ENVIRONMENT, USAGE, LabError
+from labctl.base.i18n.quoting import join_command
+from labctl.base.i18n.text import Text
+from labctl.base.system.home import lab_folder
+from labctl.base.system.ports import LOOPBACK, is_port_in_use
+from labctl.cli.reports.why import WhyReport
+from labctl.core.clients.background import stop_all
+from labctl.core.config.capabilities import OwnBridge, VirtualTime, has
+from labctl.core.config.fault_ledger import Ledger
+from labctl.core.config.topology import LabSpec, plan
+from labctl.core.execution.context import Caller
+from labctl.core.execution.execute import run_command_line
+from labctl.core.execution.parser import Invocation, parse, tokenize
+from labctl.core.execution.recorded import invocation_of
+from labctl.core.execution.sandbox import CaptureStream, Sandbox
+from labctl.core.faults.firings import has_fired
+from labctl.core.lab.open_lab import OpenLab, open_lab
+from labctl.core.lab.runs import current_recording
+from labctl.core.narration.client_findings import findings, omissions
+from labctl.core.narration.client_timeline import Subject, beats, steps, story_line
+from labctl.core.narration.timeline import Timeline
+from labctl.core.operations.rollback import kill_nodes
+from labctl.core.programs.ending import end_programs
 from node.client_events import WRITE_OPS, ClientDid
 from node.config_keys import find_key, nearest_key
 from node.system.packages import install_command
@@ -176,7 +176,7 @@ class HostedLab:
         from testcontainers.core.container import Reaper
         from testcontainers.core.labels import create_labels
 
-        from labctl.runtimes.owner import extra_labels
+        from labctl.core.runtimes.owner import extra_labels
 
         if not testcontainers_config.ryuk_disabled:
             Reaper.get_instance()
@@ -220,7 +220,7 @@ class HostedLab:
         """
         published: set[int] = set()
         if has(spec.runtime, OwnBridge):  # the engine's host may not be this one
-            from labctl.runtimes.docker.engine import published_ports
+            from labctl.core.runtimes.docker.engine import published_ports
 
             published = published_ports()
         for first in sample(_PORT_BLOCKS, len(_PORT_BLOCKS)):

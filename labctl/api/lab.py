@@ -14,10 +14,10 @@ from typing import Any, Self, Unpack, cast
 from labctl.api.connection import Host, SwitchedOff
 from labctl.api.fault import Fault, Selection, client_name, is_client, warn_of_unfired
 from labctl.api.program import LabCommands, Program
-from labctl.console.results import Status
-from labctl.console.values import Change, Explanation, Output, Reply
-from labctl.errors import NO_MATCH, USAGE, LabError
-from labctl.i18n.text import ENGLISH
+from labctl.base.console.results import Status
+from labctl.base.console.values import Change, Explanation, Output, Reply
+from labctl.base.errors import NO_MATCH, USAGE, LabError
+from labctl.base.i18n.text import ENGLISH
 
 Node = int | str  # an id, or a role such as "leader" and "follower:1"
 Nodes = Node | Collection[Node]  # one node, or a list, tuple or set of them

@@ -6,11 +6,11 @@ unpickles them without importing `node`.
 
 from collections.abc import Sequence
 
-from labctl.console.line import STORY, Action, Line
-from labctl.console.results import Status
-from labctl.console.values import Change, Event, Explanation, Output
-from labctl.i18n.text import Text, text
-from labctl.reports.why import WhyReport
+from labctl.base.console.line import STORY, Action, Line
+from labctl.base.console.results import Status
+from labctl.base.console.values import Change, Event, Explanation, Output
+from labctl.base.i18n.text import Text, text
+from labctl.cli.reports.why import WhyReport
 from node.events import Record
 
 NarratedLine = tuple[Line, Record | None]  # the lab narrates its own actions directly

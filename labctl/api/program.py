@@ -7,9 +7,16 @@ from pathlib import Path
 from typing import NamedTuple, Unpack
 
 from labctl.api.fault import Fault, Selection
-from labctl.console.results import ProgramStatus, Status
-from labctl.console.values import Change
-from labctl.system.program_log import ENDED, KEEPER, STARTED, STDOUT, LogLine, LogTail
+from labctl.base.console.results import ProgramStatus, Status
+from labctl.base.console.values import Change
+from labctl.base.system.program_log import (
+    ENDED,
+    KEEPER,
+    STARTED,
+    STDOUT,
+    LogLine,
+    LogTail,
+)
 
 _POLL_S = 0.02
 _EXIT_POLL_S = 0.1

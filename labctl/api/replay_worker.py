@@ -7,7 +7,7 @@ import pickle
 import sys
 
 from labctl.api.lab import Lab
-from labctl.assignments.recipes.real import director
+from labctl.classroom.assignments.recipes.real import director
 
 
 def main() -> None:

@@ -6,6 +6,12 @@ from contextlib import suppress
 from itertools import count
 from pathlib import Path
 
+from labctl.base.console.console import Console
+from labctl.base.errors import LabError
+from labctl.base.i18n.text import Text
+from labctl.base.system.atomic import write_new
+from labctl.base.system.home import home
+from labctl.base.system.outputs import holds_submission
 from labctl.classroom.attempts import code_files, storage, submission
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.partners import partners_of
@@ -15,13 +21,7 @@ from labctl.classroom.exercises.exercise import Step
 from labctl.classroom.journal import CodeAttached, is_journal_record
 from labctl.classroom.scoring.marking import Marks
 from labctl.classroom.scoring.verdicts import is_action
-from labctl.console.console import Console
-from labctl.errors import LabError
-from labctl.events.lab_events import LabOpened
-from labctl.i18n.text import Text
-from labctl.system.atomic import write_new
-from labctl.system.home import home
-from labctl.system.outputs import holds_submission
+from labctl.core.events.lab_events import LabOpened
 from node.events import Record
 
 

@@ -6,16 +6,16 @@ from typing import NamedTuple
 
 import yaml
 
+from labctl.base.console.console import Console
+from labctl.base.i18n.text import LANGUAGES
+from labctl.base.shipped import SHIPPED
 from labctl.classroom.attempts.scripted_lab import ScriptedLab
 from labctl.classroom.journal import events_of
-from labctl.console.console import Console
-from labctl.events.lab_events import LabOpened
-from labctl.events.recording import Recording
-from labctl.i18n.text import LANGUAGES
-from labctl.pictures.html import Names, html
-from labctl.pictures.saving import reporting_write_errors, save
-from labctl.pictures.spacetime import full_scope
-from labctl.shipped import SHIPPED
+from labctl.core.events.lab_events import LabOpened
+from labctl.core.events.recording import Recording
+from labctl.web.pictures.html import Names, html
+from labctl.web.pictures.saving import reporting_write_errors, save
+from labctl.web.pictures.spacetime import full_scope
 
 SEED = 1
 

@@ -8,10 +8,10 @@ import subprocess
 import sys
 from pathlib import Path
 
+from labctl.base.i18n.quoting import join_command
+from labctl.base.i18n.text import Text, text
+from labctl.base.shipped import our_environment, python
 from labctl.classroom.exercises.names import id_of
-from labctl.i18n.quoting import join_command
-from labctl.i18n.text import Text, text
-from labctl.shipped import our_environment, python
 
 
 def points(

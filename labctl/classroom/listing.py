@@ -5,6 +5,11 @@ from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from typing import NamedTuple
 
+from labctl.base.console.console import Console
+from labctl.base.console.content import Content, Styled
+from labctl.base.console.theme import GOOD, NOTE, Mark
+from labctl.base.errors import LabError
+from labctl.base.i18n.text import Text
 from labctl.classroom.attempts import attempt, storage
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.earned import settle
@@ -19,11 +24,6 @@ from labctl.classroom.exercises.course import (
 )
 from labctl.classroom.exercises.exercise import Exercise
 from labctl.classroom.levels.level_map import chapters, level_ids
-from labctl.console.console import Console
-from labctl.console.content import Content, Styled
-from labctl.console.theme import GOOD, NOTE, Mark
-from labctl.errors import LabError
-from labctl.i18n.text import Text
 
 _BAR_CELLS = 20
 _NEARBY_ROWS = 2  # before and after the next exercise

@@ -5,24 +5,24 @@ import signal
 import sys
 import traceback
 
-from labctl.clients.endpoints import TIMEOUT_S, run_command, run_in_session
-from labctl.clients.execute import CommandResult, result_text
-from labctl.clients.grammar import parse_command
-from labctl.clients.node_reads import read
-from labctl.config.topology import LabSpec, free_base_port
-from labctl.console.console import Console
-from labctl.console.roles import Role
-from labctl.console.theme import Mark
-from labctl.console.typed import plain_answer, yes_or_no
-from labctl.errors import TIMED_OUT, USAGE, LabError, ServerSilent
-from labctl.i18n.text import Text
-from labctl.lab.open_lab import OpenLab, open_for_change, open_lab
-from labctl.lab.status import select_sids
-from labctl.operations import kill_start as change
-from labctl.operations.down import down
-from labctl.operations.up import up
-from labctl.runtimes.base import wait_until
-from labctl.system.home import lab_folder
+from labctl.base.console.console import Console
+from labctl.base.console.roles import Role
+from labctl.base.console.theme import Mark
+from labctl.base.console.typed import plain_answer, yes_or_no
+from labctl.base.errors import TIMED_OUT, USAGE, LabError, ServerSilent
+from labctl.base.i18n.text import Text
+from labctl.base.system.home import lab_folder
+from labctl.core.clients.endpoints import TIMEOUT_S, run_command, run_in_session
+from labctl.core.clients.execute import CommandResult, result_text
+from labctl.core.clients.grammar import parse_command
+from labctl.core.clients.node_reads import read
+from labctl.core.config.topology import LabSpec, free_base_port
+from labctl.core.lab.open_lab import OpenLab, open_for_change, open_lab
+from labctl.core.lab.status import select_sids
+from labctl.core.operations import kill_start as change
+from labctl.core.operations.down import down
+from labctl.core.operations.up import up
+from labctl.core.runtimes.base import wait_until
 from node.system.signals import HANGUP
 
 _EXIT_SIGNALS = (signal.SIGINT, signal.SIGTERM, HANGUP)

@@ -9,7 +9,7 @@ from collections.abc import Callable
 from importlib import import_module
 from pathlib import Path
 
-from labctl.execution.preloading import preload_commands
+from labctl.core.execution.preloading import preload_commands
 
 RequestHandler = Callable[[str, str], bytes]
 
@@ -22,8 +22,8 @@ def preload() -> None:
     gc.set_threshold(50_000)
     import_module("labctl.site.tab")
     preload_commands()
-    from labctl.commands import load
-    from labctl.i18n.text import CATALOG
+    from labctl.base.i18n.text import CATALOG
+    from labctl.cli.commands import load
 
     load()
     list(CATALOG)  # parses every file of texts
@@ -31,7 +31,7 @@ def preload() -> None:
 
 def start() -> RequestHandler:
     """Adapt this interpreter to the lab; return the function that answers requests."""
-    from labctl.commands import load
+    from labctl.cli.commands import load
     from labctl.site.tab import Tab
 
     load()

@@ -14,19 +14,19 @@ import sys
 from collections.abc import Sequence
 from tempfile import TemporaryDirectory
 
-from labctl.commands import load
-from labctl.config.capabilities import HostProcesses, has
-from labctl.console.console import Console
-from labctl.console.roles import Role
-from labctl.console.streams import configure_stream
-from labctl.errors import CONFLICT, USAGE, LabError
-from labctl.execution.breakpoint_hook import ignoring_breakpoints
-from labctl.execution.context import Caller
-from labctl.execution.execute import as_lab_error, run_command_line
-from labctl.execution.language import usable_language
-from labctl.shipped import our_environment, python
-from labctl.system.home import home, lab_folder, make_home_private
-from labctl.system.lock import locked, locked_in_turn
+from labctl.base.console.console import Console
+from labctl.base.console.roles import Role
+from labctl.base.console.streams import configure_stream
+from labctl.base.errors import CONFLICT, USAGE, LabError
+from labctl.base.shipped import our_environment, python
+from labctl.base.system.home import home, lab_folder, make_home_private
+from labctl.base.system.lock import locked, locked_in_turn
+from labctl.cli.commands import load
+from labctl.core.config.capabilities import HostProcesses, has
+from labctl.core.execution.breakpoint_hook import ignoring_breakpoints
+from labctl.core.execution.context import Caller
+from labctl.core.execution.execute import as_lab_error, run_command_line
+from labctl.core.execution.language import usable_language
 
 LAB = "ide"
 _REAL_ARGS = re.compile(r"(?P<target>[123]|watch)(?: (?P<port>[0-9]{4,5}))?")
@@ -78,11 +78,11 @@ def _simulate(command: Sequence[str]) -> int:
 
 def _create_lab(base_port: int | None, console: Console) -> None:
     """Write the files of three servers, unless they exist; start none of them."""
-    from labctl.config import topology  # these import source that may not compile
-    from labctl.lab.open_lab import OpenLab
-    from labctl.operations.port_checks import check_ports_free
-    from labctl.operations.prepare import prepare
-    from labctl.system.ownership import check_free
+    from labctl.base.system.ownership import check_free
+    from labctl.core.config import topology  # these import source that may not compile
+    from labctl.core.lab.open_lab import OpenLab
+    from labctl.core.operations.port_checks import check_ports_free
+    from labctl.core.operations.prepare import prepare
 
     folder = lab_folder(LAB)
     if existing := topology.load(folder):
@@ -100,7 +100,7 @@ def _create_lab(base_port: int | None, console: Console) -> None:
 
 def _serve(sid: int) -> None:
     """Do what `python -m node zoo.cfg` does, with the lab's token and faults."""
-    from labctl.config.fault_ledger import environment
+    from labctl.core.config.fault_ledger import environment
     from node.__main__ import main as run_server
 
     folder = lab_folder(LAB)

@@ -6,14 +6,14 @@ import sys
 from contextlib import suppress
 from typing import NoReturn
 
-from labctl.commands import load
-from labctl.console.streams import configure_stream
-from labctl.errors import ENVIRONMENT, PIPE_ERRNOS
-from labctl.execution.context import Caller
-from labctl.execution.execute import run_command_line
-from labctl.execution.language import usable_language
-from labctl.execution.pasted import repair
-from labctl.i18n.text import Text, text
+from labctl.base.console.streams import configure_stream
+from labctl.base.errors import ENVIRONMENT, PIPE_ERRNOS
+from labctl.base.i18n.text import Text, text
+from labctl.cli.commands import load
+from labctl.core.execution.context import Caller
+from labctl.core.execution.execute import run_command_line
+from labctl.core.execution.language import usable_language
+from labctl.core.execution.pasted import repair
 
 _COMPLETION_ENV = "_LABCTL_COMPLETE"  # the shell sets this variable when TAB is pressed
 _COMPLETION_FLAGS = ("--install-completion", "--show-completion")

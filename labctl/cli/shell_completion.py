@@ -9,7 +9,7 @@ from typing import Any, NamedTuple, NoReturn
 import typer
 from typer.core import TyperCommand
 
-from labctl.execution.completion import complete
+from labctl.core.execution.completion import complete
 
 _BASH_BREAKS = ("=", ":")
 

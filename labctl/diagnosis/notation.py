@@ -8,7 +8,7 @@ import re
 from collections.abc import Mapping
 from typing import NamedTuple
 
-from labctl.i18n.text import Text
+from labctl.base.i18n.text import Text
 from node.config_keys import find_key
 from node.image.dialects import (
     BITNAMI,

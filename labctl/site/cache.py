@@ -10,8 +10,8 @@ from pathlib import Path
 from typing import Any
 from zipfile import BadZipFile, ZipFile
 
-from labctl.system.atomic import write_atomically
-from labctl.system.home import home
+from labctl.base.system.atomic import write_atomically
+from labctl.base.system.home import home
 
 FILE = "site-cache.zip"
 

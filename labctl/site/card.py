@@ -3,6 +3,13 @@
 from pathlib import Path
 from typing import Any
 
+from labctl.base.console.console import Console
+from labctl.base.console.content import plain, resolve
+from labctl.base.console.spans import SpanStream
+from labctl.base.errors import LabError
+from labctl.base.i18n.quoting import join_command
+from labctl.base.i18n.text import Text, text
+from labctl.base.system.inputs import read_text
 from labctl.classroom.attempts import attempt, storage
 from labctl.classroom.attempts.checklist import outcome
 from labctl.classroom.attempts.exhibit import print_exhibit
@@ -13,16 +20,9 @@ from labctl.classroom.attempts.submission import file_name
 from labctl.classroom.exercises.exercise import Question, Variables
 from labctl.classroom.journal import CommandGiven, events_of
 from labctl.classroom.scoring.mark import Mark
-from labctl.console.console import Console
-from labctl.console.content import plain, resolve
-from labctl.console.spans import SpanStream
-from labctl.errors import LabError
-from labctl.i18n.quoting import join_command
-from labctl.i18n.text import Text, text
-from labctl.lab.open_lab import open_lab
-from labctl.lab.runs import current_recording
+from labctl.core.lab.open_lab import open_lab
+from labctl.core.lab.runs import current_recording
 from labctl.site import terminal
-from labctl.system.inputs import read_text
 
 Json = dict[str, Any]
 _UNTRACED = ("labctl wait", "labctl doctor")  # they remain until a later one has run

@@ -4,7 +4,7 @@ import shlex
 from collections.abc import Sequence
 from itertools import groupby
 
-from labctl.execution.parser import parse
+from labctl.core.execution.parser import parse
 from labctl.site import link
 from labctl.site.chapter_blocks import Block, Chapter, Figure, LabPicture, Prose, Step
 

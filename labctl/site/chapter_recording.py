@@ -8,16 +8,16 @@ from contextlib import chdir
 from dataclasses import dataclass, field
 from typing import Any
 
-from labctl.console.spans import Span
-from labctl.errors import ENVIRONMENT, LabError
-from labctl.i18n.quoting import join_command
-from labctl.i18n.text import ENGLISH, LANGUAGES
-from labctl.pictures.entries import Entry
-from labctl.shipped import SHIPPED
+from labctl.base.console.spans import Span
+from labctl.base.errors import ENVIRONMENT, LabError
+from labctl.base.i18n.quoting import join_command
+from labctl.base.i18n.text import ENGLISH, LANGUAGES
+from labctl.base.shipped import SHIPPED
 from labctl.site import link
 from labctl.site.chapter_blocks import Chapter, LabPicture, Moment, Step
 from labctl.site.chapter_pictures import BOOK_SEED, lab_after
 from labctl.site.recorder import Recorder, Run
+from labctl.web.pictures.entries import Entry
 
 
 @dataclass

@@ -4,7 +4,7 @@ import re
 
 from rich.cells import cell_len
 
-from labctl.console.printer import INDENT
+from labctl.base.console.printer import INDENT
 from labctl.site.chapter_blocks import Command
 
 _NOT_SHOWN = re.compile(r"…|\(exit \d+\)|")

@@ -29,8 +29,8 @@ import re
 from html import unescape
 from pathlib import Path
 
-from labctl.i18n.text import CHINESE, ENGLISH, Text, text
-from labctl.shipped import SHIPPED
+from labctl.base.i18n.text import CHINESE, ENGLISH, Text, text
+from labctl.base.shipped import SHIPPED
 from labctl.site.chapter_blocks import (
     Block,
     Chapter,

@@ -7,22 +7,22 @@ import zlib
 from pathlib import Path
 from typing import Any
 
-from labctl.assignments.check import TRACKS, check
-from labctl.assignments.report import Failure, Report
-from labctl.assignments.track import filename_of
+from labctl.base.console.console import Console
+from labctl.base.errors import USAGE, CodeTooLarge
+from labctl.base.i18n.text import ENGLISH, LANGUAGES, Text
+from labctl.base.shipped import SHIPPED
+from labctl.base.usercode.source import SIZE_MAX, Source
+from labctl.classroom.assignments.check import TRACKS, check
+from labctl.classroom.assignments.report import Failure, Report
+from labctl.classroom.assignments.track import filename_of
 from labctl.classroom.attempts import attempt, storage
 from labctl.classroom.attempts.code_checks import record_check
 from labctl.classroom.attempts.step_status import current_status
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import Bilingual
-from labctl.console.console import Console
-from labctl.errors import USAGE, CodeTooLarge
-from labctl.execution.sandbox import Sandbox
-from labctl.i18n.text import ENGLISH, LANGUAGES, Text
-from labctl.pictures.json_data import to_json
-from labctl.shipped import SHIPPED
+from labctl.core.execution.sandbox import Sandbox
 from labctl.site.names import correct_name
-from labctl.usercode.source import SIZE_MAX, Source
+from labctl.web.pictures.json_data import to_json
 from node import rules
 
 Json = dict[str, Any]

@@ -3,17 +3,17 @@
 from contextlib import suppress
 from typing import Any
 
+from labctl.base.console.console import Console
+from labctl.base.console.content import plain, resolve
+from labctl.base.console.theme import Mark
+from labctl.base.errors import LabError
+from labctl.base.i18n.text import Text, text
 from labctl.classroom import listing
 from labctl.classroom.attempts.feedback import duration_of
 from labctl.classroom.attempts.storage import exercise_name
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.course import CHAPTER_OF, OPTIONAL
 from labctl.classroom.exercises.exercise import DEFAULT_STUDENT, seed_of
-from labctl.console.console import Console
-from labctl.console.content import plain, resolve
-from labctl.console.theme import Mark
-from labctl.errors import LabError
-from labctl.i18n.text import Text, text
 
 Json = dict[str, Any]
 

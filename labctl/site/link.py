@@ -10,9 +10,9 @@ import shlex
 from typing import NamedTuple
 from urllib.parse import parse_qsl, urlencode
 
-from labctl.errors import USAGE, LabError
-from labctl.execution import parser
-from labctl.i18n.quoting import join_command
+from labctl.base.errors import USAGE, LabError
+from labctl.base.i18n.quoting import join_command
+from labctl.core.execution import parser
 
 SEED = 7
 COMMANDS_MAX = 200

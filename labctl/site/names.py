@@ -3,9 +3,9 @@
 from collections.abc import Mapping
 from contextlib import suppress
 
+from labctl.base.errors import LabError
 from labctl.classroom.attempts import attempt, starting, storage
 from labctl.classroom.attempts.student_name import remember_name
-from labctl.errors import LabError
 
 
 def correct_name(corrections: Mapping[str, str]) -> bool:

@@ -7,7 +7,7 @@ from contextlib import contextmanager
 from functools import partial
 from pathlib import Path
 
-from labctl.errors import ENVIRONMENT, LabError
+from labctl.base.errors import ENVIRONMENT, LabError
 
 _STARTED_MARKER = "pyodide started"
 _SCRIPT = f"""

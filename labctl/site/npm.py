@@ -6,8 +6,8 @@ import tempfile
 from hashlib import sha256
 from pathlib import Path
 
-from labctl.system.atomic import write_atomically
-from labctl.system.home import home
+from labctl.base.system.atomic import write_atomically
+from labctl.base.system.home import home
 
 
 class DownloadFailed(Exception):

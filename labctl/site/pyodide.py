@@ -4,8 +4,8 @@ import tarfile
 from hashlib import sha256
 from pathlib import Path
 
-from labctl.errors import ENVIRONMENT, LabError
-from labctl.i18n.text import Text
+from labctl.base.errors import ENVIRONMENT, LabError
+from labctl.base.i18n.text import Text
 from labctl.site import npm
 
 VERSION = "314.0.8"

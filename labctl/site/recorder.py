@@ -3,17 +3,17 @@
 from copy import copy
 from typing import Any, Self
 
-from labctl.console.spans import Span, SpanStream
-from labctl.events.cluster_state import initial_state
-from labctl.events.lab_events import LabOpened
-from labctl.events.recording import Recording
-from labctl.execution.sandbox import Sandbox
-from labctl.i18n.text import ENGLISH, LANGUAGES
-from labctl.pictures.entries import Entries, Entry
-from labctl.pictures.html import diagram
-from labctl.pictures.spacetime import Scope, layout
+from labctl.base.console.spans import Span, SpanStream
+from labctl.base.i18n.text import ENGLISH, LANGUAGES
+from labctl.base.system.home import environment
+from labctl.core.events.cluster_state import initial_state
+from labctl.core.events.lab_events import LabOpened
+from labctl.core.events.recording import Recording
+from labctl.core.execution.sandbox import Sandbox
 from labctl.site import terminal
-from labctl.system.home import environment
+from labctl.web.pictures.entries import Entries, Entry
+from labctl.web.pictures.html import diagram
+from labctl.web.pictures.spacetime import Scope, layout
 
 _COLUMNS = 62  # of a step's output beside the picture, on a small laptop
 _TAB_HOME = "/lab/home"

@@ -6,13 +6,13 @@ from io import StringIO
 
 import segno
 
-from labctl.console.console import Console
-from labctl.console.theme import Mark
-from labctl.i18n.text import Text
-from labctl.live.guard import split_target
-from labctl.live.http import HttpRequest, Response, text_response
-from labctl.live.serve import Address, serving
-from labctl.live.served_site import announcing
+from labctl.base.console.console import Console
+from labctl.base.console.theme import Mark
+from labctl.base.i18n.text import Text
+from labctl.web.live.guard import split_target
+from labctl.web.live.http import HttpRequest, Response, text_response
+from labctl.web.live.serve import Address, serving
+from labctl.web.live.served_site import announcing
 
 _CONTENT_TYPES = {
     "html": "text/html; charset=utf-8",

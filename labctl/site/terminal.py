@@ -6,16 +6,16 @@ import re
 import shlex
 from collections.abc import Sequence
 
-from labctl.console.console import Console
-from labctl.console.content import Content, Styled
-from labctl.console.roles import Role
-from labctl.console.spans import Span, SpanStream
-from labctl.errors import USAGE, LabError
-from labctl.execution import completion
-from labctl.execution.pasted import repair
-from labctl.execution.sandbox import Sandbox
-from labctl.i18n.markup import COMMAND
-from labctl.i18n.text import Text
+from labctl.base.console.console import Console
+from labctl.base.console.content import Content, Styled
+from labctl.base.console.roles import Role
+from labctl.base.console.spans import Span, SpanStream
+from labctl.base.errors import USAGE, LabError
+from labctl.base.i18n.markup import COMMAND
+from labctl.base.i18n.text import Text
+from labctl.core.execution import completion
+from labctl.core.execution.pasted import repair
+from labctl.core.execution.sandbox import Sandbox
 
 OUTPUT_CHARS_MAX = 200_000  # characters of one command's output
 TAB_MUTED_ROLES = frozenset({Role.CONNECTION, Role.LEGEND})  # its screen is small

@@ -8,11 +8,11 @@ import shlex
 from collections.abc import Callable, Sequence
 from typing import Any, NamedTuple
 
-from labctl.i18n.text import Text, translations
-from labctl.pictures.frames import Scene
+from labctl.base.i18n.text import Text, translations
 from labctl.site.link import SEED, Command, Link
 from labctl.site.recorder import Recorder
 from labctl.site.recording import record
+from labctl.web.pictures.frames import Scene
 
 NO_NODE = 0
 _SERVER_QUESTIONS = ("leader", "commits", "dare")  # a click on a server answers them

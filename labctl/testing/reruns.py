@@ -8,8 +8,8 @@ import pytest
 from _pytest.runner import runtestprotocol  # as every plugin that reruns tests does
 
 from labctl.api.fault import REPORT_TIMEOUT_S
-from labctl.i18n.quoting import join_command
-from labctl.i18n.text import Text, text
+from labctl.base.i18n.quoting import join_command
+from labctl.base.i18n.text import Text, text
 from labctl.testing.lab import ZooKeeperLab, language
 
 _RERUNS_MAX = 1000  # a fault lets at most this many requests pass first

@@ -7,10 +7,10 @@ from typing import Any, TypeVar
 
 from labctl.api.fault import Fault
 from labctl.api.lab import Nodes
-from labctl.console.values import Change
-from labctl.errors import USAGE, LabError
-from labctl.i18n.text import Text
-from labctl.system.relay import LOOPBACK, Relay
+from labctl.base.console.values import Change
+from labctl.base.errors import USAGE, LabError
+from labctl.base.i18n.text import Text
+from labctl.base.system.relay import LOOPBACK, Relay
 
 T = TypeVar("T")
 

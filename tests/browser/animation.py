@@ -7,10 +7,10 @@ from pathlib import Path
 
 from PIL import Image
 
-from labctl.commands import load as load_commands
-from labctl.pictures.html import html
-from labctl.pictures.spacetime import full_scope
+from labctl.cli.commands import load as load_commands
 from labctl.site.recording import record
+from labctl.web.pictures.html import html
+from labctl.web.pictures.spacetime import full_scope
 from tools.harness.browser.chromium import Page
 from tools.harness.generated_runs import big_run
 

@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from labctl.execution.sandbox import Sandbox
-from labctl.shipped import SHIPPED
+from labctl.base.shipped import SHIPPED
+from labctl.core.execution.sandbox import Sandbox
 from tests.browser.warm_page import WarmPage, write_holder
 from tests.docker.own_engine import machine_lock
 from tests.docs.examples import blocks

@@ -4,8 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from labctl.pictures.html import html
-from labctl.pictures.spacetime import full_scope
+from labctl.web.pictures.html import html
+from labctl.web.pictures.spacetime import full_scope
 from tools.harness.browser.chromium import Page
 from tools.harness.generated_runs import big_run
 

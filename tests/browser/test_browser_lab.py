@@ -7,9 +7,9 @@ import zlib
 
 import pytest
 
-from labctl.errors import BUG, ENVIRONMENT
-from labctl.execution.declaration import subcommands
-from labctl.execution.sandbox import Sandbox
+from labctl.base.errors import BUG, ENVIRONMENT
+from labctl.core.execution.declaration import subcommands
+from labctl.core.execution.sandbox import Sandbox
 from labctl.site import build
 from tests.browser.axe import axe_violations, load_axe
 from tests.browser.course import STEP_BUTTON, choose_view, open_chapter

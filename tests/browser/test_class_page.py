@@ -4,11 +4,11 @@ from pathlib import Path
 
 import pytest
 
+from labctl.base.console.console import Console
 from labctl.classroom.exercises.exercise import THINKING_SCALE
 from labctl.classroom.grader.grading import grade
 from labctl.classroom.reports import student_page
 from labctl.classroom.reports.page import render
-from labctl.console.console import Console
 from tests.browser.axe import axe_violations, load_axe
 from tests.browser.test_exported_page import VIEWPORT_SIZES, screenshot_path
 from tests.labctl.classroom.handing_in import hand_in, solved, submissions

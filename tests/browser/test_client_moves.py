@@ -6,7 +6,7 @@ import pytest
 
 from tests.browser.axe import axe_violations, load_axe
 from tests.browser.course import choose_view
-from tests.labctl.pictures.client_runs import QUEUE
+from tests.labctl.web.pictures.client_runs import QUEUE
 from tests.support.messages import says, wording
 from tools.harness.browser.site import open_reader
 

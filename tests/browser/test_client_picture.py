@@ -2,10 +2,10 @@
 
 import pytest
 
-from labctl.execution.sandbox import Sandbox
+from labctl.core.execution.sandbox import Sandbox
 from tests.browser.axe import axe_violations, load_axe
 from tests.browser.course import choose_view, experiment
-from tests.labctl.pictures.client_runs import CROWD, QUEUE, STALE_READ, TWO_MASTERS
+from tests.labctl.web.pictures.client_runs import CROWD, QUEUE, STALE_READ, TWO_MASTERS
 from tests.support.messages import wording
 from tools.harness.browser.site import Reader, open_reader
 

@@ -2,13 +2,13 @@
 
 import pytest
 
+from labctl.base.console.console import Console
 from labctl.classroom.grader.grading import grade
-from labctl.console.console import Console
 from tests.browser.axe import axe_violations, load_axe
 from tests.browser.course import choose, settle, shown_text
 from tests.browser.test_small_screens import box_of
-from tests.labctl.assignments.replications import WRONG
-from tests.labctl.assignments.solutions import CORRECT_RULES
+from tests.labctl.classroom.assignments.replications import WRONG
+from tests.labctl.classroom.assignments.solutions import CORRECT_RULES
 from tests.labctl.classroom.test_code_exercises import COUNTER_SOURCE
 from tests.support.messages import says, wording
 from tools.harness.browser.driver import CONTROL

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from labctl.execution.sandbox import Sandbox
+from labctl.core.execution.sandbox import Sandbox
 from tests.browser.axe import axe_violations, load_axe
 from tests.browser.course import address
 from tests.browser.exercises import answer, begin, follow, hand_in, run_commands

@@ -6,17 +6,17 @@ from pathlib import Path
 
 import pytest
 
+from labctl.base.console.console import Console
 from labctl.classroom.exercises import folders, library
 from labctl.classroom.grader.grading import grade
-from labctl.console.console import Console
-from labctl.execution.sandbox import Sandbox
+from labctl.core.execution.sandbox import Sandbox
 from tests.browser.course import choose, settle
 from tests.browser.exercises import answer, begin, follow, hand_in, run_commands
 from tests.browser.solver import Edit, solve
 from tests.browser.storage import saved_files
-from tests.labctl.assignments.elections import EAGER
-from tests.labctl.assignments.replications import ZAB
-from tests.labctl.assignments.solutions import CORRECT_RULES
+from tests.labctl.classroom.assignments.elections import EAGER
+from tests.labctl.classroom.assignments.replications import ZAB
+from tests.labctl.classroom.assignments.solutions import CORRECT_RULES
 from tests.support.messages import says, wording
 from tools.harness.browser.site import Reader, open_reader
 from tools.harness.waiting import wait_for

@@ -6,10 +6,10 @@ from pathlib import Path
 
 import pytest
 
-from labctl.execution.sandbox import Sandbox
-from labctl.lab.runs import load
-from labctl.pictures.html import html
-from labctl.pictures.spacetime import full_scope
+from labctl.core.execution.sandbox import Sandbox
+from labctl.core.lab.runs import load
+from labctl.web.pictures.html import html
+from labctl.web.pictures.spacetime import full_scope
 from tests.support.goldens import is_rewriting
 from tests.support.messages import wording
 from tools.harness.browser.chromium import Page
@@ -18,7 +18,7 @@ pytestmark = pytest.mark.browser
 
 ROOT = Path(__file__).parents[2]
 RECORDING = ROOT / "tests" / "vectors" / "runs" / "ghost.jsonl.gz"  # a TRUNC in it
-STYLES_DIR = ROOT / "labctl" / "frontend"
+STYLES_DIR = ROOT / "labctl" / "web" / "frontend"
 SHIFT = 8
 IS_READY_JS = "Boolean(window.quorumlab)"
 PLAYER_JS = "quorumlab.player"

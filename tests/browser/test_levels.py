@@ -5,7 +5,7 @@ import json
 import pytest
 
 from labctl.classroom.levels.level_map import level_ids
-from labctl.execution.sandbox import Sandbox
+from labctl.core.execution.sandbox import Sandbox
 from tests.browser.axe import axe_violations, load_axe
 from tests.browser.levels import click_move, solve_level, wait_until_settled
 from tests.support.messages import says, wording

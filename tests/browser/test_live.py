@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from labctl.i18n.text import LANGUAGES
+from labctl.base.i18n.text import LANGUAGES
 from tests.browser.axe import axe_violations, load_axe
 from tests.browser.test_exported_page import (
     CURRENT_IS_VISIBLE_JS,

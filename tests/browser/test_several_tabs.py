@@ -6,8 +6,8 @@ from random import Random
 
 import pytest
 
+from labctl.base.console.console import Console
 from labctl.classroom.grader.grading import grade
-from labctl.console.console import Console
 from tests.browser.exercises import hand_in
 from tests.browser.levels import click_move, solve_level
 from tests.browser.storage import saved_files

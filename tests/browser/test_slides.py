@@ -5,10 +5,10 @@ import re
 
 import pytest
 
+from labctl.base.shipped import SHIPPED
 from labctl.classroom.exercises import library
 from labctl.classroom.projector import show
 from labctl.classroom.projector.deck import deck
-from labctl.shipped import SHIPPED
 from tests.browser.axe import axe_violations, load_axe
 from tools.harness.browser.firefox import Firefox
 from tools.harness.browser.webkit import WebKit

@@ -2,8 +2,8 @@
 
 import pytest
 
+from labctl.base.console.console import Console
 from labctl.classroom.grader.grading import grade
-from labctl.console.console import Console
 from tests.browser.axe import axe_violations, load_axe
 from tests.browser.exercises import hand_in
 from tests.browser.tabs import SOURCE_JS, Tabs, finish, ticked, type_code

@@ -7,7 +7,7 @@ import pytest
 
 from labctl.classroom.attempts import submission
 from labctl.classroom.journal import CommandGiven, events_of, is_journal_record
-from labctl.execution.sandbox import Sandbox
+from labctl.core.execution.sandbox import Sandbox
 from tests.browser.course import experiment, open_chapter
 from tests.browser.exercises import begin
 from tests.browser.levels import wait_until_settled

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pip
 
-from labctl.runtimes.docker.engine import endpoint
+from labctl.core.runtimes.docker.engine import endpoint
 from tests.docker import engine
 from tests.docs.shell import installed, run
 from tools.harness.pages import ROOT
@@ -75,7 +75,7 @@ def use_edited_copy(cli, folder):
     for package in ("labctl", "node", "simulator"):
         shutil.copytree(ROOT / package, folder / package)
     shutil.copy(ROOT / "Dockerfile", folder)
-    config = folder / "labctl/config/config_files.py"
+    config = folder / "labctl/core/config/config_files.py"
     config.write_text(f"{config.read_text()}\nIMAGE = {copy_tag(cli)!r}\n")
     rules = folder / "node/rules.py"
     rules.write_text(f"{rules.read_text()}# {os.urandom(8).hex()}\n")

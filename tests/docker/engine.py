@@ -4,7 +4,7 @@ import os
 import shutil
 import subprocess
 
-from labctl.runtimes.docker.build_context import build_context, pack
+from labctl.core.runtimes.docker.build_context import build_context, pack
 
 IMAGE = "quorumlab-test:local"
 LOCAL_BASE_IMAGE = "quorumlab-base:local"  # made by .ci/docker-base, no registry needed

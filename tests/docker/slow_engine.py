@@ -7,7 +7,7 @@ import time
 from contextlib import contextmanager, nullcontext, suppress
 from socketserver import BaseRequestHandler, ThreadingTCPServer
 
-from labctl.runtimes.docker.engine import endpoint
+from labctl.core.runtimes.docker.engine import endpoint
 
 _CHANGE_S = 0.3  # longer than an election
 _QUERY_S = 0.02

@@ -6,7 +6,7 @@ from shutil import which
 
 import pytest
 
-from labctl.config.config_files import IMAGE
+from labctl.core.config.config_files import IMAGE
 from tests.docker.checkout import fresh_checkout
 from tests.docker.own_engine import machine_lock
 from tests.docker.silent_network import REGISTRY

@@ -8,9 +8,9 @@ from typing import Any
 import pytest
 import yaml
 
-from labctl.execution.sandbox import Sandbox
-from labctl.runtimes import source
-from labctl.runtimes.docker.build_context import build_context, build_wheel
+from labctl.core.execution.sandbox import Sandbox
+from labctl.core.runtimes import source
+from labctl.core.runtimes.docker.build_context import build_context, build_wheel
 from node import VERSION
 from node.config import load_config
 from node.image.__main__ import prepare

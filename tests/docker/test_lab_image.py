@@ -5,7 +5,7 @@ import sys
 
 import pytest
 
-from labctl.config.config_files import IMAGE
+from labctl.core.config.config_files import IMAGE
 from tests.docker.checkout import copy_tag, use_edited_copy
 from tests.docker.engine import base_image
 from tests.docs.examples import documented_lines

@@ -2,7 +2,7 @@
 
 import pytest
 
-from labctl.runtimes.docker.build_context import build_context
+from labctl.core.runtimes.docker.build_context import build_context
 from tests.docker import engine
 from tests.docker.advice import STOP, TOKEN, client, create, follow, hint_of, start
 from tests.docker.compose_project import NAMES, with_fixed_addresses

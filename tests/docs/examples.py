@@ -17,7 +17,7 @@ from tools.harness import pages
 EXAMPLE_PLAN = yaml.safe_load(Path(__file__).with_suffix(".yaml").read_text("utf-8"))
 _DEVELOPER_PAGES = [
     "labctl/README.md",
-    "labctl/frontend/README.md",
+    "labctl/web/frontend/README.md",
     "node/README.md",
     "node/README.zh.md",
 ]

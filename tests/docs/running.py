@@ -8,7 +8,7 @@ from contextlib import chdir
 from pathlib import Path
 from unittest.mock import patch
 
-from labctl.execution.sandbox import CaptureStream, Sandbox
+from labctl.core.execution.sandbox import CaptureStream, Sandbox
 from tests.e2e.terminal import COLUMNS
 from tools.harness.forked import labctl
 from tools.harness.labs import Cli, sample_config_files, without_wait_notices

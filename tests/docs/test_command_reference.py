@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from labctl.execution.declaration import all_commands
+from labctl.core.execution.declaration import all_commands
 from tools.references.commands import reference
 
 REFERENCE_DIR = Path(__file__).parents[2] / "docs" / "reference"

@@ -6,7 +6,7 @@ from textwrap import indent
 
 import pytest
 
-from labctl.execution.sandbox import Sandbox
+from labctl.core.execution.sandbox import Sandbox
 from node import events, rules
 from tests.docs.examples import blocks
 from tests.docs.running import SEED

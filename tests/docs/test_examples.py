@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from labctl.execution.sandbox import Sandbox
+from labctl.core.execution.sandbox import Sandbox
 from tests.docs import examples
 from tools.harness.pages import ROOT
 

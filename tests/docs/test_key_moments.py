@@ -5,7 +5,7 @@ Otherwise the site does not build, which only slow tests would notice.
 
 import re
 
-from labctl.i18n.text import CATALOG
+from labctl.base.i18n.text import CATALOG
 from labctl.site.chapter_blocks import Step
 from labctl.site.chapters import chapters
 

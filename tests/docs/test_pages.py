@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from labctl.lab.runs import RECORDINGS_MB_MAX
-from labctl.shipped import SHIPPED
+from labctl.base.shipped import SHIPPED
+from labctl.core.lab.runs import RECORDINGS_MB_MAX
 from tests.docs.excerpts import GAP_MARKER, masked
 from tests.docs.running import TERMINAL_PAGES
 from tools.harness import pages

@@ -16,7 +16,7 @@ from urllib.request import HTTPCookieProcessor, build_opener
 
 import pytest
 
-from labctl.runtimes.docker.build_context import build_context, pack
+from labctl.core.runtimes.docker.build_context import build_context, pack
 from tests.docker import engine
 from tests.docs import examples
 from tests.docs.examples import documented_command, documented_lines, scripts_of, words

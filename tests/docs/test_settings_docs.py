@@ -8,8 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from labctl.i18n.settings import meaning_of
-from labctl.i18n.text import CATALOG
+from labctl.base.i18n.settings import meaning_of
+from labctl.base.i18n.text import CATALOG
 from node.config_keys import KEYS, SUPPORT_LEVELS
 from tests.support.goldens import assert_matches_golden
 from tools.references.markdown import code, fill

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from labctl.execution.sandbox import Sandbox
+from labctl.core.execution.sandbox import Sandbox
 from tests.docs.examples import blocks, documented_lines, words
 from tests.support.messages import says
 

@@ -8,11 +8,11 @@ import random
 import sys
 from pathlib import Path
 
-from labctl.commands import load
-from labctl.errors import LabError
-from labctl.execution.declaration import all_commands
-from labctl.execution.parser import parse
-from labctl.execution.shared_options import SHARED_PARAMS
+from labctl.base.errors import LabError
+from labctl.cli.commands import load
+from labctl.core.execution.declaration import all_commands
+from labctl.core.execution.parser import parse
+from labctl.core.execution.shared_options import SHARED_PARAMS
 
 GOOD_VALUES = {
     int: ("1", "3", "2181"),

@@ -21,9 +21,9 @@ import psutil
 from kazoo.client import KazooClient
 from kazoo.handlers.threading import KazooTimeoutError
 
-from labctl.lab.runs import load
+from labctl.core.lab.runs import load
 from tests.docker.engine import base_image
-from tests.labctl.pictures.recorded_frames import check_frames
+from tests.labctl.web.pictures.recorded_frames import check_frames
 from tests.support.messages import pattern_of, says
 from tools.harness.kazoos import connected
 from tools.harness.waiting import wait_for

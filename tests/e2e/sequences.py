@@ -6,7 +6,7 @@ from contextlib import ExitStack
 from functools import cache, partial
 from typing import NamedTuple
 
-from labctl.execution.sandbox import Sandbox
+from labctl.core.execution.sandbox import Sandbox
 
 STEPS = 8
 _SIMULATIONS = 6

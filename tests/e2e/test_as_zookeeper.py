@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from labctl.narration.narrator.java import WORDINGS
+from labctl.core.narration.narrator.java import WORDINGS
 from tests.support.messages import says, wording
 from tools.harness.labs import ROOT, Cli
 

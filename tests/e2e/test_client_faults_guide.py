@@ -10,7 +10,7 @@ from kazoo.client import KazooClient
 from kazoo.exceptions import ConnectionLoss
 
 from labctl.api.fault import FaultNotFiredError
-from labctl.errors import LabError
+from labctl.base.errors import LabError
 from labctl.testing.lab import ZooKeeperLab
 from tests.docs.examples import documented_lines, words
 from tests.support.messages import pattern_of, says

@@ -4,7 +4,7 @@ import os
 
 import pytest
 
-from labctl.errors import INTERRUPTED
+from labctl.base.errors import INTERRUPTED
 from tests.docs.shell import with_venv_on_path
 from tests.e2e.terminal import Terminal
 from tests.support.messages import says

@@ -2,9 +2,9 @@
 
 import pytest
 
-from labctl.console.console import Console
-from labctl.errors import ENVIRONMENT, LabError
-from labctl.operations.down import down
+from labctl.base.console.console import Console
+from labctl.base.errors import ENVIRONMENT, LabError
+from labctl.core.operations.down import down
 from tests.support.failing_disk import FailingDisk
 from tests.support.messages import says
 

@@ -9,7 +9,7 @@ from functools import partial
 import docker
 import pytest
 
-from labctl.errors import ENVIRONMENT, USAGE
+from labctl.base.errors import ENVIRONMENT, USAGE
 from tests.support.config_edits import replace
 from tests.support.messages import pattern_of, says, wording
 from tools.harness.labs import sample_config_files, without_wait_notices

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from labctl.config.config_files import IMAGE
+from labctl.core.config.config_files import IMAGE
 from tests.docker.own_engine import DisposableEngine, host_bridge
 from tests.support.messages import says
 from tools.harness.kazoos import connected

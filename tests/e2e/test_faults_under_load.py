@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 import pytest
 
-from labctl.clients.background import running
+from labctl.core.clients.background import running
 from tests.support.messages import says
 from tools.harness.labs import Cli, sample_config_files
 from tools.harness.waiting import wait_for

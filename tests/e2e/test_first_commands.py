@@ -5,8 +5,8 @@ test_terminal.py and test_play.py check the same on real servers.
 
 import pytest
 
-from labctl.execution.sandbox import Sandbox
-from labctl.i18n.text import CATALOG, LANGUAGES
+from labctl.base.i18n.text import CATALOG, LANGUAGES
+from labctl.core.execution.sandbox import Sandbox
 from tests.e2e.terminal import COLUMNS, ROWS
 from tests.support.terminal import FakeTerminal
 

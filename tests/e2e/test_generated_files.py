@@ -6,9 +6,9 @@ import subprocess
 
 import pytest
 
-from labctl.config.topology import load
-from labctl.runtimes.registry import make_runtime
-from labctl.system.lock import locked
+from labctl.base.system.lock import locked
+from labctl.core.config.topology import load
+from labctl.core.runtimes.registry import make_runtime
 from tests.support.messages import pattern_of, says
 
 pytestmark = [pytest.mark.docker, pytest.mark.slow]

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from labctl.i18n.text import Text, pieces
+from labctl.base.i18n.text import Text, pieces
 from tests.docker import engine
 from tests.support.kubernetes.own_cluster import kubectl, replace_disks
 from tests.support.messages import pattern_of, says, wording

@@ -170,6 +170,6 @@ def test_installed_package_includes_the_server_and_sample_configs(
 ):
     project = InstalledProject(tmp_path, wheel)
     assert "Usage: python -m node configfile" in project.run("-m", "node", "--help")
-    program = "from labctl.config.adopt import matches\n"
+    program = "from labctl.core.config.adopt import matches\n"
     program += "print(*matches('conf/zoo_sample*.cfg'))"
     assert len(project.run("-c", program).split()) == 3

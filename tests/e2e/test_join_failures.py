@@ -4,9 +4,9 @@ import re
 
 import pytest
 
-from labctl.events.recording import parse
-from labctl.narration.timeline import Timeline
-from labctl.reports.why import document, reasons
+from labctl.cli.reports.why import document, reasons
+from labctl.core.events.recording import parse
+from labctl.core.narration.timeline import Timeline
 from tests.e2e.procedures import configure
 from tests.support.certificates import CertificateAuthority
 from tests.support.messages import pattern_of

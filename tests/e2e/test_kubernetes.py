@@ -7,7 +7,7 @@ from shutil import rmtree
 
 import pytest
 
-from labctl.config.config_files import IMAGE
+from labctl.core.config.config_files import IMAGE
 from tests.docker import engine
 from tests.docs.examples import documented_command
 from tests.support.kubernetes.own_cluster import kubectl, own_cluster, replace_disks

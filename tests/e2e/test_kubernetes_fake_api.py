@@ -10,7 +10,7 @@ from shutil import rmtree
 
 import pytest
 
-from labctl.i18n.quoting import join_command
+from labctl.base.i18n.quoting import join_command
 from node.system.packages import install_command
 from tests.docs.examples import documented_lines, words
 from tests.support.kubernetes.role import documented_role

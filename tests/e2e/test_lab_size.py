@@ -2,7 +2,7 @@
 
 import pytest
 
-from labctl.errors import USAGE
+from labctl.base.errors import USAGE
 from tests.support.messages import says
 
 

@@ -8,9 +8,9 @@ from pathlib import Path
 
 import pytest
 
-from labctl.clients.background import BackgroundClient, running
-from labctl.errors import NO_MATCH
-from labctl.system.processes.local import is_alive
+from labctl.base.errors import NO_MATCH
+from labctl.base.system.processes.local import is_alive
+from labctl.core.clients.background import BackgroundClient, running
 from tests.support.messages import pattern_of, says, wording
 from tools.harness.forked import labctl
 from tools.harness.labs import ROOT, Cli

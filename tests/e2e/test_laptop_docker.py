@@ -146,7 +146,7 @@ def test_image_is_built_although_the_credential_helper_is_missing(cli, tmp_path)
     cli.environment["DOCKER_CONFIG"] = str(tmp_path)
     cli.environment["BASE_IMAGE"] = base_image()
     force_build_code = (
-        "from labctl.runtimes.docker import build, image\n"
+        "from labctl.core.runtimes.docker import build, image\n"
         f"build.IMAGE = image.IMAGE = {copy_tag(cli)!r}\n"
         f"image.source_digest = lambda: {lab_name(cli)!r}"
     )
@@ -161,7 +161,7 @@ def test_image_is_built_although_the_credential_helper_is_missing(cli, tmp_path)
 
 def test_up_uses_processes_when_containers_do_not_start(cli):
     broken = (
-        "from labctl.runtimes.docker import containers\n"
+        "from labctl.core.runtimes.docker import containers\n"
         "containers.DockerRuntime._unused_volumes = lambda *_: ['/opt/quorumlab']"
     )  # an empty folder hides the server
     port = ("--base-port", str(cli.base_port))

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from labctl.system.processes import local
+from labctl.base.system.processes import local
 from tests.docs.examples import documented_command
 from tests.support.messages import says, wording
 from tools.harness.labs import Cli

@@ -51,7 +51,7 @@ def test_down_removes_containers_whose_lab_folder_is_gone(cli: Cli) -> None:
 
 def test_one_shot_container_leaves_no_volume() -> None:
     """Wipes and real faults use a one-shot container; its image declares volumes."""
-    from labctl.runtimes.docker.engine import (  # only where an engine is
+    from labctl.core.runtimes.docker.engine import (  # only where an engine is
         connect,
         run_once,
     )
@@ -67,9 +67,9 @@ def test_one_shot_container_leaves_no_volume() -> None:
 def test_prune_clears_networks_volumes_and_old_images(cli: Cli) -> None:
     import docker  # only where an engine is
 
-    from labctl.runtimes.docker import labels
-    from labctl.runtimes.docker.image import SOURCE_LABEL
-    from labctl.runtimes.owner import lab_labels
+    from labctl.core.runtimes.docker import labels
+    from labctl.core.runtimes.docker.image import SOURCE_LABEL
+    from labctl.core.runtimes.owner import lab_labels
 
     network_labels: Any = lab_labels(lab_name(cli), cli.home / "labs" / lab_name(cli))
     with closing(docker.from_env()) as client:

@@ -5,7 +5,7 @@ import signal
 
 import pytest
 
-from labctl.clients.background import running
+from labctl.core.clients.background import running
 from tests.e2e.client_reconfigs import (
     follow_a_clients_changes,
     own_files,

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from labctl.execution.typer_adapter import TYPER_MIN
+from labctl.core.execution.typer_adapter import TYPER_MIN
 from tests.e2e import command_lines
 from tests.support.messages import wording
 from tools.harness.ensemble import ROOT

@@ -8,10 +8,10 @@ from itertools import takewhile
 
 import pytest
 
-from labctl.lab.runs import load
+from labctl.core.lab.runs import load
 from tests.docs.examples import documented_command, documented_lines
 from tests.e2e.outside_actions import Game, blames_the_outside
-from tests.labctl.pictures.recorded_frames import check_frames
+from tests.labctl.web.pictures.recorded_frames import check_frames
 from tests.support.messages import pattern_of, says, wording
 from tests.support.seeds import fresh_seeds
 from tools.harness.waiting import wait_for

@@ -7,9 +7,9 @@ from threading import Event
 import pytest
 from kazoo.security import make_acl, make_digest_acl
 
-from labctl.events.cluster_state import initial_state
-from labctl.events.recording import parse
-from labctl.pictures.entries import Entries
+from labctl.core.events.cluster_state import initial_state
+from labctl.core.events.recording import parse
+from labctl.web.pictures.entries import Entries
 from tests.labctl.classroom.own_exercise import save
 from tests.support.messages import says
 from tools.harness.kazoos import connected

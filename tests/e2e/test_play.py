@@ -7,7 +7,7 @@ import sys
 
 import pytest
 
-from labctl.errors import INTERRUPTED
+from labctl.base.errors import INTERRUPTED
 from tests.e2e.test_first_commands import JARGON
 from tests.support.messages import says, wording
 from tools.harness.labs import ROOT, Cli

@@ -9,11 +9,11 @@ import psutil
 import pytest
 
 from labctl import LabError, NotPrintedError
-from labctl.events.recording import parse
-from labctl.narration.timeline import start_state
-from labctl.pictures.entries import Entries
-from labctl.runtimes.files import saved_lines
+from labctl.core.events.recording import parse
+from labctl.core.narration.timeline import start_state
+from labctl.core.runtimes.files import saved_lines
 from labctl.testing.lab import ZooKeeperLab
+from labctl.web.pictures.entries import Entries
 from node.fault_events import MessageDelayed, ReplyLost, RequestLost
 from tests.support.messages import says
 from tools.harness.kazoos import connected

@@ -8,8 +8,8 @@ from itertools import groupby
 
 import pytest
 
-from labctl.execution.sandbox import Sandbox
-from labctl.i18n.text import LANGUAGES
+from labctl.base.i18n.text import LANGUAGES
+from labctl.core.execution.sandbox import Sandbox
 from tests.docs.excerpts import GAP_MARKER, matches
 from tests.support.messages import says, wording
 from tools.harness import pages

@@ -7,15 +7,15 @@ from unittest.mock import patch
 
 import pytest
 
-from labctl.console.console import Console
-from labctl.errors import DONE
-from labctl.execution.context import Caller
-from labctl.execution.execute import run_command_line
-from labctl.lab.open_lab import open_lab
-from labctl.lab.runs import current_recording
-from labctl.system import clock
-from tests.labctl.narration.reasons.checker import Checker
-from tests.labctl.narration.reasons.printed import Printed
+from labctl.base.console.console import Console
+from labctl.base.errors import DONE
+from labctl.base.system import clock
+from labctl.core.execution.context import Caller
+from labctl.core.execution.execute import run_command_line
+from labctl.core.lab.open_lab import open_lab
+from labctl.core.lab.runs import current_recording
+from tests.labctl.core.narration.reasons.checker import Checker
+from tests.labctl.core.narration.reasons.printed import Printed
 from tools.harness.labs import Cli
 
 pytestmark = [

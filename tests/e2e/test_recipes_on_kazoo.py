@@ -5,14 +5,18 @@ from random import Random
 
 import pytest
 
-from labctl.assignments.check import check
-from labctl.assignments.recipes.actions import CONNECTED
-from labctl.assignments.recipes.real.launch import is_same_harm, run_plan
-from labctl.assignments.recipes.real.plan import plan_of
-from labctl.assignments.recipes.search import run_of
-from labctl.assignments.recipes.world import CONNECTION_FAULTS, FAULTS, SESSION_FAULTS
-from labctl.execution.sandbox import Sandbox
-from tests.labctl.assignments.recipes import (
+from labctl.classroom.assignments.check import check
+from labctl.classroom.assignments.recipes.actions import CONNECTED
+from labctl.classroom.assignments.recipes.real.launch import is_same_harm, run_plan
+from labctl.classroom.assignments.recipes.real.plan import plan_of
+from labctl.classroom.assignments.recipes.search import run_of
+from labctl.classroom.assignments.recipes.world import (
+    CONNECTION_FAULTS,
+    FAULTS,
+    SESSION_FAULTS,
+)
+from labctl.core.execution.sandbox import Sandbox
+from tests.labctl.classroom.assignments.recipes import (
     CORRECT_RECIPES,
     WRONG_RECIPES,
     source_of,

@@ -6,13 +6,13 @@ import time
 
 import pytest
 
-from labctl.events.recording import Recording
-from labctl.lab.runs import load
-from labctl.pictures.messages import BROADCAST
-from labctl.pictures.spacetime import full_scope, layout
+from labctl.core.events.recording import Recording
+from labctl.core.lab.runs import load
+from labctl.web.pictures.messages import BROADCAST
+from labctl.web.pictures.spacetime import full_scope, layout
 from node.events import TxnsCommitted
 from node.txn_ranges import WINDOW_MS
-from tests.labctl.events.test_causal_order import check_pictures
+from tests.labctl.core.events.test_causal_order import check_pictures
 from tests.support.messages import says, wording
 from tools.harness.labs import Cli
 from tools.harness.waiting import wait_for

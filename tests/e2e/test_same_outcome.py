@@ -4,8 +4,8 @@ import shlex
 
 import pytest
 
-from labctl.events.lab_events import VerbGiven, is_outside
-from labctl.lab import runs
+from labctl.core.events.lab_events import VerbGiven, is_outside
+from labctl.core.lab import runs
 from node import events
 from tests.docker.slow_engine import slow_engine
 from tests.e2e.sequences import outcome, sequence

@@ -2,7 +2,13 @@
 
 import pytest
 
-from tests.labctl.assignments.elections import EAGER, ON_BALLOT, WRONG, edited, line_of
+from tests.labctl.classroom.assignments.elections import (
+    EAGER,
+    ON_BALLOT,
+    WRONG,
+    edited,
+    line_of,
+)
 from tests.support.messages import says
 
 pytestmark = pytest.mark.e2e

@@ -9,7 +9,7 @@ import pytest
 from kazoo.client import KazooClient
 
 from labctl.testing.lab import ZooKeeperLab
-from tests.labctl.assignments.recipes import RECIPES_DIR
+from tests.labctl.classroom.assignments.recipes import RECIPES_DIR
 from tools.harness.kazoos import SESSION_TIMEOUT_S, connected
 from tools.harness.waiting import WAIT_LIMIT_S, wait_for
 

@@ -14,8 +14,8 @@ pytestmark = pytest.mark.e2e
 _KILLED_LABCTL_CODE = """
 import itertools, os, sys
 from labctl.__main__ import main
-from labctl.lab.admin import AdminClient
-from labctl.runtimes.process import ProcessRuntime
+from labctl.core.lab.admin import AdminClient
+from labctl.core.runtimes.process import ProcessRuntime
 calls, last = itertools.count(1), int(sys.argv.pop(1))
 def until(tell):
     return lambda *words: os._exit(77) if next(calls) == last else tell(*words)

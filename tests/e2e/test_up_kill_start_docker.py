@@ -7,12 +7,12 @@ from typing import Any
 import pytest
 from kazoo.client import KazooClient
 
-from labctl.config.topology import LabSpec, load
-from labctl.console.console import Console
-from labctl.operations.down import down
-from labctl.operations.up import up
-from labctl.runtimes.docker.containers import DockerRuntime
-from labctl.runtimes.registry import make_runtime
+from labctl.base.console.console import Console
+from labctl.core.config.topology import LabSpec, load
+from labctl.core.operations.down import down
+from labctl.core.operations.up import up
+from labctl.core.runtimes.docker.containers import DockerRuntime
+from labctl.core.runtimes.registry import make_runtime
 from tests.e2e.narration import shows_sync
 from tests.support.messages import says, wording
 from tests.support.terminal import FakeTerminal

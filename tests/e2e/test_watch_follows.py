@@ -10,7 +10,7 @@ from urllib.request import ProxyHandler, build_opener
 
 import pytest
 
-from labctl.errors import INTERRUPTED, NO_MATCH
+from labctl.base.errors import INTERRUPTED, NO_MATCH
 from tests.support.messages import says
 from tools.harness.browser.live import live_server
 from tools.harness.waiting import wait_for

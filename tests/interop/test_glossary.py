@@ -8,9 +8,9 @@ import pytest
 from kazoo.exceptions import NoAuthError
 from kazoo.security import READ_ACL_UNSAFE
 
-from labctl.clients.client import Client
-from labctl.clients.history import History
-from labctl.glossary.terms import TERMS
+from labctl.core.clients.client import Client
+from labctl.core.clients.history import History
+from labctl.core.glossary.terms import TERMS
 from node.wire.client import Err
 from tools.harness.ensemble import LOOPBACK, Ensemble, ours
 from tools.harness.java import JAR_DIR, java

@@ -7,7 +7,7 @@ import subprocess
 
 import pytest
 
-from labctl.runtimes.java import container, distribution
+from labctl.core.runtimes.java import container, distribution
 from tests.docker.engine import base_image
 from tests.e2e.client_reconfigs import follow_a_clients_changes, own_files
 from tests.interop.workload import servers

@@ -4,9 +4,9 @@ from pathlib import Path
 
 import pytest
 
-from labctl.console.console import Console
+from labctl.base.console.console import Console
+from labctl.base.i18n.text import LANGUAGES
 from labctl.diagnosis.logs.report import LineFilter, LogReport, read_files
-from labctl.i18n.text import LANGUAGES
 from tests.interop.log_scenario import run_all_transitions
 
 pytestmark = [pytest.mark.interop, pytest.mark.slow]

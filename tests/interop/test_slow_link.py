@@ -14,7 +14,7 @@ from pathlib import Path
 
 import pytest
 
-from labctl.execution.sandbox import Sandbox
+from labctl.core.execution.sandbox import Sandbox
 from node.zxid import epoch_of
 from tests.support.namespaces import in_own_network
 from tools.harness.ensemble import LOOPBACK, ROOT, Ensemble

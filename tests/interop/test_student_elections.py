@@ -4,7 +4,7 @@ from random import Random
 
 import pytest
 
-from tests.labctl.assignments.elections import FOLLOWS_AT_ONCE, RIGHT, WRONG
+from tests.labctl.classroom.assignments.elections import FOLLOWS_AT_ONCE, RIGHT, WRONG
 from tests.support.messages import says
 from tools.harness.kazoos import BackgroundWriter, connected, written_numbers
 from tools.harness.waiting import wait_for

@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from labctl.i18n.settings import meaning_of
-from labctl.i18n.text import CATALOG
+from labctl.base.i18n.settings import meaning_of
+from labctl.base.i18n.text import CATALOG
 from node.config import ConfigError, load_config, read_config
 from node.config_keys import (
     IGNORED,

@@ -2,7 +2,7 @@
 
 import pytest
 
-from labctl.console.console import Console
+from labctl.base.console.console import Console
 from labctl.diagnosis.doctor import report
 from node.config import load_config
 

@@ -9,8 +9,8 @@ import sys
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from labctl.commands import load
-from labctl.execution.sandbox import Sandbox
+from labctl.cli.commands import load
+from labctl.core.execution.sandbox import Sandbox
 from tests.browser.levels import solve_level
 from tools.harness.browser.site import Reader, open_reader, serve_site
 

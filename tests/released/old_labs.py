@@ -4,7 +4,7 @@ import json
 import shlex
 from functools import partial
 
-from tests.labctl.forecasts.steps import copy_config, draw
+from tests.labctl.core.forecasts.steps import copy_config, draw
 from tests.released.trees import OldCli
 from tests.support.config_edits import move_quorum_port
 

@@ -26,11 +26,11 @@ def commands() -> Iterator[str]:
     """Yield the commands and options; shared options are listed once."""
     program = import_module("labctl.cli.run")
     program.load()
-    shared_options = import_module("labctl.execution.shared_options").SHARED_PARAMS
+    shared_options = import_module("labctl.core.execution.shared_options").SHARED_PARAMS
     yield from (f"option {flag}" for param in shared_options for flag in param.flags)
     yield from (f"option {flag}" for flag in ("--version", *program._COMPLETION_FLAGS))
     for name, command in (
-        import_module("labctl.execution.declaration").all_commands().items()
+        import_module("labctl.core.execution.declaration").all_commands().items()
     ):
         yield f"verb labctl {name}"
         for param in command.params:
@@ -41,7 +41,7 @@ def commands() -> Iterator[str]:
 
 def words() -> Iterator[str]:
     """Yield the conditions of `wait`, and the node selectors."""
-    catalog = import_module("labctl.i18n.text").CATALOG
+    catalog = import_module("labctl.base.i18n.text").CATALOG
     for key, command_name in (("wait.hint", "wait"), ("target.hint", "node")):
         examples = catalog[key][0].removeprefix("for example: ")
         yield from (f"word {command_name} {word}" for word in examples.split(" · "))
@@ -49,7 +49,7 @@ def words() -> Iterator[str]:
 
 def exit_codes() -> Iterator[str]:
     """Yield the exit codes."""
-    for name, value in vars(import_module("labctl.errors")).items():
+    for name, value in vars(import_module("labctl.base.errors")).items():
         if name.isupper() and isinstance(value, int):
             yield f"exit {value} {name}"
 

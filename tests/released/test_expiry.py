@@ -6,8 +6,8 @@ from contextlib import closing
 
 import pytest
 
-from labctl.execution.sandbox import Sandbox
-from labctl.runtimes.sim_script import read_script
+from labctl.core.execution.sandbox import Sandbox
+from labctl.core.runtimes.sim_script import read_script
 from labctl.site.link import Command, Link
 from labctl.site.tab import Tab
 from tests.labctl.site.test_tab import ask, run_command

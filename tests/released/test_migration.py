@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from labctl.runtimes.sim_script import read_script
+from labctl.core.runtimes.sim_script import read_script
 from tests.released.entries import entries_with, unpack_simulation
 from tests.released.old_labs import DIFFERING, REPORT, make_lab, random_steps, report_of
 from tests.support.desk import Desk

@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from labctl.config.topology import FORMAT_VERSION, load, to_json
+from labctl.core.config.topology import FORMAT_VERSION, load, to_json
 from node.shell.files import Files
 from node.storage.recovery import recover
 from node.tree.znodes import Tree

@@ -2,8 +2,8 @@
 
 import pytest
 
-from labctl.config import topology
-from labctl.errors import USAGE
+from labctl.base.errors import USAGE
+from labctl.core.config import topology
 from tests.released.trees import RELEASED_COMMITS, OldCli
 from tests.support.desk import Desk
 from tests.support.messages import says

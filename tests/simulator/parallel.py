@@ -6,7 +6,7 @@ from concurrent.futures import ProcessPoolExecutor
 from multiprocessing import get_context
 from typing import TypeVar
 
-from labctl.commands import load
+from labctl.cli.commands import load
 
 WORKER_COUNT = min(4, os.cpu_count() or 1)
 

@@ -5,8 +5,8 @@ from inspect import signature
 
 import pytest
 
-from labctl.execution.sandbox import Sandbox
-from labctl.i18n.text import CATALOG
+from labctl.base.i18n.text import CATALOG
+from labctl.core.execution.sandbox import Sandbox
 from simulator.bugs.plant import BUGS, planted
 from simulator.schedule import Result
 from tests.simulator.fast_mode import run_schedule

@@ -129,7 +129,7 @@ def test_import_cycle_through_type_checking_is_found(tmp_path: Path):
         ("node/peer.py", "from node.faults import links", "Layers of the node"),
         ("node/faults/tap.py", "from node.shell import timers", "Layers of the node"),
         (
-            "labctl/errors.py",
+            "labctl/base/errors.py",
             "from node import server",
             "The lab reads only what the node publishes",
         ),

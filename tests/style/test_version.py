@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 
 import labctl
-from labctl.errors import BUG
-from labctl.execution.execute import as_lab_error
+from labctl.base.errors import BUG
+from labctl.core.execution.execute import as_lab_error
 from node import VERSION
 
 ROOT = Path(__file__).resolve().parents[2]

@@ -3,9 +3,9 @@
 from itertools import count
 from random import Random
 
-from labctl.events.lab_events import NodeEnded
-from labctl.events.recording import Recording
-from labctl.execution.sandbox import Sandbox
+from labctl.core.events.lab_events import NodeEnded
+from labctl.core.events.recording import Recording
+from labctl.core.execution.sandbox import Sandbox
 from node.client_events import BY_SERVER, ClientDid, WatchFired, WatchRequested
 from node.events import Record, SessionOpened, TxnsCommitted, TxnsLogged, TxnsProposed
 from node.wire.txn_changes import Change

@@ -5,11 +5,11 @@ import shutil
 from contextlib import chdir
 from pathlib import Path
 
-from labctl.console.streams import redirected
-from labctl.execution.context import Caller
-from labctl.execution.execute import run_command_line
-from labctl.execution.sandbox import Captured, CaptureStream
-from labctl.system.home import environment
+from labctl.base.console.streams import redirected
+from labctl.base.system.home import environment
+from labctl.core.execution.context import Caller
+from labctl.core.execution.execute import run_command_line
+from labctl.core.execution.sandbox import Captured, CaptureStream
 
 
 class Desk:

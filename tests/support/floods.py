@@ -1,6 +1,6 @@
 """Applies the simulator's bound on votes to the recordings of real servers."""
 
-from labctl.events.recording import decode_line
+from labctl.core.events.recording import decode_line
 from simulator.checkers.exchanges import VoteExchanges
 
 

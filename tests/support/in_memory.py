@@ -10,7 +10,7 @@ import subprocess
 import sys
 from tempfile import TemporaryDirectory
 
-from labctl.system.parallel import scratch_parent
+from labctl.base.system.parallel import scratch_parent
 
 
 def main():

@@ -3,7 +3,7 @@
 import re
 from itertools import product
 
-from labctl.i18n.text import CATALOG, Text, text
+from labctl.base.i18n.text import CATALOG, Text, text
 
 _ANY = "ANYVALUE"
 _PARAMETER = r"\{(?:typed )?(\w+)(?:!r)?\}"

@@ -2,7 +2,7 @@
 
 import re
 
-from labctl.i18n.text import LANGUAGES
+from labctl.base.i18n.text import LANGUAGES
 from tests.support.messages import wording
 
 _LABEL = "|".join(wording("suggest.next", lang) for lang in LANGUAGES)

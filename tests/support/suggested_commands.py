@@ -4,8 +4,8 @@ import re
 from collections.abc import Iterator
 from contextlib import suppress
 
-from labctl.errors import LabError
-from labctl.execution.parser import Invocation, tokenize
+from labctl.base.errors import LabError
+from labctl.core.execution.parser import Invocation, tokenize
 
 _QUOTED = r'"[^"`\n]*"'  # in any language
 _PLAIN_CHAR = r"[\x00-\x7f±…]"

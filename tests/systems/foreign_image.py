@@ -10,11 +10,11 @@ from hashlib import sha256
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from labctl.config.topology import LabSpec
-from labctl.console.console import Console
-from labctl.operations.down import down
-from labctl.operations.up import up
-from labctl.runtimes.docker import image
+from labctl.base.console.console import Console
+from labctl.core.config.topology import LabSpec
+from labctl.core.operations.down import down
+from labctl.core.operations.up import up
+from labctl.core.runtimes.docker import image
 from tools.harness.labs import labs
 
 

@@ -22,17 +22,17 @@ LINUX_ONLY_TESTS = {
 }
 POSIX_ONLY_TESTS = {
     "signals, fork, sh, flock, FIFOs, file modes": """
-        e2e released node/image labctl/runtimes/test_process.py
-        labctl/system/test_parallel.py node/shell/test_data_folders.py
-        labctl/assignments/test_rules_check.py::test_report_is_the_same_for_any
+        e2e released node/image labctl/core/runtimes/test_process.py
+        labctl/base/system/test_parallel.py node/shell/test_data_folders.py
+        labctl/classroom/assignments/test_rules_check.py::test_report_is_the_same_for_any
         labctl/testing/test_fixture.py::test_a_test_run_that_is_killed
         labctl/classroom/test_solutions.py
         labctl/classroom/test_submission.py::test_malformed_submission
-        labctl/faults/test_faults.py::test_lab_token_is_readable_only
-        labctl/console/test_console.py::test_broken_pipe_is_recorded
-        labctl/live/test_security.py::test_token_is_created_once
+        labctl/core/faults/test_faults.py::test_lab_token_is_readable_only
+        labctl/base/console/test_console.py::test_broken_pipe_is_recorded
+        labctl/web/live/test_security.py::test_token_is_created_once
     """,
-    "symbolic links": "labctl/system/test_ownership.py::test_links_are_neither",
+    "symbolic links": "labctl/base/system/test_ownership.py::test_links_are_neither",
     "the modules that Python loads on POSIX": """
         labctl/cli/test_app.py::test_command_imports_only_the_modules_it_needs
         labctl/cli/test_completion.py::test_completion_imports_no_slow_module
@@ -44,11 +44,11 @@ POSIX_ONLY_TESTS = {
         node/shell/test_timers.py::test_paused_clock_fires_no_timers
     """,
     "POSIX paths and error texts": """
-        labctl/config/test_adopt.py node/shell/test_start.py node/test_config.py
+        labctl/core/config/test_adopt.py node/shell/test_start.py node/test_config.py
         docs/test_features_docs.py docs/test_identity_docs.py
         labctl/diagnosis/test_doctor.py
         labctl/diagnosis/test_doctor_addresses.py::test_local_files_are_ignored
-        labctl/reports/test_unreadable_labs.py::test_ls_reports_an_unreadable_lab
+        labctl/cli/reports/test_unreadable_labs.py::test_ls_reports_an_unreadable_lab
         node/shell/test_config_files.py::test_server_started_with_a_relative_path
         node/shell/test_config_files.py::test_reconfig_is_remembered
         node/tls/test_settings.py::test_password_is_read_from

@@ -5,7 +5,7 @@ import os
 import tarfile
 from pathlib import Path
 
-from labctl.runtimes.docker.build_context import build_context, pack
+from labctl.core.runtimes.docker.build_context import build_context, pack
 
 
 def test_build_context_names_files_with_slashes():

@@ -7,8 +7,8 @@ import sys
 
 import pytest
 
-from labctl.errors import INTERRUPTED, TIMED_OUT, USAGE
-from labctl.simlab.checkpoint import read_files
+from labctl.base.errors import INTERRUPTED, TIMED_OUT, USAGE
+from labctl.core.simlab.checkpoint import read_files
 from tests.docs.examples import blocks
 from tests.support.messages import pattern_of, says
 from tools.harness.labs import ROOT, labs

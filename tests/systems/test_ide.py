@@ -5,7 +5,7 @@ from contextlib import ExitStack
 
 import pytest
 
-from labctl.debugger.locations import locate
+from labctl.core.debugger.locations import locate
 from tests.docs.examples import documented_lines, words
 from tests.support.debug_adapter import DebugSession
 from tests.support.messages import says

@@ -14,11 +14,11 @@ from pathlib import Path
 
 import pytest
 
+from labctl.base.system.lock import locked
+from labctl.base.system.processes.local import is_alive
+from labctl.base.system.processes.table import is_paused
 from labctl.classroom.grader.limits import CpuLimitExceeded, cpu_limit
-from labctl.clients.background import running
-from labctl.system.lock import locked
-from labctl.system.processes.local import is_alive
-from labctl.system.processes.table import is_paused
+from labctl.core.clients.background import running
 from labctl.testing.lab import ZooKeeperLab
 from node.shell.files import Files
 from tests.support.messages import says

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from labctl.clients.history import History
+from labctl.core.clients.history import History
 from tests.torture import figures
 from tests.torture.verdict import (
     WRITES_MIN,

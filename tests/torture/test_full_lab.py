@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from labctl.system.processes import table
+from labctl.base.system.processes import table
 from tests.support.messages import says
 from tests.torture import figures
 from tools.harness.labs import Cli, labs

@@ -7,8 +7,8 @@ from typing import Any
 
 import pytest
 
-from labctl.clients.history import Call, History, ZnodeStat
-from labctl.clients.linearizability import (
+from labctl.core.clients.history import Call, History, ZnodeStat
+from labctl.core.clients.linearizability import (
     Operation,
     Znode,
     check,

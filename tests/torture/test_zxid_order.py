@@ -2,8 +2,8 @@
 
 from pathlib import Path
 
-from labctl.clients.history import Call, Event, History, ZnodeStat, load
-from labctl.clients.zxid_order import check
+from labctl.core.clients.history import Call, Event, History, ZnodeStat, load
+from labctl.core.clients.zxid_order import check
 from node.wire.client import Err, EventType, Op
 from node.wire.txn import TxnHeader
 

@@ -6,10 +6,10 @@ import threading
 from collections import Counter
 from pathlib import Path
 
-from labctl.clients import linearizability, zxid_order
-from labctl.clients.history import READ_OPS, History
-from labctl.clients.txn_logs import entries_in, final_history
-from labctl.runtimes.files import log_files
+from labctl.core.clients import linearizability, zxid_order
+from labctl.core.clients.history import READ_OPS, History
+from labctl.core.clients.txn_logs import entries_in, final_history
+from labctl.core.runtimes.files import log_files
 from node.wire.txn import TxnHeader
 from tests.support.floods import assert_no_flood
 from tests.torture import figures

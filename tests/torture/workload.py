@@ -13,8 +13,8 @@ from collections.abc import Callable, Sequence
 from random import Random
 from typing import TypeVar
 
-from labctl.clients.client import Client, ConnectionLost
-from labctl.clients.history import Call, History
+from labctl.core.clients.client import Client, ConnectionLost
+from labctl.core.clients.history import Call, History
 from tools.harness.ensemble import LOOPBACK, Ensemble
 from tools.harness.waiting import wait_for
 

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import yaml
 
-from labctl.i18n.text import LANGUAGES
+from labctl.base.i18n.text import LANGUAGES
 from tools.figures import client_runs, concepts, epoch_first, server_runs
 from tools.figures.canvas import Canvas
 

@@ -1,8 +1,8 @@
 """Figures of runs that show what a client sees."""
 
-from labctl.events.lab_events import FaultHealed, FaultSet
-from labctl.pictures.messages import SYNC, Arrow
-from labctl.pictures.spacetime import ends_of
+from labctl.core.events.lab_events import FaultHealed, FaultSet
+from labctl.web.pictures.messages import SYNC, Arrow
+from labctl.web.pictures.spacetime import ends_of
 from node import events
 from node.client_events import ClientDid
 from tools.figures.canvas import BAD, CLIENT, GOOD, KEY

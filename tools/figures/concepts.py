@@ -1,8 +1,8 @@
 """Figures of concepts. Each draws on a canvas, and returns the figure's height."""
 
-from labctl.pictures.client_lanes import CLIENT as CLIENT_PURPOSE
-from labctl.pictures.messages import Arrow
-from labctl.pictures.spacetime import Point
+from labctl.web.pictures.client_lanes import CLIENT as CLIENT_PURPOSE
+from labctl.web.pictures.messages import Arrow
+from labctl.web.pictures.spacetime import Point
 from tools.figures.canvas import (
     BAD,
     CLIENT,

@@ -3,8 +3,8 @@
 import json
 from typing import NamedTuple
 
-from labctl import commands
-from labctl.execution.sandbox import Sandbox
+from labctl.cli import commands
+from labctl.core.execution.sandbox import Sandbox
 from node import events
 from node.zxid import epoch_of
 from tools.figures.canvas import BAD, GOOD, INK, KEY, SERVER, SOFT, XY, Canvas

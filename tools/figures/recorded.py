@@ -2,13 +2,13 @@
 
 from collections.abc import Sequence
 
-from labctl import commands
-from labctl.events.lab_events import LabOpened
-from labctl.events.recording import Recording
-from labctl.execution.sandbox import Sandbox
-from labctl.pictures.client_lanes import client_lanes
-from labctl.pictures.messages import Arrow
-from labctl.pictures.spacetime import Point, Scope, arrows_in
+from labctl.cli import commands
+from labctl.core.events.lab_events import LabOpened
+from labctl.core.events.recording import Recording
+from labctl.core.execution.sandbox import Sandbox
+from labctl.web.pictures.client_lanes import client_lanes
+from labctl.web.pictures.messages import Arrow
+from labctl.web.pictures.spacetime import Point, Scope, arrows_in
 from tools.figures.canvas import Words
 from tools.figures.timeline import Lane, Message, Timeline
 

@@ -1,7 +1,7 @@
 """Figures of runs in which servers elect, write and recover."""
 
-from labctl.events.lab_events import FaultSet, NodeEnded
-from labctl.pictures.spacetime import Point, ends_of
+from labctl.core.events.lab_events import FaultSet, NodeEnded
+from labctl.web.pictures.spacetime import Point, ends_of
 from node import events
 from tools.figures.canvas import BAD, GOLD, GOOD, KEY, SERVER, SOFT
 from tools.figures.recorded import RecordedTimeline

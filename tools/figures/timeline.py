@@ -9,9 +9,9 @@ from dataclasses import dataclass
 from itertools import pairwise
 from typing import NamedTuple
 
-from labctl.pictures.client_lanes import CLIENT as CLIENT_PURPOSE
-from labctl.pictures.messages import Arrow
-from labctl.pictures.spacetime import Point, ends_of, place_points
+from labctl.web.pictures.client_lanes import CLIENT as CLIENT_PURPOSE
+from labctl.web.pictures.messages import Arrow
+from labctl.web.pictures.spacetime import Point, ends_of, place_points
 from tools.figures.canvas import (
     BAD,
     CLIENT,

@@ -18,8 +18,8 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from pathlib import Path
 from typing import Any, NamedTuple, TypeVar
 
-from labctl.system.processes import table
-from labctl.system.processes.spawn import spawn
+from labctl.base.system.processes import table
+from labctl.base.system.processes.spawn import spawn
 from tools.harness.waiting import WAIT_LIMIT_S, wait_for
 
 T = TypeVar("T")

@@ -3,9 +3,9 @@
 from functools import cache
 from random import Random
 
-from labctl.console.console import Console
-from labctl.events.recording import Recording
-from labctl.operations.schedule import scheduled_lab
+from labctl.base.console.console import Console
+from labctl.core.events.recording import Recording
+from labctl.core.operations.schedule import scheduled_lab
 from simulator.schedule import play
 from simulator.world import Scenario
 

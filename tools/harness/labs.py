@@ -13,10 +13,10 @@ from contextlib import closing
 from pathlib import Path
 from typing import Any
 
-from labctl.i18n.text import LANGUAGES, Text, text
-from labctl.shipped import our_environment
-from labctl.system.ports import is_port_in_use
-from labctl.system.processes import table
+from labctl.base.i18n.text import LANGUAGES, Text, text
+from labctl.base.shipped import our_environment
+from labctl.base.system.ports import is_port_in_use
+from labctl.base.system.processes import table
 from tools.harness.forked import ROOT, labctl
 
 __all__ = ["ROOT", "Cli", "labs", "sample_config_files", "without_wait_notices"]
@@ -31,7 +31,7 @@ _RESERVED_OFFSET = 99  # the last port of the client family; no lab here is that
 _KILL_AFTER_FAULT_CODE = """
 import os, signal
 from labctl.__main__ import main
-from labctl.config.fault_ledger import Ledger
+from labctl.core.config.fault_ledger import Ledger
 mark_applied = Ledger.mark_applied
 def and_end(ledger, fault):
     mark_applied(ledger, fault)

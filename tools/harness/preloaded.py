@@ -2,16 +2,17 @@
 
 from importlib import import_module
 
-from labctl.commands import load
-from labctl.i18n.text import CATALOG
+from labctl.base.i18n.text import CATALOG
+from labctl.cli.commands import load
 
 _MODULES = """
-    cli.run execution.help execution.simulated commands.attempts
-    operations.up operations.down operations.kill_start operations.members
-    operations.wait faults.link_faults clients.do reports.status reports.labs
-    lab.recovery lab.runs runtimes.process runtimes.docker.containers
-    simlab.simulation narration.summary narration.why
-    classroom.student classroom.teacher assignments.assignment
+    cli.run core.execution.help core.execution.simulated cli.commands.attempts
+    core.operations.up core.operations.down core.operations.kill_start
+    core.operations.members core.operations.wait core.faults.link_faults core.clients.do
+    cli.reports.status cli.reports.labs core.lab.recovery core.lab.runs
+    core.runtimes.process core.runtimes.docker.containers core.simlab.simulation
+    core.narration.summary core.narration.why classroom.student classroom.teacher
+    classroom.assignments.assignment
 """
 
 for name in _MODULES.split():

@@ -3,11 +3,11 @@
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator
 
-from labctl.execution.declaration import TOPICS, Command, all_commands, subcommands
-from labctl.execution.help import help_key, param_rows
-from labctl.execution.shared_options import SHARED_PARAMS
-from labctl.i18n.markup import COMMAND
-from labctl.i18n.text import Text, pieces, text
+from labctl.base.i18n.markup import COMMAND
+from labctl.base.i18n.text import Text, pieces, text
+from labctl.core.execution.declaration import TOPICS, Command, all_commands, subcommands
+from labctl.core.execution.help import help_key, param_rows
+from labctl.core.execution.shared_options import SHARED_PARAMS
 from tools.references.markdown import table
 
 # Nearly every command has these options, so the page's introduction describes them.

@@ -4,10 +4,10 @@ import re
 from functools import partial
 from pathlib import PurePosixPath
 
-from labctl.glossary.answers import PAGES, answers
-from labctl.glossary.passages import gist
-from labctl.glossary.terms import THEMES
-from labctl.i18n.text import Text, text
+from labctl.base.i18n.text import Text, text
+from labctl.core.glossary.answers import PAGES, answers
+from labctl.core.glossary.passages import gist
+from labctl.core.glossary.terms import THEMES
 from tools.references.markdown import table
 
 _HEADERS = {"en": ("term", "meaning"), "zh": ("术语", "含义")}

@@ -1,6 +1,6 @@
 """The answers on the course's page of questions that are entries of the glossary."""
 
-from labctl.glossary.answers import answers
+from labctl.core.glossary.answers import answers
 from tools.references.glossary import escaped_text
 
 

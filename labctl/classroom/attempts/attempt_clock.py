@@ -2,18 +2,18 @@
 
 from hashlib import sha256
 
+from labctl.base.console.console import Console
+from labctl.base.system.clock import Clock
+from labctl.base.system.home import default_runtime, lab_folder
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.evidence import all_records, keep, saved_runs
 from labctl.classroom.attempts.storage import clock_offset_ms, update_header
 from labctl.classroom.journal import (
     is_paused,
 )
-from labctl.config.capabilities import VirtualTime, has
-from labctl.console.console import Console
-from labctl.events.recorder import read_events
-from labctl.runtimes.sim_script import read_cached_status, simulated
-from labctl.system.clock import Clock
-from labctl.system.home import default_runtime, lab_folder
+from labctl.core.config.capabilities import VirtualTime, has
+from labctl.core.events.recorder import read_events
+from labctl.core.runtimes.sim_script import read_cached_status, simulated
 from simulator.lab import EPOCH_MS
 
 QUIET_MS = 0.9  # a simulated command ends with this long without events

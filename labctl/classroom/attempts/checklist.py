@@ -3,6 +3,11 @@
 from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
+from labctl.base.console import theme
+from labctl.base.console.console import Console
+from labctl.base.console.content import Styled
+from labctl.base.i18n.markup import COMMAND
+from labctl.base.i18n.text import CATALOG, Text, text_or_literal
 from labctl.classroom.attempts.feedback import print_text
 from labctl.classroom.exercises.exercise import (
     Question,
@@ -11,12 +16,7 @@ from labctl.classroom.exercises.exercise import (
 from labctl.classroom.journal import LogChange, LogRead, RunJudged
 from labctl.classroom.scoring.mark import Mark
 from labctl.classroom.scoring.marking import ON_TIME, Marks, replay_states
-from labctl.console import theme
-from labctl.console.console import Console
-from labctl.console.content import Styled
-from labctl.events.cluster_state import ClusterState
-from labctl.i18n.markup import COMMAND
-from labctl.i18n.text import CATALOG, Text, text_or_literal
+from labctl.core.events.cluster_state import ClusterState
 from node.events import Record
 
 if TYPE_CHECKING:  # an open step needs neither the pictures nor the narrator
@@ -167,7 +167,7 @@ def described(ids: Sequence[str], evidence: Mapping[str, Evidence]) -> list[Evid
 
 
 def _describe_event(cluster: ClusterState, record: Record, console: Console) -> str:
-    from labctl.narration.narrator.narrate import narrate
+    from labctl.core.narration.narrator.narrate import narrate
 
     event = record.event
     if isinstance(event, LogChange):

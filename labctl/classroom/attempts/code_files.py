@@ -12,10 +12,10 @@ from hashlib import sha256
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from labctl.base.i18n.text import LANGUAGES
+from labctl.base.system.atomic import write_atomically
+from labctl.base.usercode.source import SIZE_MAX
 from labctl.classroom.journal import CodeAttached, CodeChecked, events_of
-from labctl.i18n.text import LANGUAGES
-from labctl.system.atomic import write_atomically
-from labctl.usercode.source import SIZE_MAX
 from node.events import Record
 
 _PART_LENGTH = 4000  # characters; an event's text may not be much longer

@@ -8,16 +8,16 @@ takes points from an open step says so.
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 
+from labctl.base.console.console import Console
+from labctl.base.errors import LabError
+from labctl.base.i18n.text import Text
 from labctl.classroom.attempts import attempt, evidence, storage
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.step_status import QuickStatus, StepStatus
 from labctl.classroom.exercises.exercise import Step, split_commands
 from labctl.classroom.scoring.marking import Marks
-from labctl.console.console import Console
-from labctl.errors import LabError
-from labctl.execution.declaration import Access, Command
-from labctl.execution.recorded import shell_invocation
-from labctl.i18n.text import Text
+from labctl.core.execution.declaration import Access, Command
+from labctl.core.execution.recorded import shell_invocation
 
 
 def settle(active: Attempt, console: Console) -> Marks:

@@ -5,6 +5,8 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from pathlib import Path
 
+from labctl.base.console.console import Console
+from labctl.base.errors import LabError
 from labctl.classroom.attempts.attempt import Attempt, is_finished
 from labctl.classroom.attempts.storage import clock_offset_ms
 from labctl.classroom.journal import (
@@ -12,14 +14,12 @@ from labctl.classroom.journal import (
     lab_events,
 )
 from labctl.classroom.scoring.commands import commands_of_last_lab
-from labctl.config.capabilities import VirtualTime, has
-from labctl.console.console import Console
-from labctl.errors import LabError
-from labctl.events.lab_events import LabOpened
-from labctl.events.order import causal_order
-from labctl.events.recording import Parse, Recording, parse
-from labctl.lab.open_lab import open_lab
-from labctl.lab.runs import (
+from labctl.core.config.capabilities import VirtualTime, has
+from labctl.core.events.lab_events import LabOpened
+from labctl.core.events.order import causal_order
+from labctl.core.events.recording import Parse, Recording, parse
+from labctl.core.lab.open_lab import open_lab
+from labctl.core.lab.runs import (
     current_recording,
     load,
     run_id,

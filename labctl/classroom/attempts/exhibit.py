@@ -10,6 +10,13 @@ from itertools import islice
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from labctl.base.console.console import Console
+from labctl.base.console.content import Content, Styled
+from labctl.base.console.theme import NOTE, Mark
+from labctl.base.errors import NO_MATCH, LabError
+from labctl.base.i18n.quoting import requote
+from labctl.base.i18n.text import Text
+from labctl.base.system.inputs import read_text
 from labctl.classroom.attempts import journaling
 from labctl.classroom.attempts.feedback import (
     CHECK_COMMAND,
@@ -31,23 +38,16 @@ from labctl.classroom.exercises.exercise import (
 )
 from labctl.classroom.journal import LogChange, LogRead, RunJudged
 from labctl.classroom.scoring.marking import replay_states
-from labctl.console.console import Console
-from labctl.console.content import Content, Styled
-from labctl.console.theme import NOTE, Mark
-from labctl.diagnosis.logs.report import LineFilter, LogReport, read_files
-from labctl.errors import NO_MATCH, LabError
-from labctl.events.lab_events import (
+from labctl.core.events.lab_events import (
     BugHidden,
     GuaranteeBroken,
     LabOpened,
     QuorumRuleChanged,
     VerbGiven,
 )
-from labctl.i18n.quoting import requote
-from labctl.i18n.text import Text
-from labctl.lab import runs
-from labctl.narration.narrator.narrate import narrate
-from labctl.system.inputs import read_text
+from labctl.core.lab import runs
+from labctl.core.narration.narrator.narrate import narrate
+from labctl.diagnosis.logs.report import LineFilter, LogReport, read_files
 from node.client_events import ClientDid
 from node.events import Record
 from simulator.lab import EPOCH_MS

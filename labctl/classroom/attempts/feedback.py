@@ -3,6 +3,11 @@
 import re
 from collections.abc import Iterator, Sequence
 
+from labctl.base.console import theme
+from labctl.base.console.console import Console
+from labctl.base.console.content import Content, Styled, state
+from labctl.base.i18n.markup import COMMAND
+from labctl.base.i18n.text import Text
 from labctl.classroom.attempts.obstacles import Obstacle
 from labctl.classroom.attempts.step_status import StepStatus
 from labctl.classroom.exercises.exercise import (
@@ -13,12 +18,7 @@ from labctl.classroom.exercises.exercise import (
     Variables,
 )
 from labctl.classroom.journal import is_paused
-from labctl.console import theme
-from labctl.console.console import Console
-from labctl.console.content import Content, Styled, state
-from labctl.events.cluster_state import ClusterState
-from labctl.i18n.markup import COMMAND
-from labctl.i18n.text import Text
+from labctl.core.events.cluster_state import ClusterState
 
 _MINUTES_MAX = 90  # a longer exercise is measured in hours
 CHECK_COMMAND = "labctl ex check"

@@ -5,6 +5,10 @@ from contextlib import contextmanager, suppress
 from itertools import pairwise
 from typing import Any
 
+from labctl.base.console.console import Console
+from labctl.base.errors import CONFLICT, LabError
+from labctl.base.i18n.quoting import lab_option
+from labctl.base.i18n.text import Text
 from labctl.classroom.attempts import storage
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.feedback import (
@@ -21,11 +25,7 @@ from labctl.classroom.exercises.exercise import split_commands
 from labctl.classroom.journal import CommandGiven, events_of
 from labctl.classroom.scoring.plan import Command, plan
 from labctl.classroom.scoring.states import NO_LAB
-from labctl.console.console import Console
-from labctl.errors import CONFLICT, LabError
-from labctl.execution.recorded import essence, invocation_of, shell_invocation
-from labctl.i18n.quoting import lab_option
-from labctl.i18n.text import Text
+from labctl.core.execution.recorded import essence, invocation_of, shell_invocation
 
 
 @contextmanager

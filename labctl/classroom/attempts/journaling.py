@@ -4,6 +4,8 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
+from labctl.base.console.console import Console
+from labctl.base.system import clock
 from labctl.classroom.attempts.attempt import Attempt, is_finished
 from labctl.classroom.attempts.attempt_clock import AttemptClock, allow_for_clock_change
 from labctl.classroom.attempts.evidence import all_records, keep
@@ -19,13 +21,11 @@ from labctl.classroom.journal import (
     is_sealed,
     with_seal,
 )
-from labctl.console.console import Console
-from labctl.events.recorder import Recorder
-from labctl.lab.runs import (
+from labctl.core.events.recorder import Recorder
+from labctl.core.lab.runs import (
     run_id,
     saved_paths,
 )
-from labctl.system import clock
 from node.events import Record
 
 

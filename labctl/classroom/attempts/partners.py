@@ -7,10 +7,10 @@ typed, and may be several names: the grader splits those.
 from collections.abc import Sequence
 from contextlib import suppress
 
+from labctl.base.errors import USAGE, LabError
+from labctl.base.system.atomic import write_atomically
 from labctl.classroom.attempts.attempt import Attempt, classroom
 from labctl.classroom.attempts.submission import NAME_LENGTH_MAX, PARTNERS_MAX
-from labctl.errors import USAGE, LabError
-from labctl.system.atomic import write_atomically
 
 _FILE = "partners"
 _PAIR_FILE = "student-and-partners"  # of all attempts, as 0.9.0 stored a pair

@@ -2,6 +2,11 @@
 
 from collections.abc import Iterable, Iterator, Sequence
 
+from labctl.base.console.console import Console
+from labctl.base.console.roles import Role
+from labctl.base.errors import CONFLICT, LabError
+from labctl.base.i18n.quoting import join_command
+from labctl.base.i18n.text import Text
 from labctl.classroom.attempts import evidence, journaling
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.earned import reporting_loss
@@ -10,14 +15,9 @@ from labctl.classroom.attempts.step_status import current_status
 from labctl.classroom.exercises.exercise import split_commands
 from labctl.classroom.journal import StepRetried
 from labctl.classroom.scoring.outside_work import outside_records
-from labctl.console.console import Console
-from labctl.console.roles import Role
-from labctl.errors import CONFLICT, LabError
-from labctl.events.lab_events import LabOpened
-from labctl.execution.recorded import shell_invocation
-from labctl.i18n.quoting import join_command
-from labctl.i18n.text import Text
-from labctl.lab.open_lab import open_lab
+from labctl.core.events.lab_events import LabOpened
+from labctl.core.execution.recorded import shell_invocation
+from labctl.core.lab.open_lab import open_lab
 from node.events import NodeStarted, Record
 
 _DEFAULT_BASE_PORT = 2181  # of a lab without --base-port

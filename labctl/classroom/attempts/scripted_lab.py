@@ -11,12 +11,8 @@ from contextlib import AbstractContextManager
 from functools import partial
 from typing import Any, NamedTuple, TypeVar
 
-from labctl.classroom.attempts.attempt_clock import NOTE_MS, QUIET_MS
-from labctl.classroom.attempts.evidence import merged
-from labctl.classroom.journal import events_of
-from labctl.config.topology import MAX_NODES_UNCONFIRMED, free_base_port, load
-from labctl.console.console import Console
-from labctl.errors import (
+from labctl.base.console.console import Console
+from labctl.base.errors import (
     ASKED_FALSE,
     BUG,
     DONE,
@@ -28,19 +24,23 @@ from labctl.errors import (
     LabError,
     UnknownCommand,
 )
-from labctl.events.lab_events import FaultSet
-from labctl.events.recorder import LAB
-from labctl.execution.declaration import Access
-from labctl.execution.parser import Invocation, parse
-from labctl.execution.recorded import invocation_of
-from labctl.execution.sandbox import Captured, Sandbox
-from labctl.lab import runs
-from labctl.lab.open_lab import OpenLab, open_lab
-from labctl.lab.status import verdict
-from labctl.runtimes.sim_script import Script
-from labctl.shipped import our_environment, python
-from labctl.system import clock, parallel
-from labctl.system.folder_copy import FolderCopy
+from labctl.base.shipped import our_environment, python
+from labctl.base.system import clock, parallel
+from labctl.base.system.folder_copy import FolderCopy
+from labctl.classroom.attempts.attempt_clock import NOTE_MS, QUIET_MS
+from labctl.classroom.attempts.evidence import merged
+from labctl.classroom.journal import events_of
+from labctl.core.config.topology import MAX_NODES_UNCONFIRMED, free_base_port, load
+from labctl.core.events.lab_events import FaultSet
+from labctl.core.events.recorder import LAB
+from labctl.core.execution.declaration import Access
+from labctl.core.execution.parser import Invocation, parse
+from labctl.core.execution.recorded import invocation_of
+from labctl.core.execution.sandbox import Captured, Sandbox
+from labctl.core.lab import runs
+from labctl.core.lab.open_lab import OpenLab, open_lab
+from labctl.core.lab.status import verdict
+from labctl.core.runtimes.sim_script import Script
 from node.events import Record
 from simulator.lab import EPOCH_MS
 

@@ -5,6 +5,8 @@ created during an attempt starts after the attempt's last event, and the attempt
 the lab's clock (`AttemptClock`).
 """
 
+from labctl.base.errors import CONFLICT, LabError
+from labctl.base.system.atomic import write_atomically
 from labctl.classroom.attempts import attempt, journaling, storage
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.attempt_clock import NOTE_MS, QUIET_MS, AttemptClock
@@ -18,9 +20,7 @@ from labctl.classroom.journal import (
     StepDone,
     events_of,
 )
-from labctl.errors import CONFLICT, LabError
-from labctl.events.recorder import FILE
-from labctl.system.atomic import write_atomically
+from labctl.core.events.recorder import FILE
 from node.events import encode
 
 _IRREVERSIBLE_EVENTS = PredictionLocked | StepBegan | StepDone | AttemptResumed

@@ -3,19 +3,19 @@
 from collections.abc import Sequence
 from contextlib import suppress
 
+from labctl.base.console.console import Console
+from labctl.base.errors import LabError
 from labctl.classroom.attempts import attempt, evidence, storage
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.step_status import StepStatus
 from labctl.classroom.exercises.exercise import split_commands
 from labctl.classroom.journal import CommandGiven, StepBegan, events_of
 from labctl.classroom.scoring.outside_work import outside_records
-from labctl.console.console import Console
-from labctl.errors import LabError
-from labctl.events.lab_events import RecipeDone, VerbGiven
-from labctl.execution.recorded import essence, invocation_of, shell_invocation
-from labctl.lab.open_lab import open_lab
-from labctl.lab.runs import current_recording, load
-from labctl.operations.config_problems import unread_edits
+from labctl.core.events.lab_events import RecipeDone, VerbGiven
+from labctl.core.execution.recorded import essence, invocation_of, shell_invocation
+from labctl.core.lab.open_lab import open_lab
+from labctl.core.lab.runs import current_recording, load
+from labctl.core.operations.config_problems import unread_edits
 from node.client_events import ClientDid
 from node.events import Record, SessionOpened
 

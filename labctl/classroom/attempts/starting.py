@@ -7,6 +7,11 @@ from contextlib import suppress
 from pathlib import Path
 from typing import NamedTuple
 
+from labctl.base.errors import CONFLICT, LabError
+from labctl.base.system.atomic import replacing_folder, write_atomically
+from labctl.base.system.inputs import read_text
+from labctl.base.system.layout import ATTEMPT
+from labctl.base.system.ownership import check_free, contents, copy_foreign
 from labctl.classroom.attempts.attempt import Attempt, classroom
 from labctl.classroom.attempts.journaling import append, note
 from labctl.classroom.attempts.storage import (
@@ -33,15 +38,10 @@ from labctl.classroom.journal import (
     StudentNamed,
     events_of,
 )
-from labctl.errors import CONFLICT, LabError
-from labctl.lab.runs import (
+from labctl.core.lab.runs import (
     run_id,
     saved_paths,
 )
-from labctl.system.atomic import replacing_folder, write_atomically
-from labctl.system.inputs import read_text
-from labctl.system.layout import ATTEMPT
-from labctl.system.ownership import check_free, contents, copy_foreign
 from node import VERSION
 from node.events import Record
 

@@ -8,6 +8,8 @@ from enum import Enum, auto
 from functools import cached_property
 from itertools import count
 
+from labctl.base.console.console import Console
+from labctl.base.i18n.quoting import join_command, lab_option
 from labctl.classroom.attempts import attempt, evidence, journaling, storage
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.obstacles import Obstacle, find_obstacle
@@ -24,12 +26,10 @@ from labctl.classroom.scoring.marking import Marks, Window, mark, split
 from labctl.classroom.scoring.outside_work import outside_records, work_on
 from labctl.classroom.scoring.plan import Command
 from labctl.classroom.scoring.verdicts import can_come_true, is_action
-from labctl.console.console import Console
-from labctl.events.lab_events import LabOpened
-from labctl.events.recording import parse, parse_merged
-from labctl.events.routine import WRITE_STEPS
-from labctl.execution.recorded import shell_invocation
-from labctl.i18n.quoting import join_command, lab_option
+from labctl.core.events.lab_events import LabOpened
+from labctl.core.events.recording import parse, parse_merged
+from labctl.core.events.routine import WRITE_STEPS
+from labctl.core.execution.recorded import shell_invocation
 from node.events import Record
 from node.service_events import ReplicationCodeStep
 

@@ -14,6 +14,12 @@ from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 
+from labctl.base.errors import CONFLICT, NO_MATCH, LabError, UnknownExercise
+from labctl.base.i18n.text import Text
+from labctl.base.system.atomic import write_atomically
+from labctl.base.system.home import home
+from labctl.base.system.lock import locked_in_turn
+from labctl.base.system.ownership import may_replace
 from labctl.classroom.attempts.attempt import (
     Attempt,
     classroom,
@@ -35,13 +41,7 @@ from labctl.classroom.journal import (
     read_records,
 )
 from labctl.classroom.scoring.marking import Marks
-from labctl.errors import CONFLICT, NO_MATCH, LabError, UnknownExercise
-from labctl.events.recorder import FILE
-from labctl.i18n.text import Text
-from labctl.system.atomic import write_atomically
-from labctl.system.home import home
-from labctl.system.lock import locked_in_turn
-from labctl.system.ownership import may_replace
+from labctl.core.events.recorder import FILE
 from node.events import Record
 from node.system.folder_lock import LockHeldError
 

@@ -9,15 +9,15 @@ from hashlib import sha256
 from pathlib import Path
 from typing import NamedTuple
 
+from labctl.base.console.glyphs import one_line
+from labctl.base.errors import CONFLICT, LabError
+from labctl.base.system.atomic import write_new
+from labctl.base.system.inputs import read_text
 from labctl.classroom.exercises.folders import (
     current_versions,
     next_archive_path,
     versions,
 )
-from labctl.console.glyphs import one_line
-from labctl.errors import CONFLICT, LabError
-from labctl.system.atomic import write_new
-from labctl.system.inputs import read_text
 
 _ID_LENGTH = 16  # hex digits: too many to make a second copy with the same id
 

@@ -4,7 +4,7 @@ import os
 import re
 from pathlib import Path
 
-from labctl.shipped import SHIPPED
+from labctl.base.shipped import SHIPPED
 
 _BUNDLED_DIR = SHIPPED / "conf" / "exercises"
 _ARCHIVE = "archive"

@@ -7,6 +7,9 @@ from functools import lru_cache
 from itertools import product
 from pathlib import Path
 
+from labctl.base.errors import NO_MATCH, LabError, UnknownExercise
+from labctl.base.i18n.text import Text
+from labctl.base.shipped import SHIPPED
 from labctl.classroom.exercises.course import CHAPTER_OF
 from labctl.classroom.exercises.exercise import FILE_SCALE, Exercise, case_of, fill
 from labctl.classroom.exercises.folders import (
@@ -21,9 +24,6 @@ from labctl.classroom.exercises.load import load, load_cases, load_summary
 from labctl.classroom.exercises.names import id_of, public_name
 from labctl.classroom.exercises.origin import Origin
 from labctl.classroom.exercises.scale import on_current_scale
-from labctl.errors import NO_MATCH, LabError, UnknownExercise
-from labctl.i18n.text import Text
-from labctl.shipped import SHIPPED
 
 
 def files() -> list[Path]:

@@ -8,7 +8,7 @@ from fnmatch import fnmatchcase
 from typing import Any
 
 from labctl.classroom.exercises.exercise import Step, Variables, fill, placeholders_in
-from labctl.events.lab_events import NodeEnded
+from labctl.core.events.lab_events import NodeEnded
 from node.events import Record
 
 Pattern = Mapping[str, Any]

@@ -7,10 +7,10 @@ from functools import lru_cache
 from string import ascii_uppercase
 from typing import NamedTuple
 
+from labctl.base.errors import LabError
 from labctl.classroom.exercises.exercise import Puzzle
-from labctl.errors import LabError
-from labctl.events.cluster_state import ClusterState
-from labctl.execution.parser import Invocation, parse
+from labctl.core.events.cluster_state import ClusterState
+from labctl.core.execution.parser import Invocation, parse
 
 _SERVER = r"n?\d+|leader"
 _LINK = r"n?\d+(-|<->)n?\d+"

@@ -5,10 +5,10 @@ from functools import cache
 from pathlib import Path
 from typing import NamedTuple
 
+from labctl.base.i18n.text import ENGLISH
+from labctl.base.shipped import SHIPPED
 from labctl.classroom.exercises.exercise import Exercise
-from labctl.glossary.explain import find_term, is_term
-from labctl.i18n.text import ENGLISH
-from labctl.shipped import SHIPPED
+from labctl.core.glossary.explain import find_term, is_term
 
 # A chapter, a section's English heading, and the exercises and terms that it teaches.
 SECTIONS = (

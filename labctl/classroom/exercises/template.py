@@ -4,13 +4,13 @@ import re
 from contextlib import suppress
 from pathlib import Path
 
+from labctl.base.console.console import Console
+from labctl.base.console.theme import Mark
+from labctl.base.errors import CONFLICT, USAGE, LabError
+from labctl.base.i18n.text import Text
+from labctl.base.system.atomic import write_new
 from labctl.classroom.exercises.folders import is_file_name
 from labctl.classroom.exercises.validation import SCHEMA_PATH
-from labctl.console.console import Console
-from labctl.console.theme import Mark
-from labctl.errors import CONFLICT, USAGE, LabError
-from labctl.i18n.text import Text
-from labctl.system.atomic import write_new
 
 _ID_PATTERN = re.compile(r"[a-z][a-z0-9-]{0,39}")
 _ID_PLACEHOLDER = "NAME-OF-IT"  # stands for the exercise's id in the template

@@ -6,10 +6,10 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
+from labctl.base.i18n.text import Text
+from labctl.base.system.checked_yaml import CheckedYaml, Field
 from labctl.classroom.exercises.exercise import Form, placeholders_in
 from labctl.classroom.journal import KNOWN_EVENTS
-from labctl.i18n.text import Text
-from labctl.system.checked_yaml import CheckedYaml, Field
 from node.events import EVENTS
 
 KINDS = (
@@ -179,7 +179,9 @@ class ExerciseFile(CheckedYaml):
                 self._check_stage((*location, "code"), check["code"])
 
     def _check_stage(self, where: Field, spec: Any) -> None:
-        from labctl.assignments.check import TRACKS  # it imports the whole simulator
+        from labctl.classroom.assignments.check import (
+            TRACKS,  # it imports the whole simulator
+        )
 
         if spec["track"] not in TRACKS:
             params = {"name": spec["track"], "names": tuple(TRACKS)}

@@ -12,6 +12,9 @@ from docker import DockerClient
 from docker.models.containers import Container
 from docker.types import LogConfig, Mount
 
+from labctl.base.errors import ENVIRONMENT, LabError
+from labctl.base.system import portable
+from labctl.base.system.processes.termination import unwinding_on_termination
 from labctl.classroom.grader import code_process
 from labctl.classroom.grader.code_process import (
     FILE_BYTES_MAX,
@@ -20,11 +23,8 @@ from labctl.classroom.grader.code_process import (
     WORKER,
     CheckResult,
 )
-from labctl.errors import ENVIRONMENT, LabError
-from labctl.runtimes.docker.build_context import pack, unpack
-from labctl.runtimes.docker.engine import call, find
-from labctl.system import portable
-from labctl.system.processes.termination import unwinding_on_termination
+from labctl.core.runtimes.docker.build_context import pack, unpack
+from labctl.core.runtimes.docker.engine import call, find
 
 _FOLDER = "/grader"  # a volume, since an archive cannot go into a read-only root
 _SCRATCH = "/tmp"  # noqa: S108  (in the container)

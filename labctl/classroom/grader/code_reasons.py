@@ -6,13 +6,13 @@ The report in a submission is untrusted text. It is shown, and decides no mark.
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
-from labctl.assignments.check import TRACKS
-from labctl.assignments.rules.track import TRACK as RULES_TRACK
-from labctl.assignments.track import filename_of
+from labctl.base.i18n.text import Text
+from labctl.classroom.assignments.check import TRACKS
+from labctl.classroom.assignments.rules.track import TRACK as RULES_TRACK
+from labctl.classroom.assignments.track import filename_of
 from labctl.classroom.attempts.code_files import attached_file, last_checks
 from labctl.classroom.journal import CodeChecked, events_of
 from labctl.classroom.scoring.marking import Marks
-from labctl.i18n.text import Text
 from node.events import Record
 
 

@@ -5,13 +5,13 @@ from collections.abc import Iterator
 from contextlib import closing, contextmanager
 from functools import lru_cache
 
-from labctl.assignments.check import TRACKS
+from labctl.base.console.console import Console
+from labctl.base.console.progress import print_progress
+from labctl.base.errors import ENVIRONMENT, USAGE, LabError
+from labctl.base.i18n.text import Text
+from labctl.classroom.assignments.check import TRACKS
 from labctl.classroom.grader.code_process import RunCheck, run_in_process
-from labctl.config.config_files import IMAGE
-from labctl.console.console import Console
-from labctl.console.progress import print_progress
-from labctl.errors import ENVIRONMENT, USAGE, LabError
-from labctl.i18n.text import Text
+from labctl.core.config.config_files import IMAGE
 
 _cached = lru_cache(maxsize=len(TRACKS))  # grading a Python file needs its result twice
 
@@ -21,7 +21,7 @@ def code_runner(console: Console, *, sure: bool) -> Iterator[RunCheck]:
     """Yield the function that checks a file. Without an engine, ask at a terminal."""
     # The SDK is slow to import.
     from labctl.classroom.grader.code_container import CheckContainers, EngineFailed
-    from labctl.runtimes.docker import engine, image
+    from labctl.core.runtimes.docker import engine, image
 
     try:
         client = engine.connect()

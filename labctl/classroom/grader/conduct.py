@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from hashlib import sha256
 from typing import NamedTuple
 
+from labctl.base.i18n.text import Text
 from labctl.classroom.attempts.submission import Submission
 from labctl.classroom.exercises.exercise import DEFAULT_STUDENT, Exercise, case_of
 from labctl.classroom.journal import (
@@ -14,9 +15,8 @@ from labctl.classroom.journal import (
     StepRetried,
     events_of,
 )
-from labctl.config.capabilities import VirtualTime, has
-from labctl.events.lab_events import LabOpened, LabUpgraded
-from labctl.i18n.text import Text
+from labctl.core.config.capabilities import VirtualTime, has
+from labctl.core.events.lab_events import LabOpened, LabUpgraded
 from node.events import Record, encode
 
 

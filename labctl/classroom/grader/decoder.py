@@ -7,12 +7,12 @@ import re
 from collections.abc import Iterator, Sequence
 from typing import Any
 
-from labctl.clients.grammar import Command, parse_command
-from labctl.events.cluster_state import ClusterState
-from labctl.events.fault_kinds import NodeFault
-from labctl.events.lab_events import FaultHealed, FaultSet, NodeWiped, VerbGiven
-from labctl.execution.declaration import names_of
-from labctl.faults.client_targets import is_client_target
+from labctl.core.clients.grammar import Command, parse_command
+from labctl.core.events.cluster_state import ClusterState
+from labctl.core.events.fault_kinds import NodeFault
+from labctl.core.events.lab_events import FaultHealed, FaultSet, NodeWiped, VerbGiven
+from labctl.core.execution.declaration import names_of
+from labctl.core.faults.client_targets import is_client_target
 from node.client_events import ClientDid
 from node.events import Record
 

@@ -15,6 +15,10 @@ from functools import partial
 from pathlib import Path, PurePosixPath
 from typing import IO, NamedTuple
 
+from labctl.base.errors import NO_MATCH, USAGE, LabError
+from labctl.base.i18n.decoding import CHINESE_ONLY, encoding_of
+from labctl.base.i18n.text import Text
+from labctl.base.system.outputs import HEAD_BYTES, starts_submission
 from labctl.classroom.attempts.submission import (
     Refused,
     has_submission_name,
@@ -23,10 +27,6 @@ from labctl.classroom.attempts.submission import (
     read_limited,
 )
 from labctl.diagnosis.archives.members import BOUNDED_ZIP_METHODS
-from labctl.errors import NO_MATCH, USAGE, LabError
-from labctl.i18n.decoding import CHINESE_ONLY, encoding_of
-from labctl.i18n.text import Text
-from labctl.system.outputs import HEAD_BYTES, starts_submission
 
 FILES_MAX = 2000  # submissions
 ENTRIES_MAX = 50_000  # files of any kind

@@ -3,6 +3,10 @@
 from pathlib import Path
 from typing import NamedTuple
 
+from labctl.base.errors import LabError
+from labctl.base.i18n.text import Text
+from labctl.base.shipped import is_bundled
+from labctl.base.system.yaml_lines import YamlError, check_depth
 from labctl.classroom.attempts.submission import Refused, Submission
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.copies import UnknownCopy
@@ -16,10 +20,6 @@ from labctl.classroom.exercises.versions import (
     matching_version,
 )
 from labctl.classroom.exercises.wording import changed_texts
-from labctl.errors import LabError
-from labctl.i18n.text import Text
-from labctl.shipped import is_bundled
-from labctl.system.yaml_lines import YamlError, check_depth
 from node import VERSION
 
 _FILLED_CHARS_MAX = 200_000_000  # if every placeholder stood for the whole file

@@ -3,7 +3,7 @@
 import contextlib
 from collections.abc import Iterator
 
-from labctl.system.processes.cpu_alarm import cpu_alarm
+from labctl.base.system.processes.cpu_alarm import cpu_alarm
 
 
 class CpuLimitExceeded(Exception):

@@ -3,12 +3,12 @@
 from collections import Counter
 from collections.abc import Sequence
 
+from labctl.base.console.console import Console
+from labctl.base.errors import NO_MATCH, LabError
+from labctl.base.i18n.text import Text
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.copies import known_ids
 from labctl.classroom.grader.grading import Graded
-from labctl.console.console import Console
-from labctl.errors import NO_MATCH, LabError
-from labctl.i18n.text import Text
 
 _SHOWN_MAX = 5  # the most common copies; a whole class has only a few
 

@@ -5,8 +5,8 @@ from typing import NamedTuple
 
 import yaml
 
+from labctl.base.shipped import SHIPPED
 from labctl.classroom.exercises.exercise import Bilingual
-from labctl.shipped import SHIPPED
 
 
 class Chapter(NamedTuple):

@@ -12,9 +12,9 @@ from collections.abc import Hashable, Iterable, Iterator, Sequence
 from labctl.classroom.exercises.exercise import Form
 from labctl.classroom.scoring.histories import has_zxid
 from labctl.classroom.scoring.verdicts import StepState, judge
-from labctl.events.cluster_state import ClusterState
-from labctl.events.lab_events import FaultSet
-from labctl.events.states import LOOKING
+from labctl.core.events.cluster_state import ClusterState
+from labctl.core.events.lab_events import FaultSet
+from labctl.core.events.states import LOOKING
 from node.client_events import ClientDid
 from node.events import Record
 

@@ -5,11 +5,11 @@ from functools import partial
 from math import ceil
 from typing import NamedTuple
 
-from labctl.assignments.track import Progress, no_progress
+from labctl.base.system.parallel import mapped
+from labctl.classroom.assignments.track import Progress, no_progress
 from labctl.classroom.attempts.scripted_lab import ScriptedLab
 from labctl.classroom.exercises.exercise import LEVEL_SEED, Exercise
 from labctl.classroom.levels.board import Board, Moves, Reached
-from labctl.system.parallel import mapped
 
 # The positions of one batch share a lab, whose setup costs as much as ten moves.
 _BATCH_MIN = 3

@@ -3,7 +3,9 @@
 import shlex
 from collections.abc import Iterator, Sequence
 
-from labctl.assignments.track import Progress
+from labctl.base.errors import LabError
+from labctl.base.i18n.text import Text
+from labctl.classroom.assignments.track import Progress
 from labctl.classroom.exercises.exercise import LEVEL_SEED, Exercise, split_command
 from labctl.classroom.exercises.moves import are_legal
 from labctl.classroom.journal import PredictionLocked
@@ -13,8 +15,6 @@ from labctl.classroom.levels.solver import Search, solve
 from labctl.classroom.lint.notes import Doubt, Note
 from labctl.classroom.scoring.level_marks import CLAIM_ID
 from labctl.classroom.scoring.marking import mark
-from labctl.errors import LabError
-from labctl.i18n.text import Text
 from node.events import Record
 
 COMMANDS_PER_SEED = 150  # a command takes about 50 ms of one core

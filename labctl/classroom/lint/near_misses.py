@@ -4,6 +4,7 @@ import json
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
+from labctl.base.i18n.text import Text
 from labctl.classroom.exercises.exercise import Exercise, Variables
 from labctl.classroom.exercises.matching import (
     Pattern,
@@ -14,7 +15,6 @@ from labctl.classroom.exercises.matching import (
 )
 from labctl.classroom.lint.notes import Note
 from labctl.classroom.scoring.marking import Marks, split
-from labctl.i18n.text import Text
 from node.events import Record
 
 _NEGATIONS = ("never", "not")

@@ -1,6 +1,6 @@
 """The findings of `ex lint` that let an exercise pass; any other text is an error."""
 
-from labctl.i18n.text import Text
+from labctl.base.i18n.text import Text
 
 
 class Note(Text):

@@ -3,13 +3,13 @@
 from collections.abc import Sequence
 from contextlib import suppress
 
+from labctl.base.errors import LabError
 from labctl.classroom.attempts.scripted_lab import ScriptedLab
 from labctl.classroom.exercises.exercise import Exercise
 from labctl.classroom.exercises.scale import on_current_scale
 from labctl.classroom.scoring.marking import Marks, mark
 from labctl.classroom.scoring.predictions import mispredicted
 from labctl.classroom.solutions import perform_solution
-from labctl.errors import LabError
 from node.events import Record
 
 

@@ -3,6 +3,7 @@
 import re
 from collections.abc import Iterator
 
+from labctl.base.i18n.text import Text
 from labctl.classroom.exercises.names import public_name
 from labctl.classroom.grader.downloads import uploader_of
 from labctl.classroom.lms.columns import is_excusal, number_in
@@ -12,7 +13,6 @@ from labctl.classroom.lms.gradebook import (
     NOT_ASSIGNED,
     Gradebook,
 )
-from labctl.i18n.text import Text
 
 _NO_UPLOAD = re.compile("no submission|未提交|没有提交", re.IGNORECASE)
 

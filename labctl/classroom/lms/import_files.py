@@ -3,16 +3,16 @@
 from collections.abc import Sequence
 from pathlib import Path
 
+from labctl.base.console.console import Console
+from labctl.base.console.theme import Mark
+from labctl.base.i18n.text import Text
+from labctl.base.system.atomic import is_stream, write_output
+from labctl.base.system.outputs import refuse_overwrite
 from labctl.classroom.exercises.names import public_name
 from labctl.classroom.grader.grading import Graded
 from labctl.classroom.lms import advice, layouts
 from labctl.classroom.lms.gradebook import CLASS_TABLE, Gradebook, Sheet
 from labctl.classroom.reports.terminal import scoring_rules
-from labctl.console.console import Console
-from labctl.console.theme import Mark
-from labctl.i18n.text import Text
-from labctl.system.atomic import is_stream, write_output
-from labctl.system.outputs import refuse_overwrite
 
 
 def write_gradebook(

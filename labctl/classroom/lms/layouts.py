@@ -3,11 +3,11 @@
 import csv
 import io
 
+from labctl.base.i18n.text import Text, text
 from labctl.classroom.lms.columns import export_time_position, number_in, unused_heading
 from labctl.classroom.lms.gradebook import Gradebook, Sheet
 from labctl.classroom.lms.roster import Roster, Student
 from labctl.classroom.reports.formats import safe_cell
-from labctl.i18n.text import Text, text
 
 LAYOUTS = ("moodle", "canvas")
 _BYTE_ORDER_MARK = "\ufeff"  # Excel needs it to read UTF-8

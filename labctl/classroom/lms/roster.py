@@ -8,9 +8,9 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
-from labctl.errors import NO_MATCH, USAGE, LabError
-from labctl.i18n.decoding import decode_text, encoding_of
-from labctl.system.inputs import read_limited
+from labctl.base.errors import NO_MATCH, USAGE, LabError
+from labctl.base.i18n.decoding import decode_text, encoding_of
+from labctl.base.system.inputs import read_limited
 
 BYTES_MAX = 8 << 20
 _TITLE_ROWS_MAX = 20

@@ -4,12 +4,12 @@ from collections.abc import Mapping, Sequence
 from pathlib import PurePosixPath
 from typing import NamedTuple
 
+from labctl.base.i18n.text import Text
 from labctl.classroom.attempts.submission import PARTNERS_MAX
 from labctl.classroom.grader.grading import Graded
 from labctl.classroom.lms.identify import RosterIndex
 from labctl.classroom.lms.name_lists import split_names
 from labctl.classroom.lms.roster import Roster, Student
-from labctl.i18n.text import Text
 
 
 class Team(NamedTuple):

@@ -3,9 +3,9 @@
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from labctl.base.i18n.text import LANGUAGES
 from labctl.classroom.projector.slides import Slide
-from labctl.i18n.text import LANGUAGES
-from labctl.pictures.page import page
+from labctl.web.pictures.page import page
 
 
 def deck(

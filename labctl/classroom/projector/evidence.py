@@ -9,9 +9,9 @@ from itertools import takewhile
 from typing import NamedTuple
 
 from labctl.classroom.projector.film import Cue, Shot, scene_at
-from labctl.events.lab_events import RecipeDone
-from labctl.events.states import LEADING
-from labctl.pictures.frames import Scene
+from labctl.core.events.lab_events import RecipeDone
+from labctl.core.events.states import LEADING
+from labctl.web.pictures.frames import Scene
 from node.client_events import ClientDid
 from node.events import LeaderEstablished, Record
 

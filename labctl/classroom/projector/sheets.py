@@ -5,6 +5,8 @@ import time
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
+from labctl.base.i18n.text import LANGUAGES, Text, text, translations
+from labctl.base.system.inputs import read_text
 from labctl.classroom.attempts.exhibit import log_files
 from labctl.classroom.exercises.exercise import Step, fill
 from labctl.classroom.journal import LogChange, events_of
@@ -12,8 +14,6 @@ from labctl.classroom.projector.film import Cue, Words
 from labctl.classroom.projector.talk import Talk
 from labctl.diagnosis.logs.keys import LineKey
 from labctl.diagnosis.logs.report import read_files
-from labctl.i18n.text import LANGUAGES, Text, text, translations
-from labctl.system.inputs import read_text
 from node.events import Record
 
 SheetRow = tuple[str, str, Words]  # heading, marked or plain; its margin; its text

@@ -8,6 +8,8 @@ from contextlib import suppress
 from functools import cache
 from pathlib import Path
 
+from labctl.base.console.console import Console
+from labctl.base.i18n.text import ENGLISH
 from labctl.classroom.attempts.submission import is_submission_file
 from labctl.classroom.exercises import answers
 from labctl.classroom.exercises.exercise import Question, Step, Variables
@@ -16,8 +18,6 @@ from labctl.classroom.grader.downloads import FILES_MAX
 from labctl.classroom.grader.grading import Graded, grade
 from labctl.classroom.projector.talk import Talk
 from labctl.classroom.reports.class_answers import Answer, class_answers
-from labctl.console.console import Console
-from labctl.i18n.text import ENGLISH
 
 OTHER = "?"  # stands for every answer that has no button, or no equal in this case
 

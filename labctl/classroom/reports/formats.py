@@ -8,12 +8,12 @@ from collections.abc import Sequence
 from typing import Any
 from xml.etree import ElementTree as ET
 
+from labctl.base.i18n.quoting import join_command
+from labctl.base.i18n.text import Text, text
 from labctl.classroom.exercises.names import public_name
 from labctl.classroom.grader.grading import Graded
 from labctl.classroom.reports.documents import reasons
 from labctl.classroom.scoring.mark import Mark
-from labctl.i18n.quoting import join_command
-from labctl.i18n.text import Text, text
 
 _INVALID_XML_CHAR = re.compile("[^\t\n\r\x20-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
 _COLUMNS = "file student exercise score max_score percent remark lost events".split()

@@ -10,9 +10,9 @@ from collections.abc import Hashable, Iterable, Iterator, Sequence
 from difflib import SequenceMatcher
 from typing import NamedTuple
 
+from labctl.base.i18n.text import Text, text
 from labctl.classroom.grader.grading import Graded
 from labctl.classroom.reports.class_answers import Answer, class_answers
-from labctl.i18n.text import Text, text
 
 _TOKEN = re.compile(r"[\w/-]+|.", re.ASCII | re.DOTALL)  # a word, number or path
 

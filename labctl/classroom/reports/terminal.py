@@ -4,14 +4,14 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
+from labctl.base.console.console import Console
+from labctl.base.console.content import Content, Styled
+from labctl.base.console.theme import ATTENTION, NOTE, Mark
+from labctl.base.i18n.text import Text
 from labctl.classroom.attempts.checklist import show_marks
 from labctl.classroom.exercises.names import public_name
 from labctl.classroom.grader.downloads import Skipped
 from labctl.classroom.grader.grading import Graded
-from labctl.console.console import Console
-from labctl.console.content import Content, Styled
-from labctl.console.theme import ATTENTION, NOTE, Mark
-from labctl.i18n.text import Text
 
 
 def skipped_message(file: Skipped) -> Text:

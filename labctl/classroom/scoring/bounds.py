@@ -7,7 +7,7 @@ of events. Recordings of real labs stay far below these limits.
 from collections.abc import Iterable
 
 from labctl.classroom.scoring.marking import replay_states
-from labctl.events.cluster_state import ClusterState
+from labctl.core.events.cluster_state import ClusterState
 from node.events import Record
 
 GAPS_MAX = 100  # transaction ranges in one log; a real log has one per epoch

@@ -11,6 +11,7 @@ from itertools import accumulate, islice
 from types import MappingProxyType
 from typing import NamedTuple
 
+from labctl.base.errors import LabError
 from labctl.classroom.journal import CommandGiven
 from labctl.classroom.scoring.options import (
     UNKNOWN,
@@ -22,16 +23,21 @@ from labctl.classroom.scoring.options import (
     typed_options,
 )
 from labctl.classroom.scoring.states import NO_LAB, state_after
-from labctl.clients.grammar import EPHEMERAL, SEQUENTIAL, WRITES, Command, parse_command
-from labctl.config.selectors import selectable_nodes
-from labctl.errors import LabError
-from labctl.events import lab_events as lab
-from labctl.events.cluster_state import ClusterState
-from labctl.events.fault_kinds import ClientFault, Hold
-from labctl.events.requests import request_of
-from labctl.execution.declaration import all_commands
-from labctl.execution.recorded import invocation_of
-from labctl.faults.grammar import Link, parse_links
+from labctl.core.clients.grammar import (
+    EPHEMERAL,
+    SEQUENTIAL,
+    WRITES,
+    Command,
+    parse_command,
+)
+from labctl.core.config.selectors import selectable_nodes
+from labctl.core.events import lab_events as lab
+from labctl.core.events.cluster_state import ClusterState
+from labctl.core.events.fault_kinds import ClientFault, Hold
+from labctl.core.events.requests import request_of
+from labctl.core.execution.declaration import all_commands
+from labctl.core.execution.recorded import invocation_of
+from labctl.core.faults.grammar import Link, parse_links
 from node.client_events import ClientDid
 from node.events import EVENTS, Record
 

@@ -3,8 +3,8 @@
 from bisect import bisect_right, insort
 from collections.abc import Iterable
 
-from labctl.events.cluster_state import ClusterState
-from labctl.events.log_comparison import NodeLog, spans_contain
+from labctl.core.events.cluster_state import ClusterState
+from labctl.core.events.log_comparison import NodeLog, spans_contain
 from node.client_events import ClientDid
 from node.events import Record
 

@@ -8,18 +8,18 @@ from collections.abc import Callable, Iterator, Sequence
 from itertools import pairwise
 from typing import NamedTuple
 
+from labctl.base.i18n.quoting import join_command
+from labctl.base.i18n.text import Text, text
 from labctl.classroom.journal import is_journal_record, lab_events
 from labctl.classroom.scoring.mark import Mark
 from labctl.classroom.scoring.marking import ON_TIME, Marks
 from labctl.classroom.scoring.verdicts import can_come_true
-from labctl.events.lab_events import LabOpened
-from labctl.events.recording import Recording
-from labctl.i18n.quoting import join_command
-from labctl.i18n.text import Text, text
-from labctl.pictures.plain import columns
-from labctl.pictures.spacetime import Scope, for_phone, layout, scope_around
-from labctl.pictures.svg import svg
-from labctl.pictures.thinning import EVENTS_MAX, thin_for
+from labctl.core.events.lab_events import LabOpened
+from labctl.core.events.recording import Recording
+from labctl.web.pictures.plain import columns
+from labctl.web.pictures.spacetime import Scope, for_phone, layout, scope_around
+from labctl.web.pictures.svg import svg
+from labctl.web.pictures.thinning import EVENTS_MAX, thin_for
 from node.events import Record
 
 

@@ -8,14 +8,14 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import suppress
 from typing import Any
 
-from labctl.clients.grammar import Command as Request
-from labctl.errors import LabError
-from labctl.events.lab_events import LabOpened
-from labctl.execution.params import Param
-from labctl.execution.parser import Invocation
-from labctl.faults.client_targets import is_client_target
-from labctl.faults.grammar import parse_delay, parse_message_type
-from labctl.system.durations import parse_duration_ms
+from labctl.base.errors import LabError
+from labctl.base.system.durations import parse_duration_ms
+from labctl.core.clients.grammar import Command as Request
+from labctl.core.events.lab_events import LabOpened
+from labctl.core.execution.params import Param
+from labctl.core.execution.parser import Invocation
+from labctl.core.faults.client_targets import is_client_target
+from labctl.core.faults.grammar import parse_delay, parse_message_type
 
 Options = Mapping[str, object]  # by parameter name, without those at their defaults
 UNKNOWN = object()  # the value of an option that a recording does not show

@@ -6,6 +6,7 @@ from dataclasses import dataclass, field
 from enum import Enum, auto
 from typing import NamedTuple
 
+from labctl.base.errors import LabError
 from labctl.classroom.scoring import changes
 from labctl.classroom.scoring.changes import (
     BACKGROUND,
@@ -17,15 +18,14 @@ from labctl.classroom.scoring.changes import (
     RecordedChange,
 )
 from labctl.classroom.scoring.options import options_of, request_options
-from labctl.clients import grammar as requests
-from labctl.config.selectors import SelectableNode, select, selectable_nodes
-from labctl.errors import LabError
-from labctl.events.cluster_state import ClusterState
-from labctl.execution.declaration import Access
-from labctl.execution.parser import Invocation
-from labctl.execution.recorded import shell_invocation
-from labctl.faults import grammar
-from labctl.faults.client_targets import is_client_target
+from labctl.core.clients import grammar as requests
+from labctl.core.config.selectors import SelectableNode, select, selectable_nodes
+from labctl.core.events.cluster_state import ClusterState
+from labctl.core.execution.declaration import Access
+from labctl.core.execution.parser import Invocation
+from labctl.core.execution.recorded import shell_invocation
+from labctl.core.faults import grammar
+from labctl.core.faults.client_targets import is_client_target
 
 Command = Sequence[str]  # the arguments, starting with `labctl`
 

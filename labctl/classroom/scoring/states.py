@@ -3,8 +3,8 @@
 One recording is marked many times: for each step, and by lint for each wrong answer.
 """
 
-from labctl.events.cluster_state import ClusterState, advance, initial_state
-from labctl.events.lab_events import LabOpened
+from labctl.core.events.cluster_state import ClusterState, advance, initial_state
+from labctl.core.events.lab_events import LabOpened
 from node.events import Record
 
 NO_LAB = initial_state((), ())

@@ -18,8 +18,8 @@ from contextlib import contextmanager
 from pathlib import Path, PurePosixPath
 from typing import IO, cast
 
-from labctl.errors import NO_MATCH, LabError
-from labctl.i18n.text import Text
+from labctl.base.errors import NO_MATCH, LabError
+from labctl.base.i18n.text import Text
 
 MEMBERS_MAX = 20_000
 UNPACKED_BYTES_MAX = 4 << 30  # decompressed bytes of one archive

@@ -3,11 +3,11 @@
 import socket
 from collections.abc import Iterator, Sequence
 
+from labctl.base.i18n.text import Text
+from labctl.base.system.ports import is_loopback
 from labctl.diagnosis.doctor.finding import Finding, consider, unread
 from labctl.diagnosis.doctor.lookups import Lookups
 from labctl.diagnosis.doctor.model import Config
-from labctl.i18n.text import Text
-from labctl.system.ports import is_loopback
 
 
 def is_on_this_host(config: Config, lookups: Lookups) -> bool:

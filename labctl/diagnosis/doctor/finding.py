@@ -4,8 +4,8 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import NamedTuple
 
+from labctl.base.i18n.text import CATALOG, Text, text
 from labctl.diagnosis.notation import Notation, settings_in
-from labctl.i18n.text import CATALOG, Text, text
 from node.config_keys import hide_secret
 
 FIX = "fix"

@@ -7,7 +7,10 @@ from itertools import islice
 from os.path import realpath
 from pathlib import Path, PurePosixPath
 
-from labctl.config.own_files import SIZE_MAX
+from labctl.base.errors import NO_MATCH, LabError
+from labctl.base.i18n.text import Text
+from labctl.base.system.yaml_lines import YamlError
+from labctl.core.config.own_files import SIZE_MAX
 from labctl.diagnosis.archives.in_memory import AnyPath, LoadedArchive, children_of
 from labctl.diagnosis.archives.members import is_archive
 from labctl.diagnosis.doctor import data_folder, located, monitor
@@ -19,9 +22,6 @@ from labctl.diagnosis.doctor.forms.container import configure, is_zookeeper, set
 from labctl.diagnosis.doctor.forms.environment import Variables, parse_dotenv
 from labctl.diagnosis.doctor.located import Located, documents, first_file
 from labctl.diagnosis.doctor.model import PLACEHOLDER, Config, Server
-from labctl.errors import NO_MATCH, LabError
-from labctl.i18n.text import Text
-from labctl.system.yaml_lines import YamlError
 
 _FILES_MAX = 500  # of one folder
 _SERVERS_MAX = 500

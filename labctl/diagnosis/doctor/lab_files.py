@@ -4,19 +4,21 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from itertools import chain
 from pathlib import Path
 
-from labctl.config.capabilities import Adopted, LocalServers, has
-from labctl.config.lab_configs import config_text
-from labctl.config.server_config import (
+from labctl.base.console.remark import Remark
+from labctl.base.errors import LabError
+from labctl.base.i18n.text import CATALOG, Text
+from labctl.core.config.capabilities import Adopted, LocalServers, has
+from labctl.core.config.lab_configs import config_text
+from labctl.core.config.server_config import (
     ServerConfig,
     by_trust,
     disputed_hosts,
     may_be_same_host,
     odd_nodes,
 )
-from labctl.config.server_files import ServerFiles
-from labctl.config.starts import read_starts, started_configs
-from labctl.config.topology import Topology
-from labctl.console.remark import Remark
+from labctl.core.config.server_files import ServerFiles
+from labctl.core.config.starts import read_starts, started_configs
+from labctl.core.config.topology import Topology
 from labctl.diagnosis.doctor.checks.ensemble import check_ensemble, compare_configs
 from labctl.diagnosis.doctor.finding import FIX, JAVA_ONLY, Finding
 from labctl.diagnosis.doctor.forms import zoo_cfg
@@ -24,8 +26,6 @@ from labctl.diagnosis.doctor.lab_members import member_list_repair
 from labctl.diagnosis.doctor.lab_ports import blame_edited_member, ports_of_others
 from labctl.diagnosis.doctor.located import Located
 from labctl.diagnosis.doctor.model import Config, IdSource, Server
-from labctl.errors import LabError
-from labctl.i18n.text import CATALOG, Text
 from node.config_keys import MEMBERSHIP_PREFIXES
 
 _TIMING_KEYS = ("tickTime", "initLimit", "syncLimit")

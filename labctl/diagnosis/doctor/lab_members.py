@@ -3,14 +3,14 @@
 from collections.abc import Mapping
 from pathlib import Path
 
-from labctl.config.capabilities import Adopted, has
-from labctl.config.config_files import zoo_cfg
-from labctl.config.server_config import ServerConfig, by_trust, odd_nodes
-from labctl.config.server_files import settings_in
-from labctl.config.starts import read_starts, started_configs
-from labctl.config.topology import Topology
-from labctl.console.remark import Remark
-from labctl.i18n.text import Text
+from labctl.base.console.remark import Remark
+from labctl.base.i18n.text import Text
+from labctl.core.config.capabilities import Adopted, has
+from labctl.core.config.config_files import zoo_cfg
+from labctl.core.config.server_config import ServerConfig, by_trust, odd_nodes
+from labctl.core.config.server_files import settings_in
+from labctl.core.config.starts import read_starts, started_configs
+from labctl.core.config.topology import Topology
 from node.members import ServerSpec
 
 

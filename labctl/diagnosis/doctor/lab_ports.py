@@ -4,14 +4,14 @@ from collections.abc import Collection, Iterator
 from contextlib import suppress
 from pathlib import Path
 
-from labctl.config.lab_configs import config_text
-from labctl.config.server_files import ServerFiles, settings_in
-from labctl.config.topology import Topology
+from labctl.base.errors import LabError
+from labctl.base.i18n.text import Text
+from labctl.core.config.lab_configs import config_text
+from labctl.core.config.server_files import ServerFiles, settings_in
+from labctl.core.config.topology import Topology
 from labctl.diagnosis.doctor.finding import Finding
 from labctl.diagnosis.doctor.model import Server
 from labctl.diagnosis.doctor.suggestions import numbers_in
-from labctl.errors import LabError
-from labctl.i18n.text import Text
 from node.members import parse_server
 
 

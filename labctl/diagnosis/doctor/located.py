@@ -10,12 +10,12 @@ from dataclasses import dataclass
 
 import yaml
 
-from labctl.config.own_files import SIZE_MAX, TOO_LARGE
+from labctl.base.errors import NO_MATCH, LabError
+from labctl.base.i18n.decoding import encoding_of
+from labctl.base.i18n.text import Text
+from labctl.base.system.yaml_lines import YamlError, yaml_errors
+from labctl.core.config.own_files import SIZE_MAX, TOO_LARGE
 from labctl.diagnosis.archives.in_memory import AnyPath
-from labctl.errors import NO_MATCH, LabError
-from labctl.i18n.decoding import encoding_of
-from labctl.i18n.text import Text
-from labctl.system.yaml_lines import YamlError, yaml_errors
 
 _YAML_NODES_MAX = 20_000
 _DEPTH_MAX = 60

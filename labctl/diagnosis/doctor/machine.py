@@ -12,17 +12,17 @@ from collections import Counter
 from collections.abc import Iterator
 from pathlib import Path
 
-from labctl.config.topology import Topology, load
+from labctl.base.errors import LabError
+from labctl.base.i18n.quoting import join_command
+from labctl.base.i18n.text import Text
+from labctl.base.system.ephemeral_ports import ephemeral_range
+from labctl.base.system.home import home, lab_folder, lab_names
+from labctl.base.system.ports import describe_listener, is_port_in_use
+from labctl.core.config.topology import Topology, load
+from labctl.core.lab.resources import LEFT_OVER, find, is_listed, ownership
+from labctl.core.runtimes.base import DOWN
+from labctl.core.runtimes.registry import make_runtime
 from labctl.diagnosis.doctor.finding import CONSIDER, FINE, FIX, Finding
-from labctl.errors import LabError
-from labctl.i18n.quoting import join_command
-from labctl.i18n.text import Text
-from labctl.lab.resources import LEFT_OVER, find, is_listed, ownership
-from labctl.runtimes.base import DOWN
-from labctl.runtimes.registry import make_runtime
-from labctl.system.ephemeral_ports import ephemeral_range
-from labctl.system.home import home, lab_folder, lab_names
-from labctl.system.ports import describe_listener, is_port_in_use
 from node.system.durable import sync_data
 from node.system.packages import install_command
 from node.system.resources import file_limits
@@ -51,7 +51,7 @@ def _check_python() -> Iterator[Finding]:
 
 
 def _check_engine() -> Iterator[Finding]:
-    from labctl.runtimes.docker.engine import connect  # 270 ms
+    from labctl.core.runtimes.docker.engine import connect  # 270 ms
 
     try:
         client = connect()

@@ -13,10 +13,10 @@ from functools import cached_property
 from pathlib import PurePosixPath
 from typing import NamedTuple
 
+from labctl.base.i18n.text import Text
+from labctl.base.system.ports import LOOPBACK, is_loopback
 from labctl.diagnosis.doctor.located import ABSENT, Located
 from labctl.diagnosis.notation import Notation
-from labctl.i18n.text import Text
-from labctl.system.ports import LOOPBACK, is_loopback
 from node.image.dialects import Dialect
 from node.members import OBSERVER, parse_server
 from node.members import ServerSpec as ServerLine

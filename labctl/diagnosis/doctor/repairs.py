@@ -8,8 +8,8 @@ import math
 from collections.abc import Collection
 from pathlib import PurePosixPath
 
+from labctl.base.i18n.text import Text
 from labctl.diagnosis.doctor.model import Config
-from labctl.i18n.text import Text
 from node import java_rules
 
 USUAL_LIMITS = {"initLimit": 10, "syncLimit": 5}

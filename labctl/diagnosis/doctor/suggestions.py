@@ -5,9 +5,9 @@ import unicodedata
 from collections.abc import Iterable, Sequence
 from itertools import chain, count
 
+from labctl.base.system.ports import is_loopback
 from labctl.diagnosis.doctor.finding import Finding
 from labctl.diagnosis.doctor.model import ANY_ADDRESS, Member, Server, Setting
-from labctl.system.ports import is_loopback
 from node.members import OBSERVER, parse_server
 
 _CLIENT_PORT, _ADMIN_PORT = 2181, 8080

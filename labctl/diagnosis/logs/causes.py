@@ -7,8 +7,8 @@ from functools import cache, lru_cache
 from pathlib import Path
 from typing import NamedTuple, Self
 
+from labctl.base.i18n.text import Text
 from labctl.diagnosis.logs.layout import LogLine
-from labctl.i18n.text import Text
 
 NEEDS_ACTION, MAY_NEED_ACTION = "act", "depends"
 OWN_ADDRESS = re.compile(r"QuorumPeer\[myid=\d+\]\S*")  # in the name of a thread

@@ -2,11 +2,11 @@
 
 from collections.abc import Iterator
 
+from labctl.base.i18n.text import Text
 from labctl.diagnosis.logs.causes import cause_of
 from labctl.diagnosis.logs.entry import LogEntry
 from labctl.diagnosis.logs.finding import Log, LogFinding, finding_of
 from labctl.diagnosis.logs.keys import Cause, LineKey
-from labctl.i18n.text import Text
 
 _UNNAMED_SESSION = "?"
 _SESSION_LOST_KEYS = (

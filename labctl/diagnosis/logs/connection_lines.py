@@ -7,8 +7,8 @@ the system's language. So these patterns match the text alone, whatever its leve
 import re
 from collections.abc import Sequence
 
+from labctl.base.i18n.text import Text
 from labctl.diagnosis.logs.failure import plain_address
-from labctl.i18n.text import Text
 
 _KEYWORD = re.compile(
     "connect|session|zoo|zk|socket|server|addr|state|id=|retry|host|version"

@@ -15,6 +15,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import NamedTuple
 
+from labctl.base.i18n.text import Text
 from labctl.diagnosis.logs import connection_lines as lines
 from labctl.diagnosis.logs.connection_lines import addresses_in, for_display
 from labctl.diagnosis.logs.entry import LogEntry
@@ -35,7 +36,6 @@ from labctl.diagnosis.logs.keys import (
     Phase,
 )
 from labctl.diagnosis.logs.layout import LogLine
-from labctl.i18n.text import Text
 
 # By the index of a line. A failure is reported on its first line; its others are None.
 FailuresByLine = dict[int, Failure | None]

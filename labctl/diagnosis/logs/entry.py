@@ -3,11 +3,11 @@
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
+from labctl.base.i18n.text import Text
 from labctl.diagnosis.logs.causes import LogVerdict
 from labctl.diagnosis.logs.failure import Failure
 from labctl.diagnosis.logs.keys import CLIENT_PREFIX
 from labctl.diagnosis.logs.layout import LogLine
-from labctl.i18n.text import Text
 
 CLIENT = "cl"  # the writer of a client's line
 STATES = ("looking", "following", "leading", "observing")

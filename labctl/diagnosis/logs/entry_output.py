@@ -6,15 +6,15 @@ from functools import lru_cache
 from itertools import groupby, islice
 from typing import NamedTuple
 
-from labctl.console.console import Console
-from labctl.console.content import Content, Styled
-from labctl.console.line import STORY
-from labctl.console.theme import ATTENTION, NOTE
+from labctl.base.console.console import Console
+from labctl.base.console.content import Content, Styled
+from labctl.base.console.line import STORY
+from labctl.base.console.theme import ATTENTION, NOTE
+from labctl.base.i18n.text import Text, text
 from labctl.diagnosis.logs.causes import OWN_ADDRESS
 from labctl.diagnosis.logs.entry import CLIENT, LogEntry
 from labctl.diagnosis.logs.layout import format_time
 from labctl.diagnosis.logs.templates import COLLAPSED_KEYS
-from labctl.i18n.text import Text, text
 
 _MARK_BY_KIND = {"expected": " ", "act": "!", "depends": "?"}
 _ADDRESS_PATTERN = re.compile(

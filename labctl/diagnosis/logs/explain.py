@@ -4,6 +4,7 @@ from collections import defaultdict
 from collections.abc import Mapping
 from typing import NamedTuple
 
+from labctl.base.i18n.text import Text
 from labctl.diagnosis.logs.causes import Basis, LogVerdict
 from labctl.diagnosis.logs.connections import failures
 from labctl.diagnosis.logs.entry import STATES, SYNC_MODES, LogEntry, WriterId
@@ -11,7 +12,6 @@ from labctl.diagnosis.logs.failure import plain_address
 from labctl.diagnosis.logs.layout import LogLine
 from labctl.diagnosis.logs.templates import recognise
 from labctl.diagnosis.logs.verdicts import LogJudge, leader_loss_kind
-from labctl.i18n.text import Text
 
 _START_KEYS = ("begins", "reads-config")
 _RUNNING_KEYS = (

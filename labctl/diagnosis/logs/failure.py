@@ -9,8 +9,8 @@ import re
 from functools import lru_cache, reduce
 from typing import NamedTuple
 
+from labctl.base.i18n.text import Text
 from labctl.diagnosis.logs.causes import catalog_rows
-from labctl.i18n.text import Text
 
 FAILURE_KINDS = {  # the first that fits; the words of Java, glibc, macOS and Windows
     "sasl": r"SaslException|LoginException|GSSException",

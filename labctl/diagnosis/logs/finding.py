@@ -3,9 +3,9 @@
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
+from labctl.base.i18n.text import CATALOG, Text
 from labctl.diagnosis.logs.entry import LogEntry
 from labctl.diagnosis.logs.failure import Failure
-from labctl.i18n.text import CATALOG, Text
 
 Log = Sequence[LogEntry]
 

@@ -15,6 +15,7 @@ import re
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 
+from labctl.base.i18n.text import Text
 from labctl.diagnosis.logs import client_checks, probes, server_checks
 from labctl.diagnosis.logs.causes import NEEDS_ACTION, Basis
 from labctl.diagnosis.logs.entry import CLIENT, LogEntry
@@ -33,7 +34,6 @@ from labctl.diagnosis.logs.keys import (
 )
 from labctl.diagnosis.logs.peers import VAGUE_CAUSES, peer_failures
 from labctl.diagnosis.logs.verdicts import STALLS
-from labctl.i18n.text import Text
 
 _CHECKED_KEYS = server_checks.LINE_KEYS | client_checks.LINE_KEYS | probes.LINE_KEYS
 _PEER_KEYS = (LineKey.PEER_UNREACHABLE, LineKey.PEER_DISCONNECTED)

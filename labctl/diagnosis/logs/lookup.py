@@ -8,12 +8,12 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
+from labctl.base.i18n.settings import meaning_of
+from labctl.base.i18n.text import CATALOG, Text
 from labctl.diagnosis.logs.causes import cause_of, length_cause
 from labctl.diagnosis.logs.layout import parse
 from labctl.diagnosis.logs.sanitize import clean
 from labctl.diagnosis.logs.templates import recognise
-from labctl.i18n.settings import meaning_of
-from labctl.i18n.text import CATALOG, Text
 from node.config_keys import KEYS, find_key
 from node.image.dialects import BITNAMI, CONFLUENT, OFFICIAL
 

@@ -5,6 +5,7 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from itertools import takewhile
 
+from labctl.base.i18n.text import Text
 from labctl.diagnosis.logs.causes import Basis
 from labctl.diagnosis.logs.entry import LogEntry
 from labctl.diagnosis.logs.failure import (
@@ -17,7 +18,6 @@ from labctl.diagnosis.logs.failure import (
 )
 from labctl.diagnosis.logs.keys import Cause, LineKey
 from labctl.diagnosis.logs.verdicts import leader_loss_kind
-from labctl.i18n.text import Text
 
 SERVING_KEYS = ("following", "leading", "observing")
 _SYNCED_KEYS = ("uptodate", "newleader", "first-proposal", "snapshot", "leading")

@@ -7,9 +7,11 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from typing import Any, NamedTuple
 
-from labctl.console.console import Console
-from labctl.console.results import Json, Result
-from labctl.console.theme import Mark
+from labctl.base.console.console import Console
+from labctl.base.console.results import Json, Result
+from labctl.base.console.theme import Mark
+from labctl.base.errors import INCONCLUSIVE, USAGE, LabError
+from labctl.base.i18n.text import Text
 from labctl.diagnosis.logs.causes import Basis
 from labctl.diagnosis.logs.entry import LogEntry
 from labctl.diagnosis.logs.entry_output import (
@@ -29,8 +31,6 @@ from labctl.diagnosis.logs.sources import Warn, read_sources
 from labctl.diagnosis.logs.templates import has_second_entry
 from labctl.diagnosis.logs.verdicts import VERDICT_KINDS
 from labctl.diagnosis.notation import Notation, settings_in
-from labctl.errors import INCONCLUSIVE, USAGE, LabError
-from labctl.i18n.text import Text
 from node.image.dialects import BITNAMI, CONFLUENT, OFFICIAL, Dialect
 
 _ID_FINDINGS = ("my-id-file", "my-id-strange", "one-myid")

@@ -17,6 +17,9 @@ from itertools import chain, islice
 from pathlib import Path
 from typing import IO, NamedTuple, cast
 
+from labctl.base.errors import NO_MATCH, LabError
+from labctl.base.i18n.decoding import CHINESE_ONLY, encoding_of
+from labctl.base.i18n.text import Text
 from labctl.diagnosis.archives.members import (
     UNPACKED_BYTES_MAX,
     archive_errors,
@@ -24,9 +27,6 @@ from labctl.diagnosis.archives.members import (
     members,
 )
 from labctl.diagnosis.logs import documents
-from labctl.errors import NO_MATCH, LabError
-from labctl.i18n.decoding import CHINESE_ONLY, encoding_of
-from labctl.i18n.text import Text
 
 LINES_MAX = 200_000  # of one file that are kept: the newest
 CHARACTERS_MAX = 100_000_000  # of one file that are kept

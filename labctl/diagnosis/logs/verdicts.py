@@ -9,6 +9,7 @@ from bisect import bisect_right
 from collections import Counter
 from collections.abc import Sequence
 
+from labctl.base.i18n.text import CATALOG, Text
 from labctl.diagnosis.logs.causes import (
     NO_ADDRESS,
     Basis,
@@ -21,7 +22,6 @@ from labctl.diagnosis.logs.failure import UNKNOWN, failure_kind, reason
 from labctl.diagnosis.logs.keys import Cause
 from labctl.diagnosis.logs.layout import LogLine, format_time
 from labctl.diagnosis.logs.routine_errors import is_harmless, is_understood
-from labctl.i18n.text import CATALOG, Text
 
 VERDICT_KINDS = ("expected", "act", "depends")
 _PEER_ALIVE_KEYS = ("vote", "joins", "plan")  # lines that show that a peer is up

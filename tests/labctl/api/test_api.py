@@ -12,28 +12,28 @@ import pytest
 
 from labctl import Lab, LabError
 from labctl.api.lab import _command_line
+from labctl.base.errors import NO_MATCH, USAGE
 from labctl.classroom.attempts import submission
 from labctl.classroom.exercises import library
 from labctl.classroom.grader.rerun import rerun
-from labctl.errors import NO_MATCH, USAGE
-from labctl.execution.declaration import all_commands
-from labctl.execution.sandbox import Sandbox
+from labctl.core.execution.declaration import all_commands
+from labctl.core.execution.sandbox import Sandbox
 from labctl.site.tab import Tab
 from tests.labctl.site.test_tab import ask, run_command
 from tests.support.messages import wording
 
 SITECUSTOMIZE_SOURCE = """
-from labctl.commands.common import Targets
-from labctl.execution.declaration import Access, command, register
+from labctl.cli.commands.common import Targets
+from labctl.core.execution.declaration import Access, command, register
 
 @command("labctl zap leader", topic="faults", access=Access.CHANGE)
 def zap(ctx, targets: Targets):
-    from labctl.operations import kill_start as change
+    from labctl.core.operations import kill_start as change
 
     with ctx.changing() as lab:
         change.kill(lab, targets)
 
-register([zap])  # as `load` does for the modules of labctl.commands
+register([zap])  # as `load` does for the modules of labctl.cli.commands
 """
 
 

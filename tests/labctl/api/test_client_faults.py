@@ -3,7 +3,7 @@
 import pytest
 
 from labctl import FaultNotFiredError, Lab, LabError
-from labctl.errors import TIMED_OUT, USAGE
+from labctl.base.errors import TIMED_OUT, USAGE
 from tests.support.messages import pattern_of, says
 
 pytestmark = pytest.mark.system

@@ -6,7 +6,7 @@ from typing import Any
 
 import yaml
 
-from labctl.execution.sandbox import Sandbox
+from labctl.core.execution.sandbox import Sandbox
 
 EXERCISE = """
 apiVersion: labctl/v3

@@ -9,9 +9,9 @@ import re
 from collections import Counter
 from random import Random
 
+from labctl.base.system.home import environment
 from labctl.site.card import card
-from labctl.system.home import environment
-from tests.labctl.forecasts.sentences import find, pattern_of
+from tests.labctl.core.forecasts.sentences import find, pattern_of
 
 _LISTED = """
 apiVersion: labctl/v3

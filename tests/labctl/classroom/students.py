@@ -2,10 +2,10 @@
 
 import re
 
+from labctl.base.i18n.text import LANGUAGES
 from labctl.classroom.attempts import attempt, storage
 from labctl.classroom.exercises.exercise import fill
-from labctl.i18n.text import LANGUAGES
-from tests.labctl.forecasts.sentences import find
+from tests.labctl.core.forecasts.sentences import find
 from tests.support.messages import wording
 
 _COMMAND_PATTERN = re.compile(r"^ +(labctl .*)$", re.MULTILINE)

@@ -4,8 +4,8 @@ import re
 
 import pytest
 
-from labctl.errors import ASKED_FALSE
-from labctl.execution.sandbox import Sandbox
+from labctl.base.errors import ASKED_FALSE
+from labctl.core.execution.sandbox import Sandbox
 
 CREATE = 'do "create -s {path}/n- 1"'
 

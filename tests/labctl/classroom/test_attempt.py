@@ -6,6 +6,10 @@ from pathlib import Path
 
 import pytest
 
+from labctl.base.console.console import Console
+from labctl.base.console.line import PROTOCOL
+from labctl.base.errors import CONFLICT, NO_MATCH, USAGE, LabError
+from labctl.base.i18n.text import text
 from labctl.classroom import student
 from labctl.classroom.attempts import attempt, journaling, starting, storage
 from labctl.classroom.attempts.scripted_lab import ScriptedLab
@@ -13,11 +17,7 @@ from labctl.classroom.attempts.starting import StartOptions
 from labctl.classroom.attempts.step_status import StepStatus, current_status
 from labctl.classroom.exercises import library
 from labctl.classroom.journal import Chain, HintTaken, chain_of
-from labctl.console.console import Console
-from labctl.console.line import PROTOCOL
-from labctl.errors import CONFLICT, NO_MATCH, USAGE, LabError
-from labctl.i18n.text import text
-from labctl.lab.runs import write
+from labctl.core.lab.runs import write
 from node.events import Record
 from tests.labctl.classroom.test_load import VALID_EXERCISE
 

@@ -6,13 +6,13 @@ import shlex
 import pytest
 from rich.cells import cell_len
 
+from labctl.base.console.console import Console
+from labctl.base.i18n.text import Text
 from labctl.classroom import play
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.course import next_exercise
-from labctl.console.console import Console
-from labctl.execution.sandbox import Sandbox
-from labctl.i18n.text import Text
-from labctl.narration.transactions import LogComparison, LogRow
+from labctl.core.execution.sandbox import Sandbox
+from labctl.core.narration.transactions import LogComparison, LogRow
 from tests.labctl.classroom.students import commands, mark_of
 
 

@@ -2,9 +2,9 @@
 
 import pytest
 
+from labctl.base.console.console import Console
 from labctl.classroom.attempts.step_status import current_status
-from labctl.console.console import Console
-from labctl.execution.sandbox import Sandbox
+from labctl.core.execution.sandbox import Sandbox
 
 EXERCISE = """\
 apiVersion: labctl/VERSION

@@ -5,14 +5,14 @@ from pathlib import Path
 
 import pytest
 
+from labctl.base.console.console import Console
 from labctl.classroom.attempts import obstacles
 from labctl.classroom.exercises import library, template
 from labctl.classroom.exercises.folders import ids, versions
 from labctl.classroom.exercises.load import load
 from labctl.classroom.lint import lint
 from labctl.classroom.lint.careless.search import can_search, search
-from labctl.console.console import Console
-from labctl.execution.sandbox import Sandbox
+from labctl.core.execution.sandbox import Sandbox
 from tests.support.messages import says
 
 pytestmark = pytest.mark.slow

@@ -6,6 +6,8 @@ from pathlib import Path
 
 import pytest
 
+from labctl.base.console.console import Console
+from labctl.base.i18n.text import text
 from labctl.classroom.attempts import storage
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import seed_of
@@ -17,9 +19,7 @@ from labctl.classroom.journal import PredictionLocked
 from labctl.classroom.lint.lint import lint, perform
 from labctl.classroom.scoring.marking import mark
 from labctl.classroom.scoring.predictions import predicted
-from labctl.console.console import Console
-from labctl.execution.sandbox import Sandbox
-from labctl.i18n.text import text
+from labctl.core.execution.sandbox import Sandbox
 from tests.labctl.classroom.students import Student, commands
 
 STUDENTS = [f"Student {number}" for number in range(30)]

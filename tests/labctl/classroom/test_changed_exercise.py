@@ -12,7 +12,7 @@ import pytest
 from labctl.classroom.attempts import submission as submissions
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.validation import validate_file
-from labctl.execution.sandbox import Sandbox
+from labctl.core.execution.sandbox import Sandbox
 from node import VERSION
 from tests.labctl.classroom.own_exercise import (
     EXERCISE,

@@ -4,10 +4,10 @@ import json
 
 import pytest
 
+from labctl.base.console.console import Console
 from labctl.classroom import student
 from labctl.classroom.attempts.feedback import print_commands
-from labctl.console.console import Console
-from labctl.execution.sandbox import Sandbox
+from labctl.core.execution.sandbox import Sandbox
 from tests.labctl.classroom.students import Student, commands, mark_of
 from tests.support.messages import says
 from tests.support.terminal import FakeTerminal

@@ -6,11 +6,11 @@ from pathlib import Path
 
 import pytest
 
+from labctl.base.errors import USAGE
 from labctl.classroom.scoring.verdicts import StepState, judge
-from labctl.errors import USAGE
-from labctl.events.cluster_state import initial_state
-from labctl.events.lab_events import JavaStarted, NodeEnded
-from labctl.execution.sandbox import Sandbox
+from labctl.core.events.cluster_state import initial_state
+from labctl.core.events.lab_events import JavaStarted, NodeEnded
+from labctl.core.execution.sandbox import Sandbox
 from node.client_events import ClientDid, ClientUnrecorded, WatchFired, WatchRequested
 from node.events import Record, SessionClosed, SessionOpened
 from tests.labctl.classroom.own_exercise import graded, ok, save

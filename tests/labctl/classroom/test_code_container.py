@@ -8,10 +8,10 @@ from pathlib import Path
 
 import pytest
 
+from labctl.base.console.console import Console
+from labctl.base.errors import DONE, ENVIRONMENT, USAGE, LabError
 from labctl.classroom.grader import code_container, code_process
-from labctl.console.console import Console
-from labctl.errors import DONE, ENVIRONMENT, USAGE, LabError
-from labctl.runtimes.docker import engine
+from labctl.core.runtimes.docker import engine
 from tests.support.desk import Desk
 from tests.support.messages import says
 

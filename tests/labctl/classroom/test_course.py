@@ -11,7 +11,7 @@ from labctl.classroom.exercises import library, reading
 from labctl.classroom.exercises.course import CHAPTER_OF, OPTIONAL, next_exercise
 from labctl.classroom.exercises.names import id_of, public_name
 from labctl.classroom.levels.level_map import level_ids
-from labctl.execution.sandbox import Sandbox
+from labctl.core.execution.sandbox import Sandbox
 from tests.labctl.classroom.handing_in import hand_in, solved
 from tests.support.messages import pattern_of
 

@@ -5,13 +5,13 @@ from typing import Any
 
 import pytest
 
+from labctl.base.console.console import Console
+from labctl.base.errors import NO_MATCH, LabError
+from labctl.base.i18n.text import CATALOG
 from labctl.classroom.attempts import attempt, exhibit, starting, storage
 from labctl.classroom.attempts.starting import StartOptions
 from labctl.classroom.exercises import library
 from labctl.classroom.journal import LogChange, LogRead, RunJudged
-from labctl.console.console import Console
-from labctl.errors import NO_MATCH, LabError
-from labctl.i18n.text import CATALOG
 from simulator.bugs.plant import BUGS
 
 pytestmark = pytest.mark.slow

@@ -9,6 +9,8 @@ import pytest
 from rich.cells import cell_len
 from rich.console import Console as RichConsole
 
+from labctl.base.console.console import Console
+from labctl.base.i18n.text import CATALOG, LANGUAGES
 from labctl.classroom import student
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.checklist import evidence_of
@@ -18,8 +20,6 @@ from labctl.classroom.exercises.exercise import Bilingual
 from labctl.classroom.journal import LogChange, StepBegan
 from labctl.classroom.scoring.mark import Mark
 from labctl.classroom.scoring.marking import CHECK
-from labctl.console.console import Console
-from labctl.i18n.text import CATALOG, LANGUAGES
 from node.events import Record
 
 COLUMNS, LINES = 80, 24

@@ -9,13 +9,13 @@ from xml.etree import ElementTree as ET
 
 import pytest
 
+from labctl.base.console.console import Console
+from labctl.base.errors import LabError
 from labctl.classroom.attempts import code_checks
 from labctl.classroom.exercises import library, reading
 from labctl.classroom.exercises.course import CHAPTER_OF, OPTIONAL
-from labctl.console.console import Console
-from labctl.errors import LabError
-from labctl.execution.sandbox import Sandbox
-from labctl.glossary.explain import find_term
+from labctl.core.execution.sandbox import Sandbox
+from labctl.core.glossary.explain import find_term
 from labctl.site.build import bundle_and_contents
 from tests.labctl.classroom.own_exercise import EXERCISE, ok, save, submission
 from tests.support.messages import says, wording

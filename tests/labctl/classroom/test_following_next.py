@@ -10,7 +10,7 @@ from labctl.classroom.attempts import attempt, storage
 from labctl.classroom.attempts.step_status import current_status
 from labctl.classroom.exercises import answers, library
 from labctl.classroom.exercises.exercise import split_commands
-from labctl.execution.sandbox import Sandbox
+from labctl.core.execution.sandbox import Sandbox
 from tests.e2e.solving import simulated
 from tests.labctl.classroom.students import commands
 from tests.support.messages import says

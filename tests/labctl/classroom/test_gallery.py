@@ -6,7 +6,7 @@ import pytest
 
 from labctl.classroom.gallery import Scene, page_of, perform, scenes
 from node.events import SyncPlanned
-from tests.labctl.pictures.exported import entries_of
+from tests.labctl.web.pictures.exported import entries_of
 
 SCENES = list(scenes())
 

@@ -6,7 +6,7 @@ import pytest
 import yaml
 
 from labctl.classroom.exercises import library
-from labctl.execution.sandbox import Sandbox
+from labctl.core.execution.sandbox import Sandbox
 from tests.labctl.classroom.own_exercise import graded, ok, save
 from tests.labctl.classroom.students import mark_of
 from tests.support.messages import says, wording

@@ -11,7 +11,7 @@ from labctl.classroom.levels.board import Board
 from labctl.classroom.levels.level_map import level_ids
 from labctl.classroom.levels.solver import solve
 from labctl.classroom.lint.levels import IMPOSSIBLE_DEPTH, level_problems, reaches_goal
-from labctl.execution.sandbox import Sandbox
+from labctl.core.execution.sandbox import Sandbox
 from labctl.site.levels import Game
 
 pytestmark = [

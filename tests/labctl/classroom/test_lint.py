@@ -6,11 +6,11 @@ from pathlib import Path
 
 import pytest
 
+from labctl.base.i18n.text import LANGUAGES, text
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.folders import versions
 from labctl.classroom.lint.lint import lint
-from labctl.execution.sandbox import Sandbox
-from labctl.i18n.text import LANGUAGES, text
+from labctl.core.execution.sandbox import Sandbox
 from tests.support.messages import pattern_of, says, wording
 
 SEED_COUNT = 1  # `labctl ex lint --seeds 20` takes minutes

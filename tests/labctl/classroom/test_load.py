@@ -5,12 +5,12 @@ from pathlib import Path
 import pytest
 import yaml
 
+from labctl.base.errors import USAGE, LabError
+from labctl.base.i18n.text import LANGUAGES, text
+from labctl.base.system.yaml_lines import read
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.load import load
 from labctl.classroom.exercises.validation import validate_file
-from labctl.errors import USAGE, LabError
-from labctl.i18n.text import LANGUAGES, text
-from labctl.system.yaml_lines import read
 
 VALID_EXERCISE = """\
 apiVersion: labctl/v1

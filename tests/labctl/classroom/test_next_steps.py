@@ -1,6 +1,6 @@
 """The suggested next steps omit the commands that a student has already run."""
 
-from labctl.execution.sandbox import Sandbox
+from labctl.core.execution.sandbox import Sandbox
 from tests.labctl.classroom.students import commands
 
 

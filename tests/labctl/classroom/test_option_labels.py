@@ -1,6 +1,6 @@
 """An option's label is shown, and can be typed, with its variables filled in."""
 
-from labctl.execution.sandbox import Sandbox
+from labctl.core.execution.sandbox import Sandbox
 from labctl.site.card import card
 
 EXERCISE = """

@@ -11,10 +11,10 @@ from labctl.classroom.scoring.changes import recorded_changes
 from labctl.classroom.scoring.comparison import compare
 from labctl.classroom.scoring.fit import Criteria
 from labctl.classroom.scoring.plan import MODELS, plan
-from labctl.events.recorder import read_events
-from labctl.execution.declaration import all_commands
-from labctl.execution.recorded import invocation_of
-from labctl.execution.sandbox import Sandbox
+from labctl.core.events.recorder import read_events
+from labctl.core.execution.declaration import all_commands
+from labctl.core.execution.recorded import invocation_of
+from labctl.core.execution.sandbox import Sandbox
 from tests.support.messages import says
 from tools.harness.ensemble import ROOT
 

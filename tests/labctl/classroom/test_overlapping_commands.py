@@ -6,6 +6,8 @@ from itertools import permutations
 
 import pytest
 
+from labctl.base.errors import CONFLICT
+from labctl.base.system import lock
 from labctl.classroom.attempts import journaling, storage, submission
 from labctl.classroom.attempts.step_status import current_status
 from labctl.classroom.journal import (
@@ -18,10 +20,8 @@ from labctl.classroom.journal import (
     chain_of,
     events_of,
 )
-from labctl.errors import CONFLICT
-from labctl.execution.context import Caller
-from labctl.execution.execute import run_command_line
-from labctl.system import lock
+from labctl.core.execution.context import Caller
+from labctl.core.execution.execute import run_command_line
 from tests.support.desk import Desk
 
 

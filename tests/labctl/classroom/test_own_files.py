@@ -2,15 +2,15 @@
 
 import pytest
 
+from labctl.base.console.console import Console
+from labctl.base.errors import LabError
+from labctl.base.i18n.text import text
 from labctl.classroom.attempts import starting, submission
 from labctl.classroom.exercises import folders, library, template
 from labctl.classroom.exercises.load import load
 from labctl.classroom.exercises.validation import validate_file
 from labctl.classroom.grader.grading import grade
 from labctl.classroom.lint.lint import lint
-from labctl.console.console import Console
-from labctl.errors import LabError
-from labctl.i18n.text import text
 
 
 def write_exercise(folder, old="", new=""):

@@ -8,9 +8,9 @@ import pytest
 from labctl.classroom.attempts import storage
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import fill
-from labctl.execution.sandbox import Sandbox
+from labctl.core.execution.sandbox import Sandbox
 from tests.labctl.classroom.students import cause_in, commands
-from tests.labctl.forecasts.sentences import find
+from tests.labctl.core.forecasts.sentences import find
 from tests.support.messages import says, wording
 
 pytestmark = pytest.mark.slow

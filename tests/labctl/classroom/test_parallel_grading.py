@@ -5,8 +5,8 @@ from zipfile import ZipFile
 
 import pytest
 
+from labctl.base.system import parallel
 from labctl.classroom import teacher
-from labctl.system import parallel
 from tests.support.desk import Desk
 
 

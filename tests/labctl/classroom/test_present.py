@@ -9,6 +9,9 @@ import pytest
 from rich.cells import cell_len
 from rich.console import Console as RichConsole
 
+from labctl.base.console.console import Console
+from labctl.base.i18n.quoting import requote
+from labctl.base.i18n.text import LANGUAGES, Text, text
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import fill
 from labctl.classroom.projector import present
@@ -17,10 +20,7 @@ from labctl.classroom.projector.present import (
     Position,
     Talk,
 )
-from labctl.console.console import Console
-from labctl.execution.sandbox import Sandbox
-from labctl.i18n.quoting import requote
-from labctl.i18n.text import LANGUAGES, Text, text
+from labctl.core.execution.sandbox import Sandbox
 from tests.labctl.classroom.handing_in import hand_in, idle_records, solved
 from tests.support.messages import says
 

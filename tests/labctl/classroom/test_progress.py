@@ -9,8 +9,8 @@ from labctl.classroom.exercises import library
 from labctl.classroom.scoring.plan import plan
 from labctl.classroom.scoring.scenario import compare_with_listed_commands
 from labctl.classroom.scoring.states import NO_LAB
-from labctl.events.lab_events import VerbGiven
-from labctl.execution.recorded import invocation_of
+from labctl.core.events.lab_events import VerbGiven
+from labctl.core.execution.recorded import invocation_of
 
 # Each runs after the ones above it, in one lab.
 SPELLINGS = [

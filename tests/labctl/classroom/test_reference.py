@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from labctl.execution.sandbox import Sandbox
+from labctl.core.execution.sandbox import Sandbox
 from tests.support.messages import says
 
 PAGES = sorted((Path(__file__).parents[3] / "docs").glob("*/exercise-format*.md"))

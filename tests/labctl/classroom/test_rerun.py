@@ -6,6 +6,8 @@ from typing import Any
 
 import pytest
 
+from labctl.base.console.console import Console
+from labctl.base.i18n.text import text
 from labctl.classroom.attempts.scripted_lab import ScriptedLab
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import seed_of
@@ -13,10 +15,8 @@ from labctl.classroom.grader import decoder, rerun
 from labctl.classroom.grader.grading import Graded, grade
 from labctl.classroom.grader.rerun import ReplayEntry, commands_in
 from labctl.classroom.scoring.marking import replay_states
-from labctl.console.console import Console
-from labctl.events.lab_events import FaultHealed, FaultSet, LabOpened, VerbGiven
-from labctl.execution.sandbox import Captured
-from labctl.i18n.text import text
+from labctl.core.events.lab_events import FaultHealed, FaultSet, LabOpened, VerbGiven
+from labctl.core.execution.sandbox import Captured
 from node.client_events import ClientDid
 from node.events import NodeStarted, Record
 from tests.labctl.classroom.handing_in import hand_in, solved

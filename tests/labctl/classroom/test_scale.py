@@ -6,6 +6,7 @@ from unittest.mock import patch
 
 import pytest
 
+from labctl.base.shipped import SHIPPED
 from labctl.classroom.attempts import storage, submission
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import split_commands
@@ -15,8 +16,7 @@ from labctl.classroom.lint.lint import perform
 from labctl.classroom.lint.paster import paster_marks
 from labctl.classroom.scoring.marking import PREDICTION, mark
 from labctl.classroom.scoring.predictions import predicted, wrong_answer
-from labctl.execution.sandbox import Sandbox
-from labctl.shipped import SHIPPED
+from labctl.core.execution.sandbox import Sandbox
 from tests.labctl.classroom.handing_in import hand_in, performed_cases, solved
 from tests.support.messages import says
 

@@ -11,7 +11,7 @@ from labctl.classroom.exercises.load import load
 from labctl.classroom.journal import StepBegan
 from labctl.classroom.scoring.marking import mark
 from labctl.classroom.scoring.predictions import predicted
-from labctl.execution.sandbox import Sandbox
+from labctl.core.execution.sandbox import Sandbox
 from tests.labctl.classroom.students import Student, commands, next_command
 from tests.support.messages import says
 

@@ -2,9 +2,9 @@
 
 import pytest
 
+from labctl.base.errors import LabError
 from labctl.classroom.attempts.scripted_lab import ScriptedLab
-from labctl.errors import LabError
-from labctl.events.lab_events import FaultSet, NodeWiped, VerbGiven
+from labctl.core.events.lab_events import FaultSet, NodeWiped, VerbGiven
 from node.client_events import ClientDid
 from node.events import (
     ConfigActivated,

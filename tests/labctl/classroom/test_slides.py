@@ -8,17 +8,17 @@ from functools import cache, reduce
 
 import pytest
 
+from labctl.base.i18n.text import Text, translations
 from labctl.classroom.exercises import library
 from labctl.classroom.projector import show
 from labctl.classroom.projector.polls import Polls
 from labctl.classroom.projector.slides import slides_of
 from labctl.classroom.projector.talk import prepare_talk
 from labctl.classroom.projector.tally import OTHER
-from labctl.events.lab_events import RecipeDone
-from labctl.i18n.text import Text, translations
-from labctl.live.http import HttpRequest
-from labctl.live.served_site import announcing
-from labctl.pictures.frames import apply_changes
+from labctl.core.events.lab_events import RecipeDone
+from labctl.web.live.http import HttpRequest
+from labctl.web.live.served_site import announcing
+from labctl.web.pictures.frames import apply_changes
 from node.client_events import ClientDid
 from node.events import LeaderEstablished
 from tests.labctl.classroom.test_present import all_variants

@@ -4,11 +4,11 @@ from functools import cache
 
 import pytest
 
+from labctl.base.system import parallel
 from labctl.classroom.attempts.scripted_lab import ScriptedLab
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.load import load
 from labctl.classroom.solutions import perform_solution, perform_solutions
-from labctl.system import parallel
 
 pytestmark = [
     pytest.mark.slow,

@@ -15,7 +15,7 @@ from labctl.classroom.lint.lint import perform
 from labctl.classroom.lms.columns import named_columns
 from labctl.classroom.lms.roster import read_roster
 from labctl.classroom.scoring.marking import mark
-from labctl.execution.sandbox import Sandbox
+from labctl.core.execution.sandbox import Sandbox
 
 RENAMED = [name for name in ids() if public_name(name) != name]
 TIMES = {"once": "1", "twice": "2", "three times": "3"}

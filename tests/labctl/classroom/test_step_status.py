@@ -2,9 +2,9 @@
 
 import pytest
 
+from labctl.base.console.console import Console
 from labctl.classroom.attempts.step_status import Action, current_status
-from labctl.console.console import Console
-from labctl.execution.sandbox import Sandbox
+from labctl.core.execution.sandbox import Sandbox
 
 UP, WRITE, KILL = (
     "labctl up --nodes 3",

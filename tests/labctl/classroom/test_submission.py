@@ -10,12 +10,12 @@ from pathlib import Path
 
 import pytest
 
+from labctl.base.console.console import Console
+from labctl.base.i18n.text import LANGUAGES, text
 from labctl.classroom.attempts import submission
 from labctl.classroom.attempts.submission import Refused, read
 from labctl.classroom.grader import grading
 from labctl.classroom.grader.grading import grade
-from labctl.console.console import Console
-from labctl.i18n.text import LANGUAGES, text
 from tests.labctl.classroom.handing_in import hand_in, solved
 
 NAME = "first-quorum"

@@ -8,6 +8,7 @@ from urllib.parse import urlencode
 
 import pytest
 
+from labctl.base.console.console import Console
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import case_of, seed_of
 from labctl.classroom.grader.grading import grade
@@ -16,9 +17,8 @@ from labctl.classroom.projector.slides import Slide
 from labctl.classroom.projector.talk import prepare_talk
 from labctl.classroom.projector.tally import OTHER, count_predictions
 from labctl.classroom.reports.histograms import histograms
-from labctl.console.console import Console
-from labctl.execution.sandbox import Sandbox
-from labctl.live.http import HttpRequest
+from labctl.core.execution.sandbox import Sandbox
+from labctl.web.live.http import HttpRequest
 
 NAME = "kill-leader"
 

@@ -4,10 +4,10 @@ from pathlib import Path
 
 import pytest
 
+from labctl.base.console.console import Console
+from labctl.base.errors import CONFLICT, USAGE, LabError
 from labctl.classroom.exercises.template import new
 from labctl.classroom.lint.lint import lint
-from labctl.console.console import Console
-from labctl.errors import CONFLICT, USAGE, LabError
 
 
 @pytest.mark.system

@@ -6,7 +6,7 @@ import shutil
 import pytest
 
 from labctl.classroom.exercises import library
-from labctl.execution.sandbox import Sandbox
+from labctl.core.execution.sandbox import Sandbox
 from labctl.site.card import card
 from tests.labctl.classroom.students import commands, mark_of
 

@@ -5,8 +5,8 @@ from typing import Any
 import pytest
 
 from labctl.classroom.scoring.verdicts import StepState, is_action, judge
-from labctl.events.cluster_state import initial_state
-from labctl.events.lab_events import NodeEnded, VerbGiven
+from labctl.core.events.cluster_state import initial_state
+from labctl.core.events.lab_events import NodeEnded, VerbGiven
 from node.client_events import ClientDid
 from node.events import LeaderEstablished, Record, TxnsCommitted
 

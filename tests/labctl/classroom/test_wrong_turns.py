@@ -10,9 +10,9 @@ from labctl.classroom.attempts import attempt
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.folders import ids
 from labctl.classroom.grades import points
-from labctl.execution.sandbox import Sandbox
+from labctl.core.execution.sandbox import Sandbox
 from tests.labctl.classroom.students import Student, commands, copied_commands
-from tests.labctl.forecasts.sentences import find
+from tests.labctl.core.forecasts.sentences import find
 from tests.support.messages import says
 
 TABLE_PATH = Path(__file__).parent / "wrong_turns.txt"

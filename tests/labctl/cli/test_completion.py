@@ -8,11 +8,11 @@ import pytest
 
 from labctl.classroom.exercises.folders import ids
 from labctl.classroom.exercises.names import public_name
-from labctl.config.fault_ledger import Entry, Ledger
-from labctl.config.topology import LabSpec, plan, save
-from labctl.execution.completion import matching
-from labctl.execution.declaration import subcommands
-from labctl.glossary.terms import TERMS
+from labctl.core.config.fault_ledger import Entry, Ledger
+from labctl.core.config.topology import LabSpec, plan, save
+from labctl.core.execution.completion import matching
+from labctl.core.execution.declaration import subcommands
+from labctl.core.glossary.terms import TERMS
 from tests.e2e import terminal
 from tests.labctl.cli.test_app import SLOW_IMPORTS
 from tests.support.imports import imported_modules

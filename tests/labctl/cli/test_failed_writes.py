@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 import labctl
-from labctl.errors import ENVIRONMENT
-from labctl.execution.declaration import all_commands
+from labctl.base.errors import ENVIRONMENT
+from labctl.core.execution.declaration import all_commands
 from tests.support.desk import Desk
 from tests.support.failing_disk import FailingDisk
 from tests.support.messages import wording
@@ -171,19 +171,19 @@ IN_PLACE = {
     "site/tab.py": "the browser's memory",
     "classroom/grader/code_process.py": "a temporary folder",
     "api/replay_worker.py": "a temporary folder",
-    "clients/background.py": "a process's output",
-    "clients/load.py": "a process's output",
-    "assignments/assignment.py": "a temporary folder",
-    "events/recorder.py": "a time that only keeps live views in order",
-    "execution/execute.py": "the last crash's traceback",
-    "runtimes/docker/build_context.py": "a build context",
-    "runtimes/process.py": "a process's output",
-    "simlab/base_files.py": "an archive in memory",
-    "simlab/checkpoint.py": "logs, which the lab's script reproduces",
-    "system/atomic.py": "it implements the safe writes",
-    "system/folder_copy.py": "a temporary folder",
-    "system/lock.py": "the name of a lock's holder",
-    "system/program_log.py": "a program's output",
+    "core/clients/background.py": "a process's output",
+    "core/clients/load.py": "a process's output",
+    "classroom/assignments/assignment.py": "a temporary folder",
+    "core/events/recorder.py": "a time that only keeps live views in order",
+    "core/execution/execute.py": "the last crash's traceback",
+    "core/runtimes/docker/build_context.py": "a build context",
+    "core/runtimes/process.py": "a process's output",
+    "core/simlab/base_files.py": "an archive in memory",
+    "core/simlab/checkpoint.py": "logs, which the lab's script reproduces",
+    "base/system/atomic.py": "it implements the safe writes",
+    "base/system/folder_copy.py": "a temporary folder",
+    "base/system/lock.py": "the name of a lock's holder",
+    "base/system/program_log.py": "a program's output",
 }
 
 
@@ -206,4 +206,4 @@ def test_stored_files_are_written_only_through_the_atomic_module():
         for node in ast.walk(ast.parse(path.read_bytes()))
         if isinstance(node, ast.Call) and writes_in_place(node)
     }
-    assert found == IN_PLACE.keys(), "use labctl.system.atomic"
+    assert found == IN_PLACE.keys(), "use labctl.base.system.atomic"

@@ -11,14 +11,14 @@ from itertools import count
 
 import pytest
 
-from labctl.errors import ENVIRONMENT, PARTLY, LabError
-from labctl.events import lab_events
-from labctl.events.recorder import pending_since_ms
-from labctl.execution.sandbox import Sandbox
-from labctl.lab.open_lab import OpenLab
-from labctl.runtimes import servers
-from labctl.runtimes.sim import SimRuntime
-from labctl.system import clock
+from labctl.base.errors import ENVIRONMENT, PARTLY, LabError
+from labctl.base.system import clock
+from labctl.core.events import lab_events
+from labctl.core.events.recorder import pending_since_ms
+from labctl.core.execution.sandbox import Sandbox
+from labctl.core.lab.open_lab import OpenLab
+from labctl.core.runtimes import servers
+from labctl.core.runtimes.sim import SimRuntime
 
 # What is done first, and the command whose steps fail.
 CASES = [

@@ -6,15 +6,15 @@ from types import SimpleNamespace as Stub
 
 import pytest
 
-from labctl.clients import tree
-from labctl.clients.client import ConnectionLost
-from labctl.clients.endpoints import with_timeout
-from labctl.clients.history import ZnodeStat
-from labctl.errors import LabError
-from labctl.i18n.text import text
-from labctl.lab import open_lab as lab
-from labctl.runtimes.base import DOWN, NodeRun
-from labctl.runtimes.exits import exit_cause
+from labctl.base.errors import LabError
+from labctl.base.i18n.text import text
+from labctl.core.clients import tree
+from labctl.core.clients.client import ConnectionLost
+from labctl.core.clients.endpoints import with_timeout
+from labctl.core.clients.history import ZnodeStat
+from labctl.core.lab import open_lab as lab
+from labctl.core.runtimes.base import DOWN, NodeRun
+from labctl.core.runtimes.exits import exit_cause
 from tests.support.desk import Desk
 from tests.support.failing_disk import FailingDisk
 

@@ -2,8 +2,8 @@
 
 import pytest
 
-from labctl.execution.sandbox import Sandbox
-from labctl.i18n.text import Text, text
+from labctl.base.i18n.text import Text, text
+from labctl.core.execution.sandbox import Sandbox
 
 
 @pytest.fixture
@@ -60,5 +60,5 @@ def test_grading_an_unknown_exercise_mentions_the_exercise_path_variable(box):
 
 
 def test_missing_catalog_key_error_says_where_to_add_it():
-    with pytest.raises(KeyError, match="add it to a file in labctl/i18n"):
+    with pytest.raises(KeyError, match="add it to a file in labctl/base/i18n"):
         text(Text("help.where"), "en")

@@ -4,12 +4,12 @@ from types import SimpleNamespace
 
 import pytest
 
-from labctl.config.capabilities import MovableServers
-from labctl.console.console import Console
-from labctl.errors import CONFLICT, PARTLY
-from labctl.execution.sandbox import Sandbox
-from labctl.runtimes import sim
-from labctl.runtimes.base import DOWN, NodeRun
+from labctl.base.console.console import Console
+from labctl.base.errors import CONFLICT, PARTLY
+from labctl.core.config.capabilities import MovableServers
+from labctl.core.execution.sandbox import Sandbox
+from labctl.core.runtimes import sim
+from labctl.core.runtimes.base import DOWN, NodeRun
 
 SILENT = "host far is silent: n2 cannot be reached"
 

@@ -8,9 +8,9 @@ from contextlib import suppress
 
 import pytest
 
-from labctl.errors import BUG, DONE, USAGE
-from labctl.execution.sandbox import Sandbox
-from labctl.system.yaml_lines import BYTES_MAX
+from labctl.base.errors import BUG, DONE, USAGE
+from labctl.base.system.yaml_lines import BYTES_MAX
+from labctl.core.execution.sandbox import Sandbox
 
 FILE_BYTES = 256 << 20
 

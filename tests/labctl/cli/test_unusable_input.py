@@ -6,12 +6,12 @@ import io
 
 import pytest
 
-from labctl.errors import DONE, NO_MATCH, USAGE, LabError
-from labctl.execution.parser import parse
-from labctl.execution.sandbox import Sandbox
-from labctl.lab import runs
-from labctl.operations.compare import read_script
-from labctl.system.inputs import read_limited
+from labctl.base.errors import DONE, NO_MATCH, USAGE, LabError
+from labctl.base.system.inputs import read_limited
+from labctl.core.execution.parser import parse
+from labctl.core.execution.sandbox import Sandbox
+from labctl.core.lab import runs
+from labctl.core.operations.compare import read_script
 
 GBK_CHARACTER = b"\xd6\xd0".decode("utf-8", "surrogateescape")
 

@@ -6,8 +6,8 @@ from pathlib import Path
 import pytest
 
 from labctl import diagnosis
-from labctl.i18n.catalog import parse_catalog
-from labctl.i18n.text import CATALOG
+from labctl.base.i18n.catalog import parse_catalog
+from labctl.base.i18n.text import CATALOG
 
 ADVICE_TEXTS = {
     key: sentences

@@ -12,14 +12,14 @@ from pathlib import Path
 
 import pytest
 
+from labctl.base.errors import NO_MATCH, LabError
+from labctl.base.i18n.text import LANGUAGES, text
 from labctl.diagnosis.archives import in_memory
 from labctl.diagnosis.archives import members as archives
 from labctl.diagnosis.archives.members import members
 from labctl.diagnosis.doctor import report
 from labctl.diagnosis.logs.findings import find
 from labctl.diagnosis.logs.report import read_files
-from labctl.errors import NO_MATCH, LabError
-from labctl.i18n.text import LANGUAGES, text
 from tests.labctl.diagnosis.test_folders import HEALTHY_FILES, LINE_TEMPLATE
 
 CFG = (

@@ -12,7 +12,16 @@ from typing import Any
 
 import pytest
 
-from labctl.console.console import Console
+from labctl.base.console.console import Console
+from labctl.base.errors import LabError
+from labctl.base.i18n.text import LANGUAGES, text
+from labctl.cli.reports.answer import LogAnswer
+from labctl.core.glossary.explain import (
+    TermEntry,
+    find_term,
+    is_term,
+    term_for_question,
+)
 from labctl.diagnosis.doctor import report as doctor
 from labctl.diagnosis.logs.explain import explain_log
 from labctl.diagnosis.logs.findings import find
@@ -20,10 +29,6 @@ from labctl.diagnosis.logs.layout import read_lines
 from labctl.diagnosis.logs.lookup import answer
 from labctl.diagnosis.logs.merge import attribute_lines, merge_logs
 from labctl.diagnosis.logs.report import LineFilter, LogReport
-from labctl.errors import LabError
-from labctl.glossary.explain import TermEntry, find_term, is_term, term_for_question
-from labctl.i18n.text import LANGUAGES, text
-from labctl.reports.answer import LogAnswer
 
 HERE = Path(__file__).parent
 Case = Mapping[str, Any]

@@ -7,13 +7,13 @@ from pathlib import Path
 
 import pytest
 
-from labctl.console.console import Console
+from labctl.base.console.console import Console
+from labctl.base.errors import LabError
+from labctl.base.i18n.text import CATALOG, text
 from labctl.diagnosis.logs.findings import find
 from labctl.diagnosis.logs.layout import read_lines
 from labctl.diagnosis.logs.rare_templates import templates
 from labctl.diagnosis.logs.report import LineFilter, LogReport, read_files
-from labctl.errors import LabError
-from labctl.i18n.text import CATALOG, text
 
 CLIENT_LOGS = dict(
     case.split("\n", 1)

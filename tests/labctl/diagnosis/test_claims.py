@@ -5,8 +5,8 @@ import re
 
 import pytest
 
+from labctl.core.execution.sandbox import Sandbox
 from labctl.diagnosis.doctor import addresses
-from labctl.execution.sandbox import Sandbox
 
 ENSEMBLE_CONFIG = """clientPort=2181
 tickTime=2000

@@ -4,8 +4,8 @@ import json
 
 import pytest
 
-from labctl.errors import INCONCLUSIVE
-from labctl.execution.sandbox import Sandbox
+from labctl.base.errors import INCONCLUSIVE
+from labctl.core.execution.sandbox import Sandbox
 
 LAYOUTS = [
     "{time} {level} kazoo.client {message}",

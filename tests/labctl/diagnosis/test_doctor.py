@@ -6,13 +6,13 @@ from types import SimpleNamespace
 
 import pytest
 
-from labctl.config.topology import LabSpec, plan
-from labctl.console.console import Console
+from labctl.base.console.console import Console
+from labctl.base.errors import LabError
+from labctl.base.i18n.text import CATALOG
+from labctl.core.config.topology import LabSpec, plan
+from labctl.core.runtimes.base import DOWN, UP, NodeRun
 from labctl.diagnosis.doctor import machine, report
 from labctl.diagnosis.doctor.finding import CONSIDER, FINE, FIX, Finding
-from labctl.errors import LabError
-from labctl.i18n.text import CATALOG
-from labctl.runtimes.base import DOWN, UP, NodeRun
 from node.config_keys import KEYS
 from tests.node.test_security_settings import (
     RUN_TOGETHER_SECRET_LINES,

@@ -5,11 +5,11 @@ from threading import Barrier, Event
 
 import pytest
 
+from labctl.base.i18n.text import text
 from labctl.diagnosis.doctor import lookups, report
 from labctl.diagnosis.doctor.finding import FIX, escape_controls
 from labctl.diagnosis.doctor.forms.environment import interpolate
 from labctl.diagnosis.doctor.located import Located, documents
-from labctl.i18n.text import text
 
 LOCAL_IP, REMOTE_IP = "127.0.0.1", "192.0.2.1"
 GENERIC_FINDINGS = {

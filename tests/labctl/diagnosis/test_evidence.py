@@ -2,8 +2,8 @@
 
 import pytest
 
+from labctl.core.execution.sandbox import Sandbox
 from labctl.diagnosis.doctor import addresses
-from labctl.execution.sandbox import Sandbox
 
 LEARNER_HANDLER_ERROR = "Unexpected exception causing shutdown while sock still open"
 MEMBERS = "server.1=a:2888:3888\nserver.2=b:2888:3888\nserver.3=c:2888:3888\n"

@@ -9,13 +9,13 @@ from pathlib import Path
 
 import pytest
 
+from labctl.core.execution.sandbox import Sandbox
 from labctl.diagnosis.doctor import data_folder, report
 from labctl.diagnosis.doctor.finding import FINE, FIX
 from labctl.diagnosis.logs import sources
 from labctl.diagnosis.logs.entry import LogEntry
 from labctl.diagnosis.logs.findings import find
 from labctl.diagnosis.logs.report import read_files
-from labctl.execution.sandbox import Sandbox
 from node.__main__ import main
 
 LOG = struct.pack(">4siq", b"ZKLG", 2, 0)

@@ -2,12 +2,12 @@
 
 import pytest
 
-from labctl.console.console import Console
+from labctl.base.console.console import Console
+from labctl.base.i18n.text import LANGUAGES, text
 from labctl.diagnosis.doctor import report
 from labctl.diagnosis.doctor.finding import FINE, FIX
 from labctl.diagnosis.doctor.forms.environment import parse_dotenv
 from labctl.diagnosis.doctor.located import Located
-from labctl.i18n.text import LANGUAGES, text
 from node.image.dialects import BITNAMI
 from tests.labctl.diagnosis import forms
 from tests.labctl.diagnosis.forms import (

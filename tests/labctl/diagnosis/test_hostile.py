@@ -9,7 +9,10 @@ from pathlib import Path
 
 import pytest
 
-from labctl.console.console import Console
+from labctl.base.console.console import Console
+from labctl.base.errors import LabError
+from labctl.base.i18n.text import text
+from labctl.base.system.yaml_lines import YamlError
 from labctl.diagnosis.doctor import report
 from labctl.diagnosis.doctor.located import documents
 from labctl.diagnosis.logs import rare_templates, sources, templates
@@ -18,9 +21,6 @@ from labctl.diagnosis.logs.layout import read_lines
 from labctl.diagnosis.logs.lookup import answer
 from labctl.diagnosis.logs.merge import attribute_lines
 from labctl.diagnosis.logs.report import LineFilter, LogReport, read_files
-from labctl.errors import LabError
-from labctl.i18n.text import text
-from labctl.system.yaml_lines import YamlError
 
 LOG = Path(__file__).parents[2] / "vectors" / "logs" / "java-3.8.0-1.log.gz"
 ESCAPES = ("\x1b]0;owned\x07", "\x1b[2J", "\x9b1A", "\x1bP1;2|x\x1b\\", "\u202e", "\r")

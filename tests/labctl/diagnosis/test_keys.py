@@ -1,9 +1,9 @@
 """Every key that the log analysis names exists in the table that defines it."""
 
+from labctl.base.i18n.text import CATALOG
 from labctl.diagnosis.logs import keys, rare_templates
 from labctl.diagnosis.logs.causes import catalog_rows
 from labctl.diagnosis.logs.failure import FAILURE_KINDS
-from labctl.i18n.text import CATALOG
 from tests.labctl.diagnosis.template_keys import KEYS
 
 

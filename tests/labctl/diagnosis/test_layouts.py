@@ -5,13 +5,13 @@ from pathlib import Path
 
 import pytest
 
-from labctl.console.console import Console
+from labctl.base.console.console import Console
+from labctl.base.errors import USAGE, LabError
 from labctl.diagnosis.logs.explain import explain_log
 from labctl.diagnosis.logs.layout import layout_of, read_lines
 from labctl.diagnosis.logs.merge import attribute_lines, merge_logs
 from labctl.diagnosis.logs.patterns import guess_pattern
 from labctl.diagnosis.logs.report import LineFilter, LogReport, named_layout, read_files
-from labctl.errors import USAGE, LabError
 from tests.labctl.diagnosis.layouts import (
     ENCODERS,
     LINE_LAYOUTS,

@@ -6,11 +6,11 @@ from pathlib import Path
 import pytest
 
 import labctl.diagnosis
-from labctl.console.console import Console
+from labctl.base.console.console import Console
+from labctl.base.errors import ASKED_FALSE, INCONCLUSIVE, LabError
+from labctl.base.i18n.text import text
 from labctl.diagnosis.doctor.report import doctor
 from labctl.diagnosis.logs.report import LineFilter, LogReport, read_files
-from labctl.errors import ASKED_FALSE, INCONCLUSIVE, LabError
-from labctl.i18n.text import text
 
 RESOURCE_YAML = """\
 kind: ZookeeperCluster

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from labctl.console.console import Console
+from labctl.base.console.console import Console
 from labctl.diagnosis.logs.report import LineFilter, LogReport, read_files
 
 PASSWORD = "hunter2"

@@ -7,15 +7,15 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from labctl.console.console import Console
+from labctl.base.console.console import Console
+from labctl.base.errors import INCONCLUSIVE, NO_MATCH, LabError
+from labctl.base.i18n.text import CATALOG, LANGUAGES
 from labctl.diagnosis.logs.entry import LogEntry
 from labctl.diagnosis.logs.explain import explain_log
 from labctl.diagnosis.logs.layout import parse, read_lines
 from labctl.diagnosis.logs.merge import attribute_lines, merge_logs
 from labctl.diagnosis.logs.report import LineFilter, LogReport, read_files, summary
 from labctl.diagnosis.logs.templates import recognise
-from labctl.errors import INCONCLUSIVE, NO_MATCH, LabError
-from labctl.i18n.text import CATALOG, LANGUAGES
 from tests.labctl.diagnosis.template_keys import KEYS
 from tests.support.effort import measure_effort
 from tests.support.goldens import assert_matches_golden

@@ -7,6 +7,7 @@ from typing import NamedTuple
 
 import pytest
 
+from labctl.base.i18n.text import CATALOG
 from labctl.diagnosis.logs.client_templates import CLIENT_CLASSES
 from labctl.diagnosis.logs.explain import explain_log
 from labctl.diagnosis.logs.layout import parse, read_lines
@@ -14,7 +15,6 @@ from labctl.diagnosis.logs.merge import attribute_lines
 from labctl.diagnosis.logs.rare_templates import templates
 from labctl.diagnosis.logs.templates import _RULES, recognise
 from labctl.diagnosis.logs.verdicts import VERDICT_KINDS
-from labctl.i18n.text import CATALOG
 from tests.labctl.diagnosis.template_keys import KEYS
 
 TEMPLATES_PATH = Path(__file__).parents[2] / "vectors" / "logs" / "templates.tsv"

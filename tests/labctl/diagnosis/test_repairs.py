@@ -4,9 +4,9 @@ from pathlib import Path
 
 import pytest
 
+from labctl.base.i18n.text import CATALOG, text
 from labctl.diagnosis.doctor.report import check_files
 from labctl.diagnosis.logs.lookup import answer
-from labctl.i18n.text import CATALOG, text
 from node import java_rules
 from node.config import read_config
 from tests.labctl.diagnosis.repairs import SLIPS, repair

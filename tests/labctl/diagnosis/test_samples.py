@@ -4,8 +4,8 @@ from pathlib import Path
 
 import pytest
 
+from labctl.core.execution.sandbox import Sandbox
 from labctl.diagnosis.doctor import addresses
-from labctl.execution.sandbox import Sandbox
 
 SAMPLES = Path(__file__).with_name("samples")
 # By file: the exit code, the expected texts (in this order), and forbidden texts.

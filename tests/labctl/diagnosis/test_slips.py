@@ -4,10 +4,10 @@ import json
 
 import pytest
 
+from labctl.base.i18n.text import text
+from labctl.core.execution.sandbox import Sandbox
 from labctl.diagnosis.doctor import report
 from labctl.diagnosis.doctor.finding import FIX
-from labctl.execution.sandbox import Sandbox
-from labctl.i18n.text import text
 from tests.labctl.diagnosis import slips
 from tests.support.messages import says
 

@@ -5,9 +5,9 @@ from pathlib import Path
 
 import pytest
 
+from labctl.base.i18n.text import CATALOG
+from labctl.core.execution.sandbox import Sandbox
 from labctl.diagnosis.doctor.report import check_files
-from labctl.execution.sandbox import Sandbox
-from labctl.i18n.text import CATALOG
 from node import java_rules
 from tests.labctl.diagnosis.repairs import BASE, SIDS
 

@@ -5,14 +5,14 @@ from pathlib import Path
 
 import pytest
 
-from labctl.config.topology import LabSpec
-from labctl.console.console import Console
+from labctl.base.console.console import Console
+from labctl.base.errors import USAGE, LabError
+from labctl.base.i18n.quoting import join_command
+from labctl.base.i18n.text import LANGUAGES, text
+from labctl.core.config.topology import LabSpec
+from labctl.core.operations.up import up
 from labctl.diagnosis.doctor import addresses, report
 from labctl.diagnosis.doctor.finding import CONSIDER, FIX, Finding
-from labctl.errors import USAGE, LabError
-from labctl.i18n.quoting import join_command
-from labctl.i18n.text import LANGUAGES, text
-from labctl.operations.up import up
 
 CONF_DIR = Path(__file__).parents[3] / "conf"
 BAD_EDIT_BY_FINDING = {

@@ -6,9 +6,9 @@ from contextlib import closing
 
 import pytest
 
+from labctl.base.console.console import Console
 from labctl.classroom.exercises import folders
 from labctl.classroom.grader.grading import grade
-from labctl.console.console import Console
 from labctl.site.exercise_list import rows
 from labctl.site.tab import Tab
 from tests.browser.solver import solve_in

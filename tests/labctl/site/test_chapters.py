@@ -11,12 +11,10 @@ from itertools import pairwise
 
 import pytest
 
-from labctl.assignments.check import TRACKS
+from labctl.base.errors import LabError
+from labctl.classroom.assignments.check import TRACKS
 from labctl.classroom.exercises import folders
 from labctl.classroom.exercises.names import public_name
-from labctl.errors import LabError
-from labctl.pictures.frames import apply_changes
-from labctl.pictures.page import read
 from labctl.site import chapter_markdown
 from labctl.site.chapter_blocks import Command
 from labctl.site.chapter_recording import record_chapter
@@ -24,6 +22,8 @@ from labctl.site.chapter_transcripts import commands_in
 from labctl.site.chapters import chapter, chapters
 from labctl.site.recorder import Recorder
 from labctl.site.tab import Tab
+from labctl.web.pictures.frames import apply_changes
+from labctl.web.pictures.page import read
 
 every_language = pytest.mark.parametrize("lang", ["en", "zh"])
 # Browsers store these. A chapter may get another number, but not another name.

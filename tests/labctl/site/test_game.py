@@ -2,10 +2,10 @@
 
 import pytest
 
+from labctl.base.console.console import Console
 from labctl.classroom.exercises.exercise import FILE_SCALE, THINKING_SCALE
 from labctl.classroom.grader.grading import grade
-from labctl.console.console import Console
-from labctl.execution.sandbox import Sandbox
+from labctl.core.execution.sandbox import Sandbox
 from labctl.site.levels import Game, PageAttempt
 
 pytestmark = pytest.mark.slow

@@ -4,8 +4,8 @@ import shutil
 
 import pytest
 
-from labctl.errors import CONFLICT, LabError
-from labctl.shipped import SHIPPED
+from labctl.base.errors import CONFLICT, LabError
+from labctl.base.shipped import SHIPPED
 from labctl.site import build
 
 BUNDLED = SHIPPED / "conf" / "exercises"

@@ -10,22 +10,22 @@ from unittest.mock import patch
 
 import pytest
 
-from labctl.console.console import Console
-from labctl.console.content import Styled
-from labctl.console.spans import SpanStream
-from labctl.console.theme import THEME
-from labctl.errors import CONFLICT, ENVIRONMENT, NO_MATCH, USAGE
-from labctl.events import recording as run
-from labctl.events.cluster_state import initial_state
-from labctl.execution.sandbox import Sandbox
-from labctl.live.serve import Address
-from labctl.narration import timeline
-from labctl.pictures.entries import Entries
-from labctl.simlab.simulation import Simulation
+from labctl.base.console.console import Console
+from labctl.base.console.content import Styled
+from labctl.base.console.spans import SpanStream
+from labctl.base.console.theme import THEME
+from labctl.base.errors import CONFLICT, ENVIRONMENT, NO_MATCH, USAGE
+from labctl.core.events import recording as run
+from labctl.core.events.cluster_state import initial_state
+from labctl.core.execution.sandbox import Sandbox
+from labctl.core.narration import timeline
+from labctl.core.simlab.simulation import Simulation
 from labctl.site import terminal
 from labctl.site.serve import print_url
 from labctl.site.tab import Tab
 from labctl.site.tour import STORIES, recorded
+from labctl.web.live.serve import Address
+from labctl.web.pictures.entries import Entries
 from tests.support.messages import says, wording
 
 
@@ -111,7 +111,7 @@ def test_undo_and_shell_input_give_the_same_records_without_replaying_the_lab(ta
 @pytest.mark.system
 def test_undo_rewinds_the_feed_without_reprocessing_events(tab, other, monkeypatch):
     monkeypatch.setattr(
-        "labctl.live.feed.CHUNK_ENTRIES", 20
+        "labctl.web.live.feed.CHUNK_ENTRIES", 20
     )  # most chunks go to the file
     for line in COMMAND_HISTORY:
         run_command(tab, line)
@@ -218,7 +218,7 @@ def test_page_has_a_rule_for_every_style_of_the_theme(monkeypatch):
     display = SpanStream()
     Console("en", out=display).print([Styled("x", role) for role in THEME])
     styles = {name for span in display.spans() for name in span.style.split()}
-    frontend = Path(terminal.__file__).parents[1] / "frontend"
+    frontend = Path(terminal.__file__).parents[1] / "web" / "frontend"
     css = (frontend / "site/site.css").read_text("utf-8")
     rules = "".join(line for line in css.splitlines() if ".printout)" in line)
     assert "cyan" in styles
@@ -404,7 +404,7 @@ def test_warming_up_needs_no_library_that_the_browser_lacks():
     code = (
         "import sys\n"
         "sys.modules |= dict.fromkeys(['docker', 'kazoo', 'markdown_it', 'pydantic'])\n"
-        "from labctl import commands; commands.load()\n"
+        "from labctl.cli import commands; commands.load()\n"
         "from labctl.site.tab import _warm_up_steps\n"
         "for name in _warm_up_steps():\n"
         "    if not name.startswith('labctl.'): break\n"

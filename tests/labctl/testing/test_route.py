@@ -6,7 +6,7 @@ from select import select
 
 import pytest
 
-from labctl.system.relay import CONNECT_HANGS
+from labctl.base.system.relay import CONNECT_HANGS
 from labctl.testing.route import Route
 
 SILENCE_S = 0.1  # what must not arrive is awaited this long

@@ -16,8 +16,8 @@ import sys
 import tempfile
 from collections import Counter
 
-from labctl import commands
-from labctl.system.parallel import scratch_parent
+from labctl.base.system.parallel import scratch_parent
+from labctl.cli import commands
 from tests.mutation.assignments import rules, staged
 from tests.mutation.assignments.mutants import mutants_of
 from tests.mutation.assignments.search import Fate, Search

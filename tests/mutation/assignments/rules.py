@@ -1,14 +1,14 @@
 """The rules as a subject of mutation. Their whole check counts as one run."""
 
-from labctl.assignments.rules import trial
-from labctl.assignments.rules.scenarios import random_scenario
-from labctl.assignments.rules.search import check
-from labctl.assignments.rules.shrink import shrink
-from labctl.assignments.rules.sweep import sweep
-from labctl.assignments.track import no_progress
-from labctl.usercode.rules import StudentRules
-from labctl.usercode.source import CodeError, Source
-from tests.labctl.assignments.solutions import CORRECT_RULES
+from labctl.base.usercode.rules import StudentRules
+from labctl.base.usercode.source import CodeError, Source
+from labctl.classroom.assignments.rules import trial
+from labctl.classroom.assignments.rules.scenarios import random_scenario
+from labctl.classroom.assignments.rules.search import check
+from labctl.classroom.assignments.rules.shrink import shrink
+from labctl.classroom.assignments.rules.sweep import sweep
+from labctl.classroom.assignments.track import no_progress
+from tests.labctl.classroom.assignments.solutions import CORRECT_RULES
 from tests.mutation.assignments.search import Played, Subject
 
 _FILE = "mutant.py"

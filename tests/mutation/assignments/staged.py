@@ -2,12 +2,12 @@
 
 from functools import partial
 
-from labctl.assignments.election import track as election
-from labctl.assignments.replication import track as replication
-from labctl.assignments.staged.tape import Recorder
-from labctl.usercode.source import Source
+from labctl.base.usercode.source import Source
+from labctl.classroom.assignments.election import track as election
+from labctl.classroom.assignments.replication import track as replication
+from labctl.classroom.assignments.staged.tape import Recorder
 from node.usercode.runner import CodeFailure
-from tests.labctl.assignments import elections, replications
+from tests.labctl.classroom.assignments import elections, replications
 from tests.mutation.assignments.search import Played, Subject
 
 _FILE = "mutant.py"

@@ -2,8 +2,8 @@
 
 import pytest
 
-from labctl.assignments.election.scenarios import SCENARIOS
-from tests.labctl.assignments.elections import RIGHT
+from labctl.classroom.assignments.election.scenarios import SCENARIOS
+from tests.labctl.classroom.assignments.elections import RIGHT
 from tests.mutation.assignments import rules, staged
 from tests.mutation.assignments.mutants import mutants_of
 from tests.mutation.assignments.search import Fate, Search

@@ -2,11 +2,11 @@
 
 import pytest
 
+from labctl.base.i18n.text import LANGUAGES, text
+from labctl.core.events.cluster_state import initial_state
+from labctl.core.narration.narrator.narrate import narrate
 from labctl.diagnosis.logs.layout import parse
 from labctl.diagnosis.logs.templates import recognise
-from labctl.events.cluster_state import initial_state
-from labctl.i18n.text import LANGUAGES, text
-from labctl.narration.narrator.narrate import narrate
 from node.clients.connection import UNSENT_BYTES_MAX
 from node.events import ClientLost, Record
 from node.wire.client import AuthPacket, Op

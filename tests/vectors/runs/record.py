@@ -9,10 +9,10 @@ from collections.abc import Callable
 from pathlib import Path
 
 from kazoo.client import KazooClient
-
 from labctl.console.console import Console
 from labctl.events.lab_events import FaultHealed, FaultSet
 from labctl.lab.open_lab import OpenLab, open_lab
+
 from tools.harness.labs import Cli, labs
 
 HERE = Path(__file__).parent

@@ -5,10 +5,10 @@ import shlex
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from labctl.clients.grammar import Command, as_lines, parse_command
-from labctl.errors import LabError
-from labctl.events.cluster_state import ClusterState
-from labctl.execution.parser import Invocation, parse
+from labctl.base.errors import LabError
+from labctl.core.clients.grammar import Command, as_lines, parse_command
+from labctl.core.events.cluster_state import ClusterState
+from labctl.core.execution.parser import Invocation, parse
 
 _LOOKS = ("labctl status", "labctl kil 1", 'labctl call "get /"', 'labctl do "get /"')
 _MISTYPED_WRITE = 'labctl do "create /mistyped 1"'

@@ -7,12 +7,12 @@ every command of a step. One way is to read after each command.
 import shlex
 from collections.abc import Iterator, Sequence
 
+from labctl.base.errors import LabError
 from labctl.classroom.lint.careless.mutations import Line, Mutant
 from labctl.classroom.lint.careless.runs import Reference
-from labctl.config.selectors import select, selectable_nodes
-from labctl.errors import LabError
-from labctl.events.cluster_state import ClusterState
-from labctl.execution.recorded import shell_invocation
+from labctl.core.config.selectors import select, selectable_nodes
+from labctl.core.events.cluster_state import ClusterState
+from labctl.core.execution.recorded import shell_invocation
 
 _BREAK = ("labctl wait 1m", "labctl status")
 _READ = 'labctl do "get /"'  # it opens a session, which is a write

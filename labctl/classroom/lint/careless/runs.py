@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from typing import NamedTuple, TypeVar
 
+from labctl.base.errors import LabError
 from labctl.classroom.attempts.obstacles import Obstacle, find_obstacle
 from labctl.classroom.attempts.scripted_lab import ScriptedLab
 from labctl.classroom.exercises.exercise import Exercise, Variables
@@ -13,8 +14,7 @@ from labctl.classroom.journal import StepBegan
 from labctl.classroom.lint.careless.mutations import Line, Mutant
 from labctl.classroom.scoring.marking import mark, replay_states, split
 from labctl.classroom.solutions import Performance, perform_solution
-from labctl.errors import LabError
-from labctl.events.cluster_state import ClusterState, initial_state
+from labctl.core.events.cluster_state import ClusterState, initial_state
 from node.events import Record
 
 Outcome = TypeVar("Outcome")

@@ -9,6 +9,7 @@ from collections.abc import Callable, Container, Iterator, Sequence
 from itertools import chain
 from typing import NamedTuple
 
+from labctl.base.system.parallel import mapped
 from labctl.classroom.exercises import answers
 from labctl.classroom.exercises.exercise import (
     Bilingual,
@@ -32,8 +33,7 @@ from labctl.classroom.lint.careless.runs import (
 from labctl.classroom.scoring.marking import Marks, mark
 from labctl.classroom.scoring.predictions import predicted
 from labctl.classroom.solutions import Performance
-from labctl.events.requests import format_reply, request_of
-from labctl.system.parallel import mapped
+from labctl.core.events.requests import format_reply, request_of
 from node.events import Record
 
 WRONG_ANSWER = "wrong-answer"  # a wrong prediction earns its points

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 
 from labctl.classroom.journal import StepBegan, events_of
 from labctl.classroom.lint.careless.runs import Reference, Run
-from labctl.events.lab_events import LAB_EVENTS, NodeEnded
+from labctl.core.events.lab_events import LAB_EVENTS, NodeEnded
 from node.client_events import ClientDid
 from node.events import LeaderEstablished, Record, SyncPlanned
 

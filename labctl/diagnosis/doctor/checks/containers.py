@@ -5,6 +5,7 @@ import posixpath
 import re
 from collections.abc import Iterator
 
+from labctl.base.system.ports import is_loopback
 from labctl.diagnosis.doctor import repairs
 from labctl.diagnosis.doctor.checks.settings import WHITELIST_KEY
 from labctl.diagnosis.doctor.finding import Finding, consider, fix, unread
@@ -14,7 +15,6 @@ from labctl.diagnosis.doctor.model import (
     Lifetime,
     Server,
 )
-from labctl.system.ports import is_loopback
 from node.image import dialects
 from node.image.dialects import (
     BITNAMI,

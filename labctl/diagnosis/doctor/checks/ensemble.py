@@ -6,6 +6,8 @@ from dataclasses import replace
 from itertools import combinations
 from pathlib import PurePosixPath, PureWindowsPath
 
+from labctl.base.i18n.text import Text
+from labctl.base.system.ports import is_loopback
 from labctl.diagnosis.doctor.checks import containers, members, settings, syntax
 from labctl.diagnosis.doctor.finding import (
     FIX,
@@ -23,8 +25,6 @@ from labctl.diagnosis.doctor.model import (
     overlap,
 )
 from labctl.diagnosis.doctor.suggestions import Suggestions
-from labctl.i18n.text import Text
-from labctl.system.ports import is_loopback
 from node.groups import KEYS as GROUP_KEYS
 from node.groups import WEIGHT_PREFIX
 from node.members import ServerSpec

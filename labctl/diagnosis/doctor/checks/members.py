@@ -2,6 +2,8 @@
 
 from collections.abc import Iterator
 
+from labctl.base.i18n.text import Text
+from labctl.base.system.ports import is_loopback
 from labctl.diagnosis.doctor.finding import Finding, consider, fix, quoted
 from labctl.diagnosis.doctor.model import (
     ANY_ADDRESS,
@@ -12,8 +14,6 @@ from labctl.diagnosis.doctor.model import (
     Server,
     overlap,
 )
-from labctl.i18n.text import Text
-from labctl.system.ports import is_loopback
 from node.image.dialects import CONFLUENT
 from node.members import OBSERVER, PARTICIPANT, ServerSpec
 

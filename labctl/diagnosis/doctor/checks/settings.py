@@ -4,10 +4,10 @@ import re
 from collections.abc import Iterator
 from pathlib import PurePosixPath, PureWindowsPath
 
+from labctl.base.i18n.text import Text
 from labctl.diagnosis.doctor import repairs
 from labctl.diagnosis.doctor.finding import EMPTY_VALUE, Finding, consider, fix
 from labctl.diagnosis.doctor.model import Member, Server
-from labctl.i18n.text import Text
 from node import config_keys
 from node.config_keys import JVM_ONLY, JVM_PREFIX, MASK_TEXT, find_key, is_secret
 from node.image.dialects import BITNAMI, CONFLUENT, OFFICIAL

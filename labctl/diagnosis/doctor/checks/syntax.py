@@ -3,9 +3,9 @@
 import re
 from collections.abc import Iterator, Sequence
 
+from labctl.base.i18n.text import Text
 from labctl.diagnosis.doctor.finding import FIX, JAVA_ONLY, Finding, consider, fix
 from labctl.diagnosis.doctor.model import PLACEHOLDER, Server
-from labctl.i18n.text import Text
 from node import java_rules
 from node.config import ConfigError, UnsupportedConfigError, read_config
 from node.config_keys import MASK_TEXT, is_secret

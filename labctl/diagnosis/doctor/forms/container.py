@@ -8,6 +8,7 @@ import re
 from collections.abc import Iterator
 from dataclasses import replace
 
+from labctl.base.i18n.text import Text
 from labctl.diagnosis.doctor.forms.zoo_cfg import FILE_NAMES, parse
 from labctl.diagnosis.doctor.located import ABSENT, Located
 from labctl.diagnosis.doctor.model import (
@@ -19,7 +20,6 @@ from labctl.diagnosis.doctor.model import (
     Setting,
 )
 from labctl.diagnosis.notation import Notation
-from labctl.i18n.text import Text
 from node.config_keys import find_key
 from node.image.dialects import (
     BITNAMI,

@@ -7,6 +7,7 @@ and defaults are not here, so only what the values set is checked.
 from collections.abc import Iterator
 from dataclasses import replace
 
+from labctl.base.i18n.text import Text
 from labctl.diagnosis.doctor.forms import container
 from labctl.diagnosis.doctor.forms.environment import variables_of
 from labctl.diagnosis.doctor.forms.zoo_cfg import parse
@@ -20,7 +21,6 @@ from labctl.diagnosis.doctor.model import (
     Volume,
 )
 from labctl.diagnosis.notation import Notation
-from labctl.i18n.text import Text
 
 _KEYS = {  # in the values → in zoo.cfg; repairs use the last name of each
     "autoPurgePurgeInterval": "autopurge.purgeInterval",

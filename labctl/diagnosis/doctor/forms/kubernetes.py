@@ -3,6 +3,7 @@
 import re
 from collections.abc import Iterator, Sequence
 
+from labctl.base.i18n.text import Text
 from labctl.diagnosis.doctor.forms import container as containers
 from labctl.diagnosis.doctor.forms.container import ORDINAL
 from labctl.diagnosis.doctor.forms.environment import variables_of
@@ -10,7 +11,6 @@ from labctl.diagnosis.doctor.forms.zoo_cfg import parse
 from labctl.diagnosis.doctor.located import ABSENT, Located
 from labctl.diagnosis.doctor.model import Lifetime, Pods, Server, Volume
 from labctl.diagnosis.notation import Notation
-from labctl.i18n.text import Text
 
 _PROBES = ("startupProbe", "livenessProbe", "readinessProbe")
 _VALUE_MAX = 20_000  # characters of a variable once $(OTHER) is filled in

@@ -7,7 +7,7 @@ from itertools import islice
 from os.path import isdir
 from pathlib import Path
 
-from labctl.config.own_files import working_folder
+from labctl.core.config.own_files import working_folder
 from labctl.diagnosis.archives.in_memory import AnyPath
 from labctl.diagnosis.doctor.located import ABSENT, Located, first_file
 from labctl.diagnosis.doctor.model import Config, IdSource, Server, Setting

@@ -1,0 +1,25 @@
+"""Ranks texts for a question by BM25, with SQLite's full-text search."""
+
+import sqlite3
+from collections.abc import Iterable, Sequence
+
+from labctl.core.glossary.index import Words
+
+
+class Ranking:
+    """An index of documents; each is a list of words from `index.py`."""
+
+    def __init__(self, documents: Iterable[Sequence[str]]) -> None:
+        self._db = sqlite3.connect(":memory:", check_same_thread=False)
+        self._db.execute(
+            "CREATE VIRTUAL TABLE texts"
+            " USING fts5(words, tokenize=\"unicode61 tokenchars '-'\")"
+        )
+        rows = enumerate(" ".join(words) for words in documents)
+        self._db.executemany("INSERT INTO texts(rowid, words) VALUES (?, ?)", rows)
+
+    def scores(self, words: Words) -> dict[int, float]:
+        """Return the score of each document that has any of the words, by position."""
+        query = " OR ".join(f'"{word}"' for word in sorted(words)) or '""'
+        sql = "SELECT rowid, -rank FROM texts WHERE texts MATCH ?"
+        return dict(self._db.execute(sql, (query,)))
