@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from labctl.classroom.attempts import attempt
+from labctl.classroom.attempts import journaling, storage
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.folders import ids
 from labctl.classroom.grades import points
@@ -221,9 +221,10 @@ def test_same_named_submissions_do_not_overwrite_each_other(student):
 
 def test_ex_check_reads_the_attempt_journal_only_once(student, monkeypatch):
     student.type("ex start first-quorum")
-    journal_reads, read = [], attempt._read_journal
-    monkeypatch.setattr(
-        attempt, "_read_journal", lambda at: journal_reads.append(at) or read(at)
-    )
+    journal_reads, read = [], storage.read_journal
+    for module in (storage, journaling):
+        monkeypatch.setattr(
+            module, "read_journal", lambda at: journal_reads.append(at) or read(at)
+        )
     student.type("ex check")
     assert len(journal_reads) == 1
