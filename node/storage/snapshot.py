@@ -11,6 +11,7 @@ import struct
 import zlib
 from collections.abc import Callable, Iterator, Mapping
 from functools import partial
+from operator import attrgetter
 from zlib import adler32
 
 from node.storage import seals, snappy
@@ -51,6 +52,7 @@ _ACL_HEADER = struct.Struct(">qi")  # number of an ACL, entries in it
 # number of the ACL, czxid mzxid ctime mtime, version cversion aversion, owner pzxid
 _ACL_AND_STAT = struct.Struct(">qqqqqiiiqq")
 _STAT_BYTES = _ACL_AND_STAT.size
+_ACL_NUMBER_MAX = 1 << 62
 _unpack_acl_and_stat, _unpack_int = _ACL_AND_STAT.unpack_from, INT.unpack_from
 
 
@@ -385,6 +387,7 @@ class BodyReader:
             if path == "/":
                 if "" not in self.tree.nodes:
                     raise MalformedRecord("snapshot without a root")
+                self._check_acl_numbers()
                 self.done = True
                 return path_end
             start = path_end + 4
@@ -400,6 +403,12 @@ class BodyReader:
             add(path, restore_znode(value, _unpack_acl_and_stat(data, end)))
             at = end + _STAT_BYTES
         return at
+
+    def _check_acl_numbers(self) -> None:
+        """New lists are numbered from the highest on, which must leave them room."""
+        highest = max(map(attrgetter("acl"), self.tree.nodes.values()))
+        if max(highest, self.tree.acls.last_id) > _ACL_NUMBER_MAX:
+            raise MalformedRecord("snapshot: unreasonable ACL number")
 
     def _add(self, path: str, node: Znode) -> None:
         """Put a node into the tree and its digest; the parent must be there."""

@@ -193,6 +193,15 @@ def test_znode_without_a_parent_is_malformed() -> None:
         StreamReader().feed(stream)
 
 
+def test_acl_number_that_leaves_none_for_new_lists_is_malformed() -> None:
+    tree = populated_tree(1)
+    tree.nodes["/deep"].acl = (1 << 63) - 1
+    with pytest.raises(MalformedRecord, match="ACL number"):
+        StreamReader().feed(b"".join(stream_chunks(tree)))
+    with pytest.raises(StorageError, match="ACL number"):
+        load_file(b"".join(file_chunks(tree, 3)))
+
+
 def test_fuzzy_snapshot_plus_log_replay_restores_the_tree() -> None:
     """Transactions are applied between chunks; replaying the log repairs the result."""
     tree = populated_tree(600)
