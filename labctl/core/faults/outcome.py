@@ -178,6 +178,8 @@ def assess_outcome(
     if leader and not has_changed and cluster.verdict().is_stalled:
         return None  # the verdict says how long this leader stays
     rule = cluster.changed_rule
+    if leader and rule and not cluster.verdict().quorum:
+        return None  # it leads only by that rule, as the verdict says
     live_voters = [peer.sid for peer in cluster.alive() if peer.voter]
     params: dict[str, object] = {
         "old": before.leader,

@@ -224,6 +224,7 @@ class Facts:
     def _track_writes(self, sid, name, event):
         if name == "TxnsProposed":
             self.requests.update(enumerate(event.requests, start=event.first))
+            self.requests.setdefault(event.last, "")  # a large batch lists none
         elif name == "SessionOpened":
             self.session_servers[event.session] = sid
             if event.session not in self.sessions:

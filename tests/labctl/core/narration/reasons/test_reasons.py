@@ -336,3 +336,19 @@ def test_write_truncated_from_a_majority_of_disks_is_not_blamed_on_a_wipe():
     for sid in (1, 2, 3):
         dropped = wording("caption.dropped", node=sid, write="b=1")
         assert reasons[dropped] == wording("caption.dropped.safe")
+
+
+@pytest.mark.system
+def test_closing_lines_name_no_leader_that_only_a_changed_rule_has_made():
+    up = "up --nodes 2 --together --bug half-is-enough"
+    checker = check([up, "cut '2->1' --for 12s", "start all"])
+    assert checker.findings == []
+    assert any(says(str(line), "verdict.split-brain") for line in checker.sentences)
+
+
+@pytest.mark.slow
+def test_captions_of_a_batch_too_large_to_list_are_checked():
+    opening = "do --node 2 --async --session-timeout 4s 'create -e /s 1'"
+    checker = check(["up --nodes 2", "disk leader --fsync-delay 12s", opening])
+    assert checker.findings == []
+    assert any("×" in str(sentence) for sentence in checker.sentences)
