@@ -1,0 +1,20 @@
+"""Starts a lab, breaks it, and explains what happened.
+
+It knows nothing of the classroom, the web or other people's files. Each package
+imports only those below it.
+
+execution/   parses a command line, and runs its handler
+operations/  up, down, start, stop, kill, pause, wipe, wait, add, swap
+deploy/      `render`: a lab as files for Compose, Swarm, Kubernetes or systemd
+programs/    `run`: the user's own programs, their faults and their stories
+clients/     the lab's clients: shell, load, histories and their checkers
+faults/      partition, cut, hold, delay, disk, clock, step, chaos
+debugger/    pdb on the servers of a simulated lab
+simlab/      runs commands on a simulated lab, and keeps its state
+lab/         a running lab: its status, event streams and saved recordings
+runtimes/    processes, containers, Swarm, Kubernetes, the simulator; Java servers
+config/      a lab's description: topology, config files, active faults
+narration/   events as sentences: `why`, `votes`, `log`, the clients' stories
+glossary/    `explain`
+events/      recordings, the kinds of fault, the cluster's state and its verdict
+"""

@@ -1,1 +1,5 @@
-"""The browser lab: the Python that runs in the tab, and the site builder."""
+"""The lab and its course as a static site, on simulated servers.
+
+`build.py` writes the site. In the reader's browser, `tab.py` answers the page's
+requests; the page itself is in `web/frontend/`.
+"""

@@ -1,1 +1,4 @@
-"""ZooKeeper ensembles for users' tests, as a class and as a pytest fixture."""
+"""The Python API with defaults for users' tests.
+
+`lab.py` has the public `ZooKeeperLab`, and `plugin.py` the pytest fixtures.
+"""
