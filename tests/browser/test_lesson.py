@@ -6,12 +6,14 @@
 import base64
 import json
 import re
+import socket
 from contextlib import contextmanager
 from urllib.parse import urlencode
 from urllib.request import ProxyHandler, build_opener
 
 import pytest
 
+from labctl.base.errors import ENVIRONMENT
 from tests.browser.axe import axe_violations, load_axe
 from tests.labctl.classroom.handing_in import hand_in, solved
 from tests.support.goldens import is_rewriting
@@ -125,8 +127,11 @@ def test_votes_and_hands_survive_a_second_window_a_failed_start_and_a_restart(
         second.press("7")
         browser.press("ArrowRight")
         browser.until(f"{VOTE_COUNTS_JS} === '7,1,0'")
-        port = str(cli.base_port)
-        assert cli.run("ex", "present", "lesson", "--again", "--port", port).returncode
+        again = ("ex", "present", "lesson", "--web", "--again", "--port")
+        refusal = cli.run(*again, str(cli.base_port + 1))
+        assert says(refusal.stderr, "slides.running")
+    with socket.create_server(("127.0.0.1", cli.base_port)):
+        assert cli.run(*again, str(cli.base_port)).returncode == ENVIRONMENT
     with presenting(cli) as (projector_link, _):
         browser.open_fresh_tab()
         browser.open(f"{projector_link}#6")

@@ -175,11 +175,9 @@ def assess_outcome(
     has_changed = leader is not None and previous != (leader.sid, leader.epoch)
     if not even_if_unchanged and not (has_changed and before.quorum):
         return None
-    if leader and not has_changed and cluster.verdict().is_stalled:
-        return None  # the verdict says how long this leader stays
+    if leader and _is_in_doubt(cluster, has_changed=has_changed):
+        return None  # the verdict says why
     rule = cluster.changed_rule
-    if leader and rule and not cluster.verdict().quorum:
-        return None  # it leads only by that rule, as the verdict says
     live_voters = [peer.sid for peer in cluster.alive() if peer.voter]
     params: dict[str, object] = {
         "old": before.leader,
@@ -206,6 +204,14 @@ def assess_outcome(
         change = "again" if before.leader == leader.sid else "new"
         outcome = change if before.quorum else "first"
     return Text(f"outcome.{outcome}", params)
+
+
+def _is_in_doubt(cluster: ClusterState, *, has_changed: bool) -> bool:
+    """Return whether the leader leads only by a changed rule, or until a timeout."""
+    status = cluster.verdict()
+    if cluster.changed_rule and not status.quorum:
+        return True
+    return status.is_stalled and not has_changed
 
 
 def _leaderless_outcome(cluster: ClusterState, live_voters: list[int]) -> str:

@@ -114,6 +114,7 @@ def test_predictions_are_counted_before_the_answer_is_shown(
         ["n3", "6"],
         ["n2", "3"],
     ]
+    assert says(tally_page, "present.counted", entry="3 4")
     assert not says(before + tally_page + do + story, "ex.was")
     assert says(reveal_page, "ex.was", true="n2")
     assert "✓ n2" in " ".join(reveal_page.split())
