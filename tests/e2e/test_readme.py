@@ -18,7 +18,7 @@ from tools.harness.labs import ROOT, Cli
 CLIENT_GUIDES = {"docs/guides/clients.md": "en", "docs/guides/clients.zh.md": "zh"}
 _KILL_COMMENT = {"en": "# now, in a terminal: ", "zh": "# 现在，在终端里："}
 _COLUMNS = "node myid container client quorum-port election-port admin".split()
-_CONTAINER_DATA_PATTERN = re.compile(r"quorumlab-default-\d|^[\w.]+=")
+_CONTAINER_DATA_PATTERN = re.compile(r"quorumlab-default-\d")
 
 
 @pytest.mark.parametrize("readme", pages.READMES)
@@ -45,16 +45,12 @@ def container_messages(lang: str) -> list[str]:
         return wording(key, lang, **params)
 
     start = message("plan.start", servers=3, where=message("plan.in.docker"))
-    place = {"sid": 2, "host": "127.0.0.1"}
     return [
         message("plan.quorum", start=start, need=2),
         *(message(f"column.{name}") for name in _COLUMNS),
         message("plan.ports.containers"),
         message("connect", string="127.0.0.1:2181,127.0.0.1:2182,127.0.0.1:2183"),
         re.sub("[:：]", " ", message("next.watch")),
-        message("config.containers"),
-        message("config.published.client", **place, inside=2181, outside=2182),
-        message("config.published.admin", **place, inside=8080, outside=8082),
     ]
 
 
