@@ -11,5 +11,6 @@ lms/          rosters, gradebooks and feedback for Moodle and Canvas
 lint/         `ex lint`: checks a teacher's exercise
 projector/    `ex present`: slides and polls
 
-`student.py` and `teacher.py` have the commands' work. Only `grades.py` is public.
+The modules beside them do the commands' work: begin with `student.py` or `teacher.py`.
+`journal.py` declares what a student does, as events. Only `grades.py` is public.
 """

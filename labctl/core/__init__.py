@@ -1,6 +1,6 @@
 """Starts a lab, breaks it, and explains what happened.
 
-It knows nothing of the classroom, the web or other people's files. Each package
+It imports nothing of the classroom, the web or the diagnosis. Each of its packages
 imports only those below it.
 
 execution/   parses a command line, and runs its handler

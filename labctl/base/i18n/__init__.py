@@ -1,1 +1,1 @@
-"""All user-facing text, in English and Chinese."""
+"""The messages in English and Chinese, and the catalog that reads them."""

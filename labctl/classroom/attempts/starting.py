@@ -90,15 +90,16 @@ def begin(options: StartOptions) -> Started:
 
 def can_reseed(attempt: Attempt) -> bool:
     """Return whether no work is done yet, so the seed may still be changed."""
-    is_untouched = len(attempt.journal) == 1 and bool(attempt.origin.token)
+    has_only_begun = len(attempt.journal) == 1  # its first step
+    is_untouched = has_only_begun and bool(attempt.origin.token)
     has_files = bool(attempt.exercise.files)  # edits of its files leave no event
     return not attempt.origin.personal and is_untouched and not has_files
 
 
 def _create(options: StartOptions, folder: Path, origin: Origin) -> Attempt:
     name, variant, _, lab, _, seed = options
-    student, draws_case = _student_for(options)
-    is_personal = draws_case or seed is not None
+    student, has_own_case = _student_for(options)
+    is_personal = has_own_case or seed is not None
     newest = library.find(name, personal=is_personal)
     origin = origin._replace(
         version=newest.version,
@@ -140,18 +141,18 @@ def _create(options: StartOptions, folder: Path, origin: Origin) -> Attempt:
 
 
 def _student_for(options: StartOptions) -> tuple[str, bool]:
-    """Return a new attempt's student, and whether that name draws its own case."""
+    """Return a new attempt's student, and whether the name selects the case."""
     if given_name := _printable_name(options.student):
         return given_name, True
-    student, draws_case = DEFAULT_STUDENT, False
+    student, has_own_case = DEFAULT_STUDENT, False
     with suppress(LabError):  # the name carries over from the last exercise
         last = current()
         student = last.student or DEFAULT_STUDENT
-        draws_case = last.origin.personal and last.initial_student != DEFAULT_STUDENT
+        has_own_case = last.origin.personal and last.initial_student != DEFAULT_STUDENT
     own_name = remembered_name(classroom())
     if own_name and student in (DEFAULT_STUDENT, own_name):
         return own_name, True
-    return student, draws_case
+    return student, has_own_case
 
 
 def _new_origin(folder: Path) -> Origin:

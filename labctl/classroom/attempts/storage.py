@@ -65,7 +65,7 @@ def locked(command: str) -> Iterator[None]:
 
 
 def exercise_name(name: str) -> str:
-    """Return `name`, or its file if only an attempt that was begun by file has it."""
+    """Return `name`; if the library lacks it, the file of a stored attempt at it."""
     try:
         library.path_of(name)
     except UnknownExercise:

@@ -1,0 +1,1 @@
+"""The lab's own clients: `do`, `sh`, load, and the checkers of their histories."""

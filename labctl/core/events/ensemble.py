@@ -4,22 +4,24 @@ Theory of operation
 -------------------
 
 There are two inputs. A `Server` is what one server *believes*: its state, and whom it
-follows. A `FaultSet` is a *fact*: what the lab does to a link or to a disk. The two
-differ after a silent fault, because a server learns of one only by a timeout.
+follows. A `FaultSet`, the event that one fault was set, is a *fact* about a link or a
+disk. The two differ after a silent fault: a server learns of one only by a timeout.
 
 A leader commits a write once a quorum has acknowledged its proposal. A quorum is
 usually more than half of the voters, whether they run or not; `Quorum` has the rule.
-So we narrow the servers down in four steps, and count what is left:
+Only a planted bug makes the servers count otherwise; see `is_enough`. We narrow the
+servers down, and count what is left:
 
     voters        the members that have a vote
     running       those that are up, and not paused
+    serving       those that have a role, and that clients can reach   (belief)
     backers       those that serve under one leader, itself included   (belief)
     in contact    those that no fault keeps from acknowledging         (fact)
 
 A backer is kept out by a fault that stops the heartbeats on its link to the leader,
-or the PROPOSAL, or the ACK; by delays that add up to the timeout; or by a full disk.
-The `committer` is the leader whose backers in contact are a quorum. Without one, no
-write commits.
+or the PROPOSAL, or the ACK; by a full disk; or by delays that make a follower's ACK
+miss the timeout. The `committer` is the leader whose backers in contact are a quorum.
+Without one, no write commits.
 
 Take four voters, of which a quorum is three. n4 leads, and a partition splits them
 into {n1, n2} and {n3, n4}.
@@ -33,13 +35,13 @@ into {n1, n2} and {n3, n4}.
 Half is not enough, because the other half could then commit as well, and the two would
 disagree. Any two quorums have a voter in common, which follows only one leader.
 
-`verdict.decide` builds an `Ensemble`, and asks the rest of these modules:
+`verdict.decide` builds an `Ensemble`, and puts further questions to these modules:
 
-    stalls.py     servers still accept writes that cannot commit, as in 1. Why?
-    absences.py   servers run, and do not serve. Why?
+    stalls.py     why servers accept writes that cannot commit, as just after the split
+    absences.py   why servers that run do not serve
     patience.py   how long a command should wait for that to change
     repairs.py    which commands would bring a quorum back
-    caveats.py    writes commit, but slowly or without some voters
+    caveats.py    whether writes commit slowly, or without some voters
 """
 
 from collections.abc import Collection, Iterable

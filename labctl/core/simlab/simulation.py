@@ -1,8 +1,9 @@
 """Runs a command in a simulated lab: restore its state, run the command, save it.
 
-Restoring replays the lab's script, from a checkpoint if there is one. A command that
-fails is recorded; an interrupted command is discarded, and so is one in which the
-server's source, which a student may have edited, raises an exception.
+Restoring replays the lab's script, from a checkpoint if there is one. A command is
+recorded if virtual time has passed, even if it fails. An interrupted command is
+discarded, and so is one in which the server's source, which a student may have edited,
+raises an exception.
 """
 
 import io
@@ -142,7 +143,7 @@ class Simulation:
         *,
         is_replay: bool = False,
     ) -> tuple[ScriptEntry | None, int | LabError]:
-        """Run a command; return its script entry (None if read-only) and outcome."""
+        """Run a command; return its entry (None if no time passed) and its outcome."""
         machine = self.state.machine
         assert machine is not None
         config_edits.apply(self.folder, entry.files)
@@ -166,7 +167,7 @@ class Simulation:
         machine.scheduler.now_us += 1000
         new_lines = event_logs.read_since(self.folder, sizes).splitlines(keepends=True)
         if self._has_lab:
-            # They only observe, so they are not in the digest.
+            # The verdicts only observe the run, so they are not in the digest.
             record_verdicts(machine, self.folder)
         stdin = "".join(f"{line}\n" for line in virtual_clock.input_lines)
         files = {**entry.files, **virtual_clock.files}
@@ -186,10 +187,10 @@ class Simulation:
         except BaseException as error:
             self.state.close()
             has_failed = isinstance(error, OSError | SourceError)
-            is_needed = self.setup.rules is None  # a check of rules starts anew
-            if is_needed and is_new and has_failed:  # its script may be missing
+            keeps_lab = self.setup.rules is None  # a check of rules starts anew
+            if keeps_lab and is_new and has_failed:  # its script may be missing
                 remove_files(self.folder)
-            elif is_needed and before.commands and self.folder.exists():
+            elif keeps_lab and before.commands and self.folder.exists():
                 event_logs.truncate(self.folder, sizes)  # first: it needs no space
                 if self.state.script != before:
                     write_script(self.folder, before)
@@ -216,7 +217,8 @@ class Simulation:
     ) -> int:
         """Run the command that removes the lab, without replaying its script."""
         state = self.state
-        if state.machine is not None and not state.script.rules:  # those may be gone
+        # A student's stored rules may have been deleted, so do not load them.
+        if state.machine is not None and not state.script.rules:
             return self.perform(state.script, args, action, console)
         state.close()
         now_ms = math.ceil(read_cached_status(self.folder).now_ms)

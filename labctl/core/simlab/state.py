@@ -126,7 +126,7 @@ class ResidentState(LabState):
         """Keep the machine."""
 
     def write_out(self) -> None:
-        """Bring the folder up to date, which it is."""
+        """Do nothing: every save has updated the folder."""
 
 
 class TrialState(ResidentState):

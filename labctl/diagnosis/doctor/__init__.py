@@ -1,0 +1,1 @@
+"""`labctl doctor`: checks configuration files, data folders and this machine."""
