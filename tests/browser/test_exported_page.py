@@ -314,3 +314,20 @@ def test_server_elements_are_reused_when_seeking(page: Page) -> None:
     page.press("Home")
     page.press("End")
     assert page.evaluate("cards.map((card) => card.isConnected)") == [True] * 3
+
+
+def test_long_list_keeps_the_faults_and_counts_the_other_steps(page, tmp_path):
+    file = tmp_path / "long.html"
+    writes = " ".join(f"'create /n{number}'" for number in range(80))
+    with Sandbox() as box:
+        for line in ("up", "kill leader", f"do {writes}", f"export -o {file}"):
+            assert box.run(line).code == 0
+    page.open(file.as_uri())
+    page.until(CURRENT_IS_VISIBLE_JS)
+    assert page.evaluate(count(".events .skipped")) == 2  # before the kill, and after
+    rows = "[...document.querySelectorAll('.events li')]"
+    skipped = page.evaluate(f"{rows}.map((x) => x.matches('.skipped') && x.innerText)")
+    steps = sum(int(text.split()[-1]) if text else 1 for text in skipped)
+    assert steps == int(page.evaluate("document.querySelector('#seek').max"))
+    page.evaluate("document.querySelector('[data-purpose=fault] button').click()")
+    assert page.evaluate("quorumlab.player.scene.servers[2].state") == "DOWN"

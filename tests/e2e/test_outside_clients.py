@@ -134,7 +134,7 @@ def test_picture_and_story_say_that_a_busy_client_is_not_recorded(lab_cli):
         wait_for(
             lambda: '"is_over":true' in lab_cli.ok("export", "-f", "jsonl"), "calm"
         )
-        assert last_scene(lab_cli)["clients"]["unrecorded"] == "requests"
+        assert last_scene(lab_cli)["clients"]["unrecorded"] == ["requests"]
     assert says(lab_cli.ok("why", "clients"), "story.gap", names="1")
 
 

@@ -93,15 +93,16 @@ export class ClientPicture {
 
   #drawTree() {
     const frame = this.#frame;
-    const { znodes, copies, storage, unrecorded, moreZnodes } = frame;
+    const { znodes, copies, storage, moreZnodes } = frame;
+    const unrecorded = [frame.unrecorded || []].flat(); // a scene that 0.9.0 has stored has one string
     const isDense = znodes.length > ROOMY_ZNODES_MAX;
     this.#tree.toggleAttribute("data-dense", isDense);
     fill(this.#treeTitle, t("clients.decided"));
     fill(this.#tree, ...znodes.map((znode) => znodeRow(znode, frame, { harm: this.#harm, isDense })));
     fill(this.#treeEnd,
-      !znodes.length && !unrecorded && remark(t("clients.empty")),
-      moreZnodes > 0 && remark(t("clients.more.znodes", frame)),
-      unrecorded && remark(t(`clients.unrecorded.${unrecorded}`)));
+      !znodes.length && !unrecorded.length && remark(t("clients.empty")),
+      moreZnodes > 0 && remark(t(unrecorded.includes("writes") ? "clients.more.znodes.partly" : "clients.more.znodes", frame)),
+      ...unrecorded.map((part) => remark(t(`clients.unrecorded.${part}`))));
     fill(this.#boxes, ...copies.map(copyBox), storage && storageBox(storage, frame, this.#harm));
   }
 

@@ -52,7 +52,7 @@
  * @property {number} moreClients
  * @property {number} moreNotified
  * @property {number} moreZnodes
- * @property {string} unrecorded
+ * @property {string[]} unrecorded
  */
 
 /** In place of a path: the storage that fencing protects. */
@@ -61,5 +61,5 @@ export const STORAGE = "storage";
 /** @type {Frame} */
 export const EMPTY_FRAME = {
   clients: [], znodes: [], watches: [], storage: null, actor: "", line: 0, message: null,
-  copies: [], moreClients: 0, moreNotified: 0, moreZnodes: 0, unrecorded: "",
+  copies: [], moreClients: 0, moreNotified: 0, moreZnodes: 0, unrecorded: [],
 };

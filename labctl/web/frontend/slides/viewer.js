@@ -83,7 +83,7 @@ export class Viewer {
     picture.measure();
     if (!showsClients) return;
     const scene = conceal(player.scene, picture.secrets);
-    this.#clients.draw({ ...scene.clients, clients: cast(scene.clients.clients), unrecorded: "" }, { strip: serverStrip(scene, player.timeline.sids, picture) });
+    this.#clients.draw({ ...scene.clients, clients: cast(scene.clients.clients), unrecorded: [] }, { strip: serverStrip(scene, player.timeline.sids, picture) });
     fitText(this.#clients.element);
   }
 

@@ -1,10 +1,10 @@
 // The list of steps beside the picture. A click goes to that step.
 /** @import {Stage} from "./stage.js" */
 import { button, el } from "../core/dom.js";
-import { language, local, onLanguageChange } from "../core/i18n.js";
+import { language, local, onLanguageChange, t } from "../core/i18n.js";
 import { SOURCE, STORY } from "../core/timeline.js";
 
-const PAGE = 100; // steps; the list holds the current page and its two neighbours
+const PAGE = 100; // steps; the list holds the current page, its two neighbours, and the landmarks
 
 export class EventList {
   element = el("ol", { class: "events" });
@@ -41,16 +41,40 @@ export class EventList {
     const stops = timeline.stops(depth).filter((stop) => stop <= seen || !this.stage.options.live); // no spoilers
     const index = stops.findLastIndex((stop) => stop <= position);
     const page = Math.floor(Math.max(0, index) / PAGE);
-    const shown = stops.slice(Math.max(0, page - 1) * PAGE, (page + 2) * PAGE);
+    /** @type {(stop: number, at: number) => boolean} */
+    const isLandmark = (stop, at) => at === 0 || at === stops.length - 1 || timeline.entry(stop)?.caption?.purpose === "fault";
+    const shown = stops.filter((stop, at) => Math.abs(Math.floor(at / PAGE) - page) <= 1 || isLandmark(stop, at));
     if (shown.length !== this.#items.size || shown.some((stop) => !this.#items.has(stop))) {
       this.#items = new Map(shown.map((stop) => [stop, this.#items.get(stop) ?? this.#item(stop)]));
-      this.element.replaceChildren(...this.#items.values());
+      this.element.replaceChildren(...this.#rows(stops));
     }
     for (const [stop, item] of this.#items) item.classList.toggle("later", stop > position);
     this.#current?.removeAttribute("aria-current");
     this.#current = this.#items.get(stops[index]);
     this.#current?.setAttribute("aria-current", "step");
     this.#scrollToCurrent();
+  }
+
+  /**
+   * The items, with a row for each run of steps that is not listed.
+   * @param {number[]} stops
+   */
+  *#rows(stops) {
+    /** @type {number[]} */
+    let skipped = [];
+    for (const stop of stops) {
+      const item = this.#items.get(stop);
+      if (!item) {
+        skipped.push(stop);
+        continue;
+      }
+      if (skipped.length) {
+        const middle = skipped[Math.floor(skipped.length / 2)];
+        yield el("li", { class: "skipped" }, button({}, () => this.player.seek(middle), t("skipped", { count: skipped.length })));
+        skipped = [];
+      }
+      yield item;
+    }
   }
 
   /** @param {number} position */

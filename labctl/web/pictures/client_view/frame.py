@@ -10,7 +10,9 @@ from typing import Literal, NamedTuple
 Status = Literal["", "new", "running", "waiting", "sleeping", "returned", "crashed"]
 Link = Literal["", "connected", "disconnected", "cut-off", "lagging", "closed"]
 Outcome = Literal["ok", "error", "refused", "lost-request", "lost-reply", "event"]
-Unrecorded = Literal["", "tree", "writes", "java", "watches", "requests", "crowd"]
+Unrecorded = Literal[
+    "tree", "writes", "java", "watches", "old-watches", "requests", "crowd"
+]
 STORAGE = "storage"  # in place of a path: the storage that fencing protects
 
 
@@ -151,4 +153,4 @@ class Frame(NamedTuple):
     more_clients: int = 0  # sessions that are not drawn
     more_notified: int = 0  # of those
     more_znodes: int = 0
-    unrecorded: Unrecorded = ""
+    unrecorded: tuple[Unrecorded, ...] = ()

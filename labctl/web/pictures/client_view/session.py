@@ -58,6 +58,7 @@ class Session(NamedTuple):
     end: Literal["", "unnoticed", "expired", "closed"] = ""
     has_crashed: bool = False
     watches: tuple[SetWatch, ...] = ()
+    has_dropped_watches: bool = False  # it has had too many to keep
     request: str = ""  # of a named client, as typed, until it has an outcome
     reply: ClientDid | None = None  # the last one
     previous_reply: ClientDid | None = None
@@ -102,12 +103,17 @@ class Session(NamedTuple):
             return self
         others = [
             watch
-            for watch in self.watches[-_WATCHES_MAX:]
+            for watch in self.watches
             if watch.fired or (watch.path, watch.op) != (event.path, event.op)
         ]
         is_repeated = len(others) < len(self.watches)
         new = SetWatch(event.path, event.op, seen, is_repeated or not self.request)
-        return self._replace(watches=(*others, new), notice=None)
+        watches = (*others, new)
+        return self._replace(
+            watches=watches[-_WATCHES_MAX:],
+            has_dropped_watches=self.has_dropped_watches or len(watches) > _WATCHES_MAX,
+            notice=None,
+        )
 
     def with_fired(self, event: WatchFired, now_ms: float) -> "Session":
         """Apply a notification that the server has sent."""

@@ -1,5 +1,6 @@
 """Keeps the picture of clients and its captions in step with a recording."""
 
+from collections.abc import Iterator
 from typing import Any
 
 from labctl.core.events.cluster_state import ClusterState
@@ -115,7 +116,7 @@ class ClientView:
         """Compute the frame, unless the record has changed nothing that it shows."""
         sessions = self.sessions.by_id
         is_counting = any(s.silent_since_ms and not s.end for s in sessions.values())
-        unrecorded = self._unrecorded(state)
+        unrecorded = tuple(self._unrecorded(state))
         inputs = (
             dict(sessions),
             [
@@ -145,22 +146,25 @@ class ClientView:
             actor=self.frame.actor, message=self.frame.message, unrecorded=unrecorded
         )
 
-    def _unrecorded(self, state: ClusterState) -> Unrecorded:
-        """Return the largest part of the picture that the recording lacks."""
+    def _unrecorded(self, state: ClusterState) -> Iterator[Unrecorded]:
+        """Yield each part of the picture that is missing."""
         if self.sessions.java or (self._had_java and not self.trees.by_server):
-            return "java"
+            yield "java"  # that covers the rest
+            return
         if any(peer.is_standalone for peer in state.peers.values()):
-            return "writes"
-        if any(
-            key in self._gaps and not s.end for key, s in self.sessions.by_id.items()
-        ):
-            return "requests"
-        if not self.trees.decided.is_complete:
-            return "writes" if self.trees.changes else "tree"
+            yield "writes"
+        elif not self.trees.decided.is_complete:
+            yield "writes" if self.trees.changes else "tree"
+        sessions = self.sessions.by_id
+        if any(key in self._gaps and not s.end for key, s in sessions.items()):
+            yield "requests"
+        if any(s.has_dropped_watches and not s.end for s in sessions.values()):
+            yield "old-watches"
         if self.sessions.skipped:
-            return "crowd"
-        may_watch = any(s.name and not s.is_named for s in self.sessions.by_id.values())
-        return "watches" if may_watch and not self._has_watches else ""
+            yield "crowd"
+        may_watch = any(s.name and not s.is_named for s in sessions.values())
+        if may_watch and not self._has_watches:
+            yield "watches"
 
 
 def _catch_up_caption(

@@ -6,7 +6,7 @@ from random import Random
 import pytest
 
 from labctl.core.execution.sandbox import Sandbox
-from labctl.web.pictures.client_view import scene, tracker
+from labctl.web.pictures.client_view import scene, session, tracker, trees
 from labctl.web.pictures.client_view.frame import Claim
 from tests.labctl.web.pictures.test_client_view import DrawnLab
 
@@ -67,5 +67,17 @@ def test_holder_is_drawn_among_other_owners_and_uncounted_sessions_are_admitted(
         lab.play("up", "do --client A 'create -e /member'")
         (client,) = lab.play("do --client B 'create -e /lock'").clients
         assert (client.name, client.claim) == ("B", Claim("holds"))
-        assert lab.play("do --async --hold 3s 'create /x'").unrecorded == "crowd"
+        assert lab.play("do --async --hold 3s 'create /x'").unrecorded == ("crowd",)
         assert not lab.play("wait 20s").unrecorded
+
+
+def test_picture_admits_each_thing_that_it_lacks(monkeypatch):
+    monkeypatch.setattr(trees, "_ZNODES_MAX", 2)
+    monkeypatch.setattr(session, "_WATCHES_MAX", 1)
+    with Sandbox(1) as box:
+        lab = DrawnLab(box)
+        lab.play("up", "do --client A 'create /a' 'create /b'")
+        assert lab.play("do --client A 'get -w /a' 'get -w /a'").unrecorded == ()
+        assert lab.play("do --client A 'get -w /b'").unrecorded == ("old-watches",)
+        frame = lab.play("do --client A 'create /c' 'set /b 1'")
+        assert frame.unrecorded == ("writes", "old-watches")

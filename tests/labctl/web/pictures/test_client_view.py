@@ -202,7 +202,7 @@ def test_stopped_java_server_is_not_drawn_with_an_empty_tree():
     entries = Entries(initial_state((1,), ()))
     for seq, event in enumerate([JavaStarted(1), NodeEnded(1, "killed")]):
         entries.add(Record(f"0.{seq}", "lab", 0, "boot", seq, 0.0, (), "", event))
-        assert entries.client_view.frame.unrecorded == "java"
+        assert entries.client_view.frame.unrecorded == ("java",)
 
 
 def test_older_recording_says_that_it_lacks_the_tree():
@@ -211,7 +211,7 @@ def test_older_recording_says_that_it_lacks_the_tree():
     for record in run.records:
         entries.add(record)
     frame = entries.client_view.frame
-    assert (frame.unrecorded, frame.znodes) == ("tree", ())
+    assert (frame.unrecorded, frame.znodes) == (("tree",), ())
 
 
 @pytest.mark.system
