@@ -1,6 +1,7 @@
 """Grades for a notebook or a script: `points` returns a submission's score.
 
-It runs `labctl grade`, so nothing of a submission enters the caller's process.
+Grading needs the commands, which this group may not import, so it runs `labctl grade`:
+once for the score, and once for the text.
 """
 
 import json
