@@ -168,3 +168,17 @@ def test_retry_says_which_clients_stand_in_for_the_students_own(cli):
     cli.ok("expire", "client:B")
     cli.ok("do", "--client", "A", "ls /m")
     cli.ok("ex", "check")
+
+
+@pytest.mark.slow
+def test_picture_doubts_a_watch_from_before_a_reconnection(lab_cli):
+    def doubts():
+        return last_scene(lab_cli)["clients"]["unrecorded"]
+
+    with kazoo(lab_cli) as client:
+        client.exists("/watched", watch=id)
+        lab_cli.ok("disconnect", hex(client.client_id[0]))
+        wait_for(lambda: doubts() == ["reconnected"], "the client to reconnect")
+        assert "/watched" not in lab_cli.ok("watches")
+        client.retry(client.exists, "/watched", watch=id)
+        wait_for(lambda: doubts() == [], "the new watch to be recorded")

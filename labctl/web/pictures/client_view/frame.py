@@ -11,7 +11,14 @@ Status = Literal["", "new", "running", "waiting", "sleeping", "returned", "crash
 Link = Literal["", "connected", "disconnected", "cut-off", "lagging", "closed"]
 Outcome = Literal["ok", "error", "refused", "lost-request", "lost-reply", "event"]
 Unrecorded = Literal[
-    "tree", "writes", "java", "watches", "old-watches", "requests", "crowd"
+    "tree",
+    "writes",
+    "java",
+    "watches",
+    "old-watches",
+    "reconnected",
+    "requests",
+    "crowd",
 ]
 STORAGE = "storage"  # in place of a path: the storage that fencing protects
 

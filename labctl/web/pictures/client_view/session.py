@@ -26,6 +26,7 @@ class SetWatch(NamedTuple):
     is_confirmed: bool = True  # the client has the reply to the read that set it
     fired: str = ""  # the change that the server has reported
     fired_ms: float = 0.0
+    is_from_old_connection: bool = False
 
     def is_fired_by(self, event: WatchFired) -> bool:
         """Return whether this notification is for this watch."""
@@ -82,6 +83,16 @@ class Session(NamedTuple):
     def coordinates(self) -> bool:
         """Whether it is a program's, has a watch, or keeps an ephemeral znode."""
         return bool(self.program or self.watches or (self.owned and self.is_lasting))
+
+    @property
+    def has_assumed_watches(self) -> bool:
+        """Whether it is drawn with watches that a client such as kazoo would drop.
+
+        Servers do not record which watches a client sets again as it reconnects.
+        """
+        is_users = self.is_outside or self.program is not None
+        is_carried = any(watch.is_from_old_connection for watch in self.watches)
+        return is_users and is_carried and self.server is not None
 
     @property
     def is_paused(self) -> bool:
@@ -190,10 +201,14 @@ class Session(NamedTuple):
         return self._replace(owned=owned, ahead=frozenset(elsewhere | older))
 
     def connected_to(self, server: int | None) -> "Session":
-        """Replace the connection. A client sets its watches again on the next one."""
+        """Replace the connection. Most clients set their watches again on the next."""
         if self.has_crashed:  # a server may still answer its last handshake
             return self
-        watches = tuple(w._replace(fired="") for w in self.watches if w.is_confirmed)
+        watches = tuple(
+            watch._replace(fired="", is_from_old_connection=True)
+            for watch in self.watches
+            if watch.is_confirmed
+        )
         return self._replace(server=server, watches=watches)
 
     def ended(self) -> "Session":

@@ -160,6 +160,8 @@ class ClientView:
             yield "requests"
         if any(s.has_dropped_watches and not s.end for s in sessions.values()):
             yield "old-watches"
+        if any(session.has_assumed_watches for session in sessions.values()):
+            yield "reconnected"
         if self.sessions.skipped:
             yield "crowd"
         may_watch = any(s.name and not s.is_named for s in sessions.values())
