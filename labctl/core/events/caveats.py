@@ -45,8 +45,11 @@ def write_ms(ensemble: Ensemble, leader: int) -> dict[int, int]:
     times_ms = {}
     for server in ensemble.alive:
         if server.serving and not ensemble.keeping_out(leader, server.sid):
-            round_trip_ms, _ = ensemble.ack_delay(leader, server.sid)
-            times_ms[server.sid] = commit_ms + round_trip_ms
+            own_ms, _ = ensemble.ack_delay(leader, server.sid)
+            if server.sid == leader:  # its disk works while it waits for the others
+                times_ms[leader] = max(commit_ms, own_ms)
+            else:
+                times_ms[server.sid] = commit_ms + own_ms
     return times_ms
 
 

@@ -5,8 +5,11 @@ from collections.abc import Iterator
 
 import pytest
 
+from labctl.base.console.console import Console
 from labctl.core.events.cluster_state import initial_state
 from labctl.core.execution.sandbox import Sandbox
+from labctl.core.lab.open_lab import open_lab
+from labctl.core.lab.status import verdict
 from labctl.core.narration.narrator.narrate import narrate
 from node.events import Record
 from node.fault_events import NodeFaultSet
@@ -86,3 +89,11 @@ def test_cut_expires_a_session_only_if_it_outlasts_the_timeout(
     assert "if that outlasts its session timeout, the session expires" in output
     run(box, "wait 25s")
     assert ("mine" in run(box, "tree")) == survives
+
+
+def test_leader_s_slow_disk_counts_once_in_a_write_that_it_gets(box: Sandbox) -> None:
+    assert box.run("kill 1").code == 0
+    assert box.run("disk 2 --fsync-delay 30s").code == 0
+    with box.entered():
+        lab = open_lab("default", Console("en"))
+        assert verdict(lab.look()).write_ms == {2: 30_000, 3: 30_000}
