@@ -117,12 +117,21 @@ class Search:
         code, output = self.run(WRITE + node)
         after = self.ask("status")
         if not before["can_commit"]:
-            assert code or _serving(after) - _serving(before), output
+            has_returned = _serving(after) - _serving(before)
+            assert code or has_returned or self._revealed_a_gap(remark), output
         elif code:
             said = find("waiting.SlowCommits", remark)
             is_slow = said and float(said["seconds"]) >= SLOW_WRITE_S
             is_announced = is_slow or find("waiting.ClientsHindered", remark)
             assert is_announced or self._was_last_write(before, after), output
+
+    def _revealed_a_gap(self, remark: str) -> bool:
+        """Whether the write showed a follower its loss, so that it joined again."""
+        if not find("waiting.LostWrites", remark):
+            return False
+        recording = self.execute(["export", "-f", "jsonl"])[1]
+        since_write = recording.rpartition('"event":"VerbGiven"')[2]
+        return "protocol: Got zxid" in since_write and "SyncReceived" in since_write
 
     def _was_last_write(self, before, after) -> bool:
         """Whether the session, itself a write, committed and so set off a fault."""

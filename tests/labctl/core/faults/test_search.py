@@ -44,3 +44,15 @@ def test_heal_waits_out_the_longest_election_backoff():
         result = box.run("heal --all")
     assert result.code == 0, result.err
     assert re.search(r"t\+60\.\d+ +n3 +● FOLLOWING", result.out), result.out
+
+
+@pytest.mark.system
+def test_write_after_a_lost_proposal_commits_once_the_followers_have_rejoined():
+    with Sandbox(limit_s=600) as box:
+        search = Search(1, lambda args: box.run(args)[:3])
+        search.run("up --patient")
+        search.run("cut leader->* --lose PROPOSAL --out-of-model")
+        search.check_verdict()  # its write is the one that is lost
+        assert not search.ask("status")["can_commit"]
+        search.check_verdict()
+        assert search.ask("status")["can_commit"]
