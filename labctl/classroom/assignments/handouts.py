@@ -21,7 +21,9 @@ def write_handout(name: str, console: Console) -> None:
     if console.page_lang == CHINESE:
         files[_SHEET] = chinese_sheet
     if any((folder / file_name).exists() for file_name in files):
-        raise LabError.of("code.exists", CONFLICT, path=name)
+        sheet = str(folder / _SHEET)
+        hint = "code.handout.exists.hint"
+        raise LabError.of("code.exists", CONFLICT, hint, path=name, sheet=sheet)
     folder.mkdir(exist_ok=True)
     for file_name, path in files.items():
         write_new(folder / file_name, path.read_bytes())
