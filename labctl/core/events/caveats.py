@@ -27,11 +27,12 @@ def find_caveats(ensemble: Ensemble, leader: int) -> Iterator[Caveat]:
     if left_out:
         causes = (f for sid in left_out for f in ensemble.keeping_out(leader, sid))
         yield Uncounted(left_out, distinct(causes))
-    ms, faults = _commit_delay(ensemble, leader)
-    if ms >= _NOTICEABLE_MS:
-        yield SlowCommits(leader, ms, distinct(faults))
-    if ms >= _HANDSHAKE_TIMEOUT_S * 1000:
-        yield SlowHandshakes(_HANDSHAKE_TIMEOUT_S)
+    if not ensemble.filling_disk(leader):  # else it exits at the next write
+        ms, faults = _commit_delay(ensemble, leader)
+        if ms >= _NOTICEABLE_MS:
+            yield SlowCommits(leader, ms, distinct(faults))
+        if ms >= _HANDSHAKE_TIMEOUT_S * 1000:
+            yield SlowHandshakes(_HANDSHAKE_TIMEOUT_S)
     if faults := [f for f in ensemble.faults if f.what.effect.hinders_clients]:
         yield ClientsHindered(distinct(faults))
 

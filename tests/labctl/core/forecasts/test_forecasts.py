@@ -334,3 +334,25 @@ def test_repairs_that_only_containers_need(cli):
     output = lab.run("restart all")[1]
     assert not says(output, "doctor.port-twice")
     assert followed + follow_advice(lab, output) == ON_DOCKER.split()
+
+
+@pytest.mark.slow
+def test_leader_with_a_full_disk_is_not_said_to_commit_slowly():
+    with search.simulated_lab() as lab:
+        lab.run("up --nodes 5")
+        assert find("waiting.SlowCommits", lab.run("delay leader->* 1200ms")[1])
+        lab.run("disk leader --full")
+        output = lab.describe()
+    assert find("waiting.Uncounted", output)
+    assert not find("waiting.SlowCommits", output)
+
+
+@pytest.mark.slow
+def test_advice_after_a_split_brain_leads_to_equal_data():
+    def outweigh(folder):
+        edits.append(folder, 2, "group.1=1:2:3", "weight.2=3")
+
+    with search.simulated_lab() as lab:
+        search.carry_out_in_place(lab, ["up", outweigh, "restart 2"])
+        assert lab.had_split_brain
+        assert lab.names_on(2) == lab.names_on(3)
