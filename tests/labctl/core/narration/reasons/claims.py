@@ -83,6 +83,7 @@ def errors_in(text, context):
         yield f"no claim covers {word[0]!r}"
     # The digits in a write's label are true if a leader has proposed that write.
     labels = {label_of(request) for request in context.facts.requests.values()}
+    labels |= {f"×{size}" for size in context.facts.batch_sizes}
     for label in sorted(filter(_NUMBER_PATTERN.search, labels), key=len, reverse=True):
         if label in rest:
             rest = re.sub(rf"(?<!\S){re.escape(label)}(?!\w)", " ", rest)

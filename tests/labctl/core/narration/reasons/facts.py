@@ -98,6 +98,7 @@ class Facts:
         self.session_servers = {}  # session: the server that it last connected to
         self.sessions = []  # in the order in which they appeared, which numbers them
         self.requests = {}  # zxid: the write that its leader proposed
+        self.batch_sizes = set()  # of the proposals
 
     @property
     def event(self):
@@ -225,6 +226,7 @@ class Facts:
         if name == "TxnsProposed":
             self.requests.update(enumerate(event.requests, start=event.first))
             self.requests.setdefault(event.last, "")  # a large batch lists none
+            self.batch_sizes.add(event.txns)
         elif name == "SessionOpened":
             self.session_servers[event.session] = sid
             if event.session not in self.sessions:
