@@ -5,6 +5,8 @@ from tools.harness.browser.chromium import Page
 from tools.harness.browser.site import IS_IDLE_JS, Reader
 
 SOURCE_JS = "document.querySelector('#source')"
+# The tab does not catch up by itself.
+FREEZE_JS = "void Object.defineProperty(document, 'hidden', {value: true})"
 
 
 class Tabs:

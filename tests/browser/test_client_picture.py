@@ -5,6 +5,7 @@ import pytest
 from labctl.core.execution.sandbox import Sandbox
 from tests.browser.axe import axe_violations, load_axe
 from tests.browser.course import choose_view, experiment
+from tests.browser.tabs import press_next_button
 from tests.labctl.web.pictures.client_runs import CROWD, QUEUE, STALE_READ, TWO_MASTERS
 from tests.support.messages import wording
 from tools.harness.browser.site import Reader, open_reader
@@ -109,6 +110,10 @@ def test_chapter_and_exercise_choose_the_picture_and_the_reader_may_switch(
         choose_view(reader, "servers-0")
         assert subject() == "servers"
         reader.type("labctl ex start herd-effect --student Ada")
+        reader.page.until("Boolean(document.querySelector('#card .question'))")
+        assert subject() == "servers"  # they are yet to start
+        for _ in ("first question", "second question", "up"):
+            press_next_button(reader)
         reader.page.until("quorumlab.player.timeline.subject === 'clients'")
         reader.page.evaluate("location.hash = 'levels'")
         reader.page.until("Boolean(document.querySelector('.levels'))")

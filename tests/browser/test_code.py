@@ -6,6 +6,7 @@ from labctl.base.console.console import Console
 from labctl.classroom.grader.grading import grade
 from tests.browser.axe import axe_violations, load_axe
 from tests.browser.course import choose, settle, shown_text
+from tests.browser.tabs import FREEZE_JS
 from tests.browser.test_small_screens import box_of
 from tests.labctl.classroom.assignments.replications import WRONG
 from tests.labctl.classroom.assignments.solutions import CORRECT_RULES
@@ -181,6 +182,7 @@ def test_older_tab_keeps_what_another_tab_has_scored(reader, url):
     reader.click("#code-exercise summary")
     reader.fill("#code-student", "Ann")
     reader.click("#code-start")
+    reader.page.evaluate(FREEZE_JS)
     older_tab = driver.current_window_handle
     driver.switch_to.new_window("tab")
     reader.visit(f"{url}#code=counter")

@@ -12,6 +12,7 @@ from tests.browser.exercises import hand_in
 from tests.browser.levels import click_move, solve_level
 from tests.browser.storage import saved_files
 from tests.browser.tabs import (
+    FREEZE_JS,
     SOURCE_JS,
     Tabs,
     finish,
@@ -38,8 +39,6 @@ ADDRESSES = (
 )
 PHONE = (390, 750)
 ACTIONS = 24
-# The tab does not catch up by itself.
-FREEZE_JS = "void Object.defineProperty(document, 'hidden', {value: true})"
 
 
 class Student:
