@@ -5,6 +5,7 @@ import re
 import shlex
 import subprocess
 import sys
+import venv
 from pathlib import Path
 
 import pytest
@@ -158,6 +159,31 @@ def test_the_commands_of_the_guide_and_the_readme(cli, tmp_path):
     (tmp_path / "election.py").write_bytes((SOLUTIONS / "election.py").read_bytes())
     *_, narration = map(type_in, in_readme)
     assert says(narration, "story.WatchFired")
+
+
+@pytest.mark.skipif(sys.platform == "win32", reason="the hint is run in bash")
+def test_hint_leads_from_a_python_without_kazoo_to_one_with_it(cli, tmp_path):
+    venv.create(tmp_path / "bare", symlinks=True)
+    environment = {**cli.environment, "PATH": f"{tmp_path}/bare/bin:{os.defpath}"}
+    labctl = shlex.join([sys.executable, "-m", "labctl"])
+    folder = hand_out(tmp_path, "leader-election")
+
+    def run_after(first):
+        line = f"{first}; {labctl} run A -- python3 election.py {{connect}} {{name}}"
+        return subprocess.run(
+            ["bash", "-c", line],
+            cwd=folder,
+            env=environment,
+            capture_output=True,
+            text=True,
+            check=False,
+        )
+
+    cli.up()
+    failure = run_after("true").stderr
+    assert "No module named 'kazoo'" in failure
+    retried = run_after(re.search(r"source \S+activate", failure)[0])
+    assert says(retried.stdout, "story.ProgramPrinted", line="LEADER"), retried.stderr
 
 
 def test_the_test_of_the_guide(tmp_path):

@@ -53,8 +53,10 @@ def check(
 ) -> int:
     """Search for a short run that breaks a file."""
     from labctl.classroom.assignments.assignment import check_file, watch_file
+    from labctl.classroom.assignments.handouts import refuse_handout
     from labctl.classroom.attempts.code_checks import record_and_show
 
+    refuse_handout(file)
     on_report = partial(record_and_show, ctx.console, file)
     if watch:
         watch_file(ctx, file, on_report, real=real, first_seed=search_from)

@@ -21,6 +21,11 @@ def filled(command: Sequence[str], values: Mapping[str, str]) -> list[str]:
     return [_PLACEHOLDER.sub(lambda found: values[found[1]], word) for word in command]
 
 
+def passes_address(command: Sequence[str]) -> bool:
+    """Return whether a placeholder tells the program where to connect."""
+    return any({"connect", "port"} & {*_PLACEHOLDER.findall(word)} for word in command)
+
+
 def executable_of(word: str, cwd: str, environment: Mapping[str, str]) -> str | None:
     """Return the file that the user's shell would run for this word."""
     is_path = Path(word).name != word

@@ -16,10 +16,11 @@ from labctl.base.system.processes.local import start_time
 from labctl.base.system.processes.spawn import spawn
 from labctl.base.system.program_files import ProgramFile, read_program, write_program
 from labctl.base.system.program_log import latest_output
+from labctl.base.system.virtual_env import activation_command
 from labctl.core.config.starts import may_reconfigure
 from labctl.core.events.lab_events import ProgramChanged
 from labctl.core.lab.open_lab import OpenLab
-from labctl.core.programs.command_line import checked_command
+from labctl.core.programs.command_line import checked_command, passes_address
 from labctl.core.programs.ending import end_run
 from labctl.core.programs.listing import program_states
 from labctl.core.programs.story import Story, narrating
@@ -29,6 +30,7 @@ _KEEPER_LIMIT_S = 60.0
 _BYPASS_CHECK_S = 1.0
 _LINES_QUOTED = 8
 _CHARS_QUOTED = 200
+_NO_KAZOO = "No module named 'kazoo'"
 
 Environment = Mapping[str, str]
 
@@ -72,7 +74,7 @@ def start_in_turn(
             if story.lab.settles:
                 _await_connection(story, started)
                 story.until_quiet()
-                _raise_if_failed(story, started.name)
+                _raise_if_failed(story, started)
     finally:  # after an error, or Ctrl-C
         if names := tuple(program.name for program in remaining):
             story.lab.console.remark(Text("program.not-started", {"names": names}))
@@ -153,8 +155,9 @@ def _await_connection(story: Story, program: ProgramFile) -> None:
     raise LabError.of("program.unconnected", TIMED_OUT, hint, **params)
 
 
-def _raise_if_failed(story: Story, name: str) -> None:
+def _raise_if_failed(story: Story, program: ProgramFile) -> None:
     """A program may do its work and exit, but not fail, or leave without a session."""
+    name = program.name
     end: ProgramChanged = story.state.latest[name]
     has_connected = name in story.state.connected
     if not end.is_end or (end.state == "exited" and not end.code and has_connected):
@@ -163,9 +166,14 @@ def _raise_if_failed(story: Story, name: str) -> None:
     params = {"name": name, "code": end.code, "why": one_line(end.last_error)}
     key, hint = f"program.ended.{end.state}", "program.ended.hint"
     if end.state == "exited" and not has_connected:
-        key, hint = "program.ended.unconnected", "program.ended.unconnected.hint"
+        key = "program.ended.unconnected"
+        if not passes_address(program.command):
+            hint = "program.ended.unconnected.hint"
     if end.state == "failed":
         hint = "program.ended.failed.hint"
+    elif _NO_KAZOO in end.last_error:
+        params["activate"] = activation_command()
+        hint = "program.no-kazoo.activate" if params["activate"] else "program.no-kazoo"
     elif not story.monitor.cluster.verdict().quorum:
         hint = "program.ended.quorum"
     message = Text(key, params)

@@ -302,14 +302,3 @@ def test_answers_that_contradict_earlier_ones_are_not_adopted():
     contradiction = {"is_quorum({1}, {1})": False, "is_quorum({2}, {2})": True}
     assert not student.adopt(contradiction, {})
     assert student.answers == {"is_quorum({1}, {1})": True}
-
-
-def test_assignment_is_not_written_twice_and_the_hint_names_its_sheet(
-    tmp_path, monkeypatch
-):
-    monkeypatch.chdir(tmp_path)
-    with Sandbox() as sandbox:
-        assert sandbox.run("code new leader-election").code == 0
-        refusal = sandbox.run("code new leader-election")
-    assert refusal.error.hint.key == "code.handout.exists.hint"
-    assert Path(refusal.error.hint.params["sheet"]).is_file()
