@@ -1,10 +1,12 @@
-"""The members of an ensemble that still hold what they wrote while standalone.
+"""The members of an ensemble that still hold what they wrote apart from it.
 
-Servers synchronize by zxid, and a standalone server gives the ensemble's zxids to other
-writes. So it can rejoin with other data, and no server notices until the next write.
+Servers synchronize by zxid, and a standalone server or a second ensemble gives the same
+zxids to other writes. So a server can rejoin with other data, and none notices until
+the next write.
 """
 
 from collections.abc import Iterator, Sequence
+from itertools import chain
 
 from labctl.base.i18n.text import Text
 from labctl.core.config.server_config import STANDALONE_ROLE
@@ -17,7 +19,7 @@ from labctl.core.runtimes.base import Runtime
 def solo_history_texts(runtime: Runtime, views: Sequence[NodeView]) -> Iterator[Text]:
     """Warn of each such server, with a next step if the others can do without it."""
     members = [view for view in views if view.serving and view.role != STANDALONE_ROLE]
-    suspects = [view for view in members if _has_solo_history(runtime, view.node.sid)]
+    suspects = _with_solo_history(runtime, members)
     if not suspects:
         return
     others = [view for view in members if view not in suspects]
@@ -29,10 +31,21 @@ def solo_history_texts(runtime: Runtime, views: Sequence[NodeView]) -> Iterator[
             yield Text("files.solo.next", {"sid": sid, "number": others[0].node.sid})
 
 
-def _has_solo_history(runtime: Runtime, sid: int) -> bool:
-    earlier_starts = read_starts(runtime.node_folder(sid))[:-1]
-    if not any(start.config and start.config.is_standalone for start in earlier_starts):
-        return False
-    from labctl.core.events.divergence import keeps_solo_writes  # it loads all events
+def _with_solo_history(runtime: Runtime, members: Sequence[NodeView]) -> list[NodeView]:
+    edited = [view for view in members if _had_another_quorum(runtime, view.node.sid)]
+    if not edited:
+        return []
+    from labctl.core.events import divergence  # it loads all events
 
-    return keeps_solo_writes(records_of(runtime, sid))
+    records = {sid: records_of(runtime, sid) for sid in runtime.topology.sids}
+    split = divergence.split_epochs(chain.from_iterable(records.values()))
+    return [
+        view
+        for view in edited
+        if divergence.keeps_solo_writes(records[view.node.sid], split)
+    ]
+
+
+def _had_another_quorum(runtime: Runtime, sid: int) -> bool:
+    configs = (start.config for start in read_starts(runtime.node_folder(sid)))
+    return len({config.quorum for config in configs if config}) > 1

@@ -125,7 +125,6 @@ def write_stays_apart(lab, said):
 @check("verdict.split-brain")
 def each_leader_commits(lab, said):
     """No repair can keep both sides' writes, so these are not remembered."""
-    lab.had_split_brain = True
     for sid in sorted(nodes_in(said["leaders"])):
         code, _ = lab.run(f"do --node {sid} --session-timeout 40s 'create -s /side'")
         assert code == 0

@@ -16,7 +16,6 @@ class Lab:
         self.folder = folder
         self.acknowledged = set()
         self.is_edited = False
-        self.had_split_brain = False
         self.write_count = 0
 
     def run(self, line):
@@ -80,7 +79,6 @@ class SimulatedLab(Lab):
         self.box.rewind(script)
         self.last_status = None
         self.acknowledged = acknowledged
-        self.had_split_brain = False
         for path, text in texts.items():
             path.write_text(text)
         print("(taken back)")  # noqa: T201

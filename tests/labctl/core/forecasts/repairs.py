@@ -160,10 +160,6 @@ def follow_advice(lab, output):
     if not status["faults"]:
         assert lab.nodes(up=True) == lab.nodes(serving=True), "a server stays out"
     assert lab.write(), "the repaired lab takes no write"
-    if lab.had_split_brain and (said := find("diverged.next", lab.describe())):
-        assert find("data.diff.diverged.repair", run_commands(lab, said))
-        lab.run(f"wipe {said['sid']} --yes")  # this reader gives up that side
-        lab.run(f"start {said['sid']}")
     readers = {lab.status()["leader"]} if status["faults"] else lab.nodes(serving=True)
     for sid in readers:
         assert lab.acknowledged <= lab.names_on(sid), f"n{sid} lacks a write"

@@ -128,6 +128,30 @@ def test_warning_of_standalone_data_agrees_with_the_trees(lab, solo, ensemble):
     assert bool(find("short.spare", output)) != differs
 
 
+@pytest.mark.parametrize(("solo", "ensemble"), [(0, 1), (1, 0), (1, 1), (1, 2), (2, 1)])
+def test_warning_after_a_split_brain_agrees_with_the_trees(lab, solo, ensemble):
+    start(lab)
+    path = lab.folder / "n2/zoo.cfg"
+    original = path.read_text()
+    edits.append(lab.folder, 2, "group.1=1:2:3", "weight.2=3")
+    assert says(lab.run("restart 2")[1], "verdict.split-brain")
+    for sid, count in ((2, solo), (3, ensemble)):
+        for number in range(count):
+            assert lab.run(f"do --node {sid} 'create /on{sid}-{number}'")[0] == 0
+    path.write_text(original)
+    output = lab.run("restart 2")[1]
+    differs = lab.names_on(2) != lab.names_on(3)
+    assert says(output, "files.solo", sid=2) == differs
+    assert not says(output, "files.solo", sid=3)
+
+
+def test_rule_that_all_servers_change_makes_no_suspect(lab):
+    start(lab)
+    for sid in edits.SIDS:
+        edits.append(lab.folder, sid, "group.1=1:2:3")
+    assert not find("files.solo", lab.run("restart all --rolling")[1])
+
+
 def test_standalone_data_is_replaced_even_after_its_server_has_come_to_lead(lab):
     run_standalone(lab, solo_writes=1, ensemble_writes=1)
     assert not find("files.solo.next", lab.run("kill 2")[1])

@@ -354,5 +354,4 @@ def test_advice_after_a_split_brain_leads_to_equal_data():
 
     with search.simulated_lab() as lab:
         search.carry_out_in_place(lab, ["up", outweigh, "restart 2"])
-        assert lab.had_split_brain
         assert lab.names_on(2) == lab.names_on(3)
