@@ -73,8 +73,11 @@ def zookeeper_program(pytestconfig: pytest.Config) -> str:
     """The command of --zk-program, for `zookeeper_lab.start_program`."""
     command: str | None = pytestconfig.getoption("zk_program")
     if not command:
-        example = '--zk-program "python3 my_program.py {connect}"'
-        pytest.exit(f"name the program to test: {example}", pytest.ExitCode.USAGE_ERROR)
+        pytest.exit(
+            'name the program to test and its arguments: --zk-program "COMMAND". '
+            "An assignment's README.md has the whole line",
+            pytest.ExitCode.USAGE_ERROR,
+        )
     return command
 
 

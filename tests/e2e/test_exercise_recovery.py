@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 
+from labctl.base.system.home import DOWN_MARKER
 from labctl.classroom.journal import read_records
 from node.events import encode
 from tests.labctl.classroom.students import Student, commands
@@ -70,3 +71,13 @@ def test_setting_the_clock_back_costs_no_points(cli, student):
     ahead = [record._replace(at_ms=record.at_ms + 3_600_000) for record in records]
     journal.write_text("".join(f"{encode(record)}\n" for record in ahead), "utf-8")
     assert says(student.type("labctl up", "labctl ex check"), "ex.sum", score=3, most=6)
+
+
+def test_watch_that_down_has_ended_does_not_judge_the_removed_lab(cli, student):
+    student.type("labctl up", "labctl ex start first-quorum", "labctl ex predict 2")
+    assert says(student.type("labctl status"), "blocked.old-lab")
+    (folder,) = (path.parent for path in cli.home.glob("labs/*/lab.json"))
+    (folder / DOWN_MARKER).touch()  # as `down` does first
+    output = student.type("labctl watch --web")
+    assert says(output, "watch.over")
+    assert not says(output, "blocked.old-lab")

@@ -13,6 +13,7 @@ import pytest
 from tests.docs.examples import documented_lines, scripts_of
 from tests.labctl.testing.test_fixture import files_on_page
 from tests.support.messages import says
+from tests.support.suggested_commands import suggested_commands
 from tools.harness import forked, java
 from tools.harness.labs import ROOT
 
@@ -184,6 +185,32 @@ def test_hint_leads_from_a_python_without_kazoo_to_one_with_it(cli, tmp_path):
     assert "No module named 'kazoo'" in failure
     retried = run_after(re.search(r"source \S+activate", failure)[0])
     assert says(retried.stdout, "story.ProgramPrinted", line="LEADER"), retried.stderr
+
+
+def test_hints_lead_from_a_missing_file_and_a_persistent_znode_to_a_leader(
+    cli, tmp_path
+):
+    def run(*args):
+        result = forked.labctl(args, cli.environment, cwd=tmp_path)
+        return result.stdout + result.stderr
+
+    def follow(output, verb):
+        commands = map(shlex.split, suggested_commands(output))
+        return run(*next(args[1:] for args in commands if args[1] == verb))
+
+    cli.up()
+    solution, file = (SOLUTIONS / "election.py").read_text(), tmp_path / "election.py"
+    missing = run("run", "A,B", "--", *shlex.split(python_command("leader-election")))
+    file.write_text(solution.replace("ephemeral=True, ", ""))
+    assert says(follow(missing, "run"), "story.ProgramPrinted", line="WAITING FOR A")
+    file.write_text(solution)
+    blocked = run("restart", "A,B")
+    assert not says(blocked, "story.ProgramPrinted", line="LEADER")
+    follow(blocked, "do")
+    repaired = run("restart", "A，B")
+    assert says(repaired, "story.ProgramPrinted", line="LEADER")
+    # Neither has stood behind a znode of its own last run.
+    assert not says(repaired, "story.ProgramPrinted", line="WAITING FOR B")
 
 
 def test_the_test_of_the_guide(tmp_path):

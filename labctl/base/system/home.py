@@ -31,6 +31,7 @@ from pathlib import Path
 
 from labctl.base.errors import USAGE, LabError
 
+DOWN_MARKER = "ending"  # a file in the lab's folder: `down` has begun
 _LAB_NAME_PATTERN = re.compile(r"[a-z0-9][a-z0-9-]{0,39}")
 
 

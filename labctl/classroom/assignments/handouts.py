@@ -36,8 +36,10 @@ def write_handout(name: str, console: Console) -> None:
     }
     console.result(Mark.GOOD, Text("code.handout", params))
     console.print(Text("code.handout.sheet", params))
+    steps = [Text("code.handout.folder", params)]
     if activate := activation_command():
-        console.suggest(Text("code.handout.activate", {"activate": activate}))
+        steps.append(Text("code.handout.activate", {"activate": activate}))
+    console.suggest(*steps)
 
 
 def refuse_handout(path: Path) -> None:

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 from labctl.base.console.roles import Role
 from labctl.base.errors import USAGE, LabError, NoLab
 from labctl.base.i18n.text import Text
-from labctl.base.system.home import may_be_in_exercise
+from labctl.base.system.home import DOWN_MARKER, may_be_in_exercise
 from labctl.core.execution.context import Context, Outcome
 from labctl.core.execution.declaration import Access, names_of
 
@@ -58,6 +58,8 @@ def _has_next_step(ctx: Context, error: LabError | None) -> bool:
     if ctx.command.access is Access.NONE or (error and error.code == USAGE):
         return False
     if ctx.caller.sandbox and ctx.caller.sandbox.is_trial:  # a check's own lab
+        return False
+    if (ctx.folder / DOWN_MARKER).exists():  # `watch` ends before `down` does
         return False
     return ctx.console.shows_text and ctx.console.shows(Role.NEXT_STEP)
 

@@ -14,7 +14,7 @@ from labctl.base.errors import NO_MATCH, LabError, NoLab
 from labctl.base.i18n.quoting import lab_option
 from labctl.base.i18n.text import Text
 from labctl.base.system import clock
-from labctl.base.system.home import default_runtime, lab_folder
+from labctl.base.system.home import DOWN_MARKER, default_runtime, lab_folder
 from labctl.base.system.lock import is_being_started, locked
 from labctl.base.system.ownership import remove_lab_folder
 from labctl.core.config.capabilities import (
@@ -57,7 +57,6 @@ if TYPE_CHECKING:  # read-only commands need no narrator, which saves 60 modules
     from labctl.core.runtimes.record_tails import RecordTail
 
 LOG_FILE_BYTES = 64 << 20  # preAllocSize: what a new log file takes
-DOWN_MARKER = "ending"  # a file in the lab's folder: `down` has begun
 
 
 class OpenLab:

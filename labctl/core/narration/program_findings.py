@@ -1,14 +1,16 @@
-"""Finds two mistakes that leave a program waiting for news that never comes.
+"""Finds the mistakes that leave a program waiting for news that never comes.
 
-A session's end tells nobody unless it deletes a znode that somebody watches. And a
-watch fires once: a program that reads again without a new one misses the next change.
+A session's end tells nobody unless it deletes a znode that somebody watches. A watch
+fires once: a program that reads again without a new one misses the next change. And a
+persistent znode keeps its place in a line, even after the code has been fixed.
 """
 
 from collections.abc import Iterator, Sequence
 from math import inf
-from posixpath import dirname
+from posixpath import dirname, join
 from typing import NamedTuple
 
+from labctl.base.i18n.quoting import join_command
 from labctl.base.i18n.text import Text
 from labctl.core.events.lab_events import JavaStarted, ProgramChanged
 from labctl.core.events.sessions import is_of_program
@@ -49,7 +51,10 @@ class _Search:
         self.owners: dict[int, str] = {}  # by open session
         self.missed: dict[int, ProgramFinding] = {}  # by session
         self.unnoticed: dict[str, _Expiry] = {}  # by program
+        self.blocked: dict[str, ProgramFinding] = {}  # by the parent of a line
+        self._persistent: set[str] = set()  # sequential znodes that programs have made
         self._expired: set[int] = set()
+        self._outdated: set[int] = set()  # sessions of a program's earlier runs
         self._ephemerals: dict[int, list[str]] = {}
         self._spent: dict[int, dict[str, _SpentWatch]] = {}  # by session and path
         self._notified_ms = -inf  # when any session last was
@@ -60,10 +65,10 @@ class _Search:
                 self.owners[event.session] = event.name
             case ProgramChanged(state="started"):  # its code may have been fixed
                 self.unnoticed.pop(event.client, None)
+                self._outdated.update(self._sessions_of(event.client))
             case ProgramChanged() if event.is_end:
-                for session, name in self.owners.items():
-                    if name == event.client:
-                        self._forget_watches(session)
+                for session in self._sessions_of(event.client):
+                    self._forget_watches(session)
             case SessionExpired() | SessionRevoked():
                 self._expired.add(event.session)
             case SessionClosed() if event.session in self.owners:
@@ -74,8 +79,12 @@ class _Search:
                 self._notify(event, record.at_ms)
             case ClientDid() if event.result.startswith("ok"):
                 self._apply_request(number, event)
+                self._track_leftovers(number, event)
             case _:
                 pass
+
+    def _sessions_of(self, name: str) -> list[int]:
+        return [session for session, owner in self.owners.items() if owner == name]
 
     def _forget_watches(self, session: int) -> None:
         self._spent.pop(session, None)
@@ -102,7 +111,7 @@ class _Search:
         for path in paths:
             self._change(number, dirname(path), _CHILDREN, at_ms - _SAME_CHANGE_MS)
         is_noticed = at_ms - self._notified_ms < _SAME_CHANGE_MS
-        if is_noticed or session not in self._expired:
+        if is_noticed or session not in self._expired or session in self._outdated:
             return
         has_others = any(other != name for other in self.owners.values())
         concerns_others = has_others and not all(map(self._is_last_in_line, paths))
@@ -141,6 +150,31 @@ class _Search:
             parent = dirname(request.path)
             self._change(number, parent, _CHILDREN, request.began_ms, request.session)
 
+    def _track_leftovers(self, number: int, request: ClientDid) -> None:
+        """Find persistent znodes in the listing of a line that its reader stands in."""
+        name = self.owners.get(request.session)
+        if request.op == "create":
+            self._persistent.discard(request.created)
+            if name and request.sequential and not request.ephemeral:
+                self._persistent.add(request.created)
+        elif request.op == "delete":
+            self.blocked.pop(dirname(request.path), None)
+        elif request.op == "children" and name:
+            own = self._ephemerals[request.session]
+            if request.path not in map(dirname, own):
+                return
+            listed = {join(request.path, child) for child in request.children.split()}
+            self.blocked.pop(request.path, None)
+            if paths := tuple(sorted(listed & self._persistent)):
+                deletes = (f"delete {path}" for path in paths)
+                params = {
+                    "name": name,
+                    "paths": paths,
+                    "deletes": join_command(deletes),
+                }
+                text = Text("story.leftovers", params)
+                self.blocked[request.path] = ProgramFinding(name, number, text)
+
     def _change(
         self, number: int, path: str, change: str, began_ms: float, author: int = 0
     ) -> None:
@@ -166,3 +200,4 @@ def program_findings(records: Sequence[Record]) -> Iterator[ProgramFinding]:
         key = "story.unwatched" if expiry.ephemerals else "story.no-ephemerals"
         yield ProgramFinding(name, expiry.number, Text(key, {"name": name}))
     yield from search.missed.values()
+    yield from search.blocked.values()

@@ -34,9 +34,11 @@ def stop(lab: OpenLab, programs: Programs) -> None:
 
 
 def restart(lab: OpenLab, programs: Programs, environment: Environment) -> None:
-    """Stop programs, and start them again without waiting for their old sessions."""
+    """Stop programs, and start them again once their old sessions have ended."""
     with narrating(lab, [program.name for program in programs]) as story:
         _stop(story, [program for program in programs if program.is_kept])
+        if lab.settles:
+            story.await_expiries()
         start_in_turn(story, programs, environment)
 
 

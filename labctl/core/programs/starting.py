@@ -8,6 +8,7 @@ from pathlib import Path
 
 from labctl.base.console.glyphs import one_line
 from labctl.base.errors import ASKED_FALSE, CONFLICT, TIMED_OUT, USAGE, LabError
+from labctl.base.i18n.quoting import join_command
 from labctl.base.i18n.text import Text
 from labctl.base.shipped import python
 from labctl.base.system import clock
@@ -46,7 +47,7 @@ def run(
     _refuse_running(lab, names)
     with narrating(lab, names) as story:
         programs = [ProgramFile(name, command, cwd) for name in names]
-        start_in_turn(story, programs, environment)
+        start_in_turn(story, programs, environment, "program.ended.hint.run")
 
 
 def start(
@@ -63,7 +64,10 @@ def start(
 
 
 def start_in_turn(
-    story: Story, programs: Sequence[ProgramFile], environment: Environment
+    story: Story,
+    programs: Sequence[ProgramFile],
+    environment: Environment,
+    retry_hint: str = "program.ended.hint",
 ) -> None:
     """Start each program once the one before it has connected and come to rest."""
     remaining = list(programs)
@@ -74,7 +78,7 @@ def start_in_turn(
             if story.lab.settles:
                 _await_connection(story, started)
                 story.until_quiet()
-                _raise_if_failed(story, started)
+                _raise_if_failed(story, started, remaining, retry_hint)
     finally:  # after an error, or Ctrl-C
         if names := tuple(program.name for program in remaining):
             story.lab.console.remark(Text("program.not-started", {"names": names}))
@@ -155,7 +159,9 @@ def _await_connection(story: Story, program: ProgramFile) -> None:
     raise LabError.of("program.unconnected", TIMED_OUT, hint, **params)
 
 
-def _raise_if_failed(story: Story, program: ProgramFile) -> None:
+def _raise_if_failed(
+    story: Story, program: ProgramFile, remaining: Sequence[ProgramFile], hint: str
+) -> None:
     """A program may do its work and exit, but not fail, or leave without a session."""
     name = program.name
     end: ProgramChanged = story.state.latest[name]
@@ -163,8 +169,14 @@ def _raise_if_failed(story: Story, program: ProgramFile) -> None:
     if not end.is_end or (end.state == "exited" and not end.code and has_connected):
         return
     _quote_output(story.lab, name)
-    params = {"name": name, "code": end.code, "why": one_line(end.last_error)}
-    key, hint = f"program.ended.{end.state}", "program.ended.hint"
+    params = {
+        "name": name,
+        "code": end.code,
+        "why": one_line(end.last_error),
+        "pending": ",".join(it.name for it in (program, *remaining)),
+        "command": join_command(program.command),
+    }
+    key = f"program.ended.{end.state}"
     if end.state == "exited" and not has_connected:
         key = "program.ended.unconnected"
         if not passes_address(program.command):

@@ -91,19 +91,24 @@ class Story:
 
         self.until(is_reported, _REPORT_S, Text("long-wait.expiry"))
 
+    def await_expiries(self) -> None:
+        """Narrate until the sessions that nobody keeps alive have expired."""
+        self.monitor.narrate_available()
+        state = self.state
+        timeouts_ms = [state.timeouts_ms[each] for each in state.expiring(self.names)]
+        limit_s = max(timeouts_ms, default=0) / 1000 + _EXPIRY_MARGIN_S
+        self._until_none(state.expiring, limit_s, "long-wait.program.expiry")
+
     def finish(self) -> None:
         """Narrate expiries and reconnections, and the programs' answers to them."""
         self.monitor.narrate_available()
         self.lab.unlock()
         if not self.lab.settles:
             return
-        state, names = self.state, self.names
-        timeouts_ms = [state.timeouts_ms[each] for each in state.expiring(names)]
-        limit_s = max(timeouts_ms, default=0) / 1000 + _EXPIRY_MARGIN_S
-        self._until_none(state.expiring, limit_s, "long-wait.program.expiry")
+        self.await_expiries()
         self._await_timed_end()
         self._until_none(
-            state.reconnecting, _RECONNECT_S, "long-wait.program.reconnect"
+            self.state.reconnecting, _RECONNECT_S, "long-wait.program.reconnect"
         )
         self.until_quiet()
 

@@ -59,7 +59,8 @@ def new_names(folder: Path, argument: str) -> list[str]:
 
 
 def _terms(targets: Sequence[str]) -> list[str]:
-    return [term.strip() for term in ",".join(targets).split(",") if term.strip()]
+    terms = re.split("[,，]", ",".join(targets))
+    return [term.strip() for term in terms if term.strip()]
 
 
 def _is_free_name(word: str) -> bool:

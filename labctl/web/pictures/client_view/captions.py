@@ -78,11 +78,15 @@ def _tree_caption(frame: Frame) -> Caption | None:
         znodes = [znode for znode in frame.znodes if znode.change == change]
         if not znodes:
             continue
-        paths = tuple(znode.path for znode in znodes)
+        expired = [znode for znode in znodes if znode.has_expired]
+        paths = tuple(znode.path for znode in expired or znodes)
         params = {"paths": paths if len(paths) <= 2 else (paths[0], "…")}
+        owners = sorted({znode.owner for znode in expired})
+        if len(owners) > 1:
+            return caption("clients.expiries", clients=_listed(owners), **params)
+        if owners:
+            return caption("clients.expired", "ephemerals", client=owners[0], **params)
         owner = znodes[0].owner
-        if znodes[0].has_expired:
-            return caption("clients.expired", "ephemerals", client=owner, **params)
         what = Text(f"caption.clients.{change}", params)
         if change == "created" and owner and len(znodes) == 1:
             return Caption(what, Text("caption.clients.ephemeral", {"client": owner}))

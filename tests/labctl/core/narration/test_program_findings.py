@@ -51,12 +51,21 @@ NOTIFIED = WatchFired(B, "NODE_CHILDREN_CHANGED", "/e")
 READ, WATCH = did(B, "children", "/e"), did(B, "children", "/e", watch=True)
 CHANGE = did(A, "create", "/e/x")
 EXPIRY = [LATER, SessionExpired(A, 4000), SessionClosed(A, 1)]
+OLD = "/e/n0000000000"
+LEFT = did(B, "create", "/e/n", sequential=True, created=OLD)
+LISTING = did(A, "children", "/e", children="a n0000000000")
 CASES = {
+    "leftover": ([LEFT, LISTING], [("leftovers", "A")]),
+    "leftover deleted": ([LEFT, LISTING, did(0, "delete", OLD)], []),
+    "leftover no longer listed": ([LEFT, LISTING, LISTING._replace(children="a")], []),
+    "leftover's name reused": ([LEFT, LEFT._replace(ephemeral=True), LISTING], []),
+    "a queue's item": ([LEFT, LISTING._replace(session=B)], []),
     "no ephemeral": ([*EXPIRY[:2], SessionClosed(A, 0)], [("no-ephemerals", "A")]),
     "no watch": (EXPIRY, [("unwatched", "A")]),
     "notified after the close": ([*EXPIRY, NOTIFIED, WATCH], []),
     "notified before the close": ([*EXPIRY[:2], NOTIFIED, EXPIRY[2], WATCH], []),
     "fixed since": ([*EXPIRY, ProgramChanged("A", "started")], []),
+    "fixed before the expiry": ([ProgramChanged("A", "started"), *EXPIRY], []),
     "the last in line": ([*in_line(B, A), *EXPIRY], []),
     "the first in line": ([*in_line(A, B), *EXPIRY], [("unwatched", "A")]),
     "closed by its client": ([SessionClosed(A, 1)], []),

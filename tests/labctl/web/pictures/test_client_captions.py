@@ -132,3 +132,10 @@ def test_repeated_create_is_a_retry_only_after_a_missing_answer(lab):
     assert not explains(lab, "retried", create, create)
     reasons = reasons_during(lab, "cut client:A --lose reply", create, create)
     assert reasons.endswith(wording("caption.clients.retried", path="/job-0000000004"))
+
+
+def test_sessions_that_expire_together_are_all_named(lab):
+    creates = (f"do --client {name} 'create -e /{name}'" for name in "AB")
+    lab.play(*creates, "disconnect client:A --crash", "disconnect client:B --crash")
+    lab.play("wait no-sessions")
+    assert wording("caption.clients.expiries", clients="clients A, B") in lab.captions
