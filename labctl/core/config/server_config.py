@@ -223,6 +223,13 @@ def disputed_hosts(one: ServerConfig, other: ServerConfig) -> set[int]:
     return {sid for sid in one.members.keys() & other.members.keys() if not fit(sid)}
 
 
+def mistakes_for_another(config: ServerConfig, peer: ServerSpec) -> bool:
+    """Return whether a server lists a peer, but has its address under another id."""
+    address = peer.host, peer.quorum_port
+    ids = [m.sid for m in config.members.values() if (m.host, m.quorum_port) == address]
+    return bool(ids) and peer.sid in config.members and peer.sid not in ids
+
+
 def _listens_everywhere(config: ServerConfig, sid: int) -> bool:
     return sid == config.server_id and config.members[sid].host in _WILDCARD_HOSTS
 

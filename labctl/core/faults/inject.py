@@ -6,17 +6,17 @@ node has undone it. So whichever step fails, `status` lists it and `heal` can en
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from contextlib import suppress
-from itertools import chain
 from typing import Any, NamedTuple
 
 from labctl.base.console.console import Console
-from labctl.base.errors import PARTLY, USAGE, AdminUnheard, LabError
+from labctl.base.errors import CONFLICT, PARTLY, USAGE, AdminUnheard, LabError
 from labctl.base.i18n.text import Text
 from labctl.base.shipped import python
 from labctl.base.system import clock
 from labctl.base.system.processes.spawn import spawn
 from labctl.core.config.capabilities import Adopted, ContainerControl, has
 from labctl.core.config.fault_ledger import Entry, Ledger
+from labctl.core.config.server_config import mistakes_for_another
 from labctl.core.config.starts import started_configs
 from labctl.core.events.fault_kinds import CONTAINER_FAULTS, LinkFault
 from labctl.core.events.lab_events import FaultHealed, FaultSet
@@ -180,15 +180,20 @@ def _address_by_id(lab: OpenLab, bodies: BodiesByNode) -> None:
     """Name each command's peer as the server knows it.
 
     A peer that is down with another node's id keeps its number, to spare that node.
+    LabError if a server dials its peer under a third one's id: the fault would miss.
     """
     configs = started_configs(lab.folder, lab.topology.sids)
     ids = [config.server_id for config in configs.values()]
-    for command in chain(*bodies.values()):
-        peer = configs.get(command["to"])
-        if peer is None or peer.own_line is None:
-            continue
-        if ids.count(peer.server_id) == 1 or lab.condition(command["to"]) != DOWN:
-            command["to"] = peer.server_id
+    for sid, commands in bodies.items():
+        for command in commands:
+            to = command["to"]
+            peer = configs.get(to)
+            if peer is None or peer.own_line is None:
+                continue
+            if sid in configs and mistakes_for_another(configs[sid], peer.own_line):
+                raise LabError.of("fault.mixed-up", CONFLICT, sid=sid, peer=to)
+            if ids.count(peer.server_id) == 1 or lab.condition(to) != DOWN:
+                command["to"] = peer.server_id
 
 
 def adapt_to_java(lab: OpenLab, spec: LinkFaultSpec) -> LinkFaultSpec:

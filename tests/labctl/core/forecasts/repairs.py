@@ -156,6 +156,8 @@ def follow_advice(lab, output):
         output = refusal + lab.describe()
     assert lab.is_edited or len(followed) == 1, f"one repair was too few: {followed}"
     assert running <= lab.nodes(up=True), "the repair has ended a server"
+    if find("waiting.SlowHandshakes", output):  # the lab has said that a write may fail
+        run_commands(lab, find("next.heal", output))
     status = lab.status()
     if not status["faults"]:
         assert lab.nodes(up=True) == lab.nodes(serving=True), "a server stays out"

@@ -4,7 +4,7 @@ from functools import partial
 
 import pytest
 
-from labctl.base.errors import USAGE
+from labctl.base.errors import CONFLICT, USAGE
 from labctl.diagnosis.doctor import machine
 from tests.labctl.core.forecasts import search, steps
 from tests.labctl.core.forecasts.labs import RealLab
@@ -143,6 +143,17 @@ def test_warning_after_a_split_brain_agrees_with_the_trees(lab, solo, ensemble):
     differs = lab.names_on(2) != lab.names_on(3)
     assert says(output, "files.solo", sid=2) == differs
     assert not says(output, "files.solo", sid=3)
+
+
+def test_fault_that_would_miss_a_swapped_peer_is_refused(lab):
+    start(lab)
+    edits.swap_peers(lab.folder, 1)
+    lab.run("restart 1")
+    code, output = lab.run("hold 1->2 --from ACK")
+    assert code == CONFLICT
+    assert says(output, "fault.mixed-up", sid=1, peer=2)
+    assert not lab.status()["faults"]
+    assert lab.run("hold 3->2 --from ACK")[0] == 0
 
 
 def test_rule_that_all_servers_change_makes_no_suspect(lab):
