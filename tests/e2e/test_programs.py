@@ -210,7 +210,7 @@ def test_programs_that_do_not_connect_as_told(lab):
     assert says(str(exited.value), "program.ended.unconnected.hint")
     with pytest.raises(LabError) as crashed:
         lab.start_program("A", [*python("raise KeyError('port')"), "--zk={connect}"])
-    assert says(str(crashed.value), "program.ended.hint.run", pending="A")
+    assert says(str(crashed.value), "program.ended.hint.run")
     direct = CONNECT.replace('os.environ["ZK_CONNECT"]', repr(lab.connection))
     with pytest.raises(LabError) as bypassed:
         lab.start_program("A", python(f"{direct}time.sleep(600)"))

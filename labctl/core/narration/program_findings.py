@@ -167,11 +167,8 @@ class _Search:
             self.blocked.pop(request.path, None)
             if paths := tuple(sorted(listed & self._persistent)):
                 deletes = (f"delete {path}" for path in paths)
-                params = {
-                    "name": name,
-                    "paths": paths,
-                    "deletes": join_command(deletes),
-                }
+                command = join_command(["labctl", "do", *deletes])
+                params = {"name": name, "paths": paths, "command": command}
                 text = Text("story.leftovers", params)
                 self.blocked[request.path] = ProgramFinding(name, number, text)
 

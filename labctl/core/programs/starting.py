@@ -169,12 +169,14 @@ def _raise_if_failed(
     if not end.is_end or (end.state == "exited" and not end.code and has_connected):
         return
     _quote_output(story.lab, name)
+    pending = ",".join(it.name for it in (program, *remaining))
+    command = join_command(program.command)
     params = {
         "name": name,
         "code": end.code,
         "why": one_line(end.last_error),
-        "pending": ",".join(it.name for it in (program, *remaining)),
-        "command": join_command(program.command),
+        "pending": pending,
+        "command": f"labctl run {pending}{story.lab.suffix} -- {command}",
     }
     key = f"program.ended.{end.state}"
     if end.state == "exited" and not has_connected:
