@@ -4,6 +4,7 @@ import json
 import signal
 import subprocess
 import sys
+from pathlib import Path
 
 import psutil
 import pytest
@@ -210,7 +211,8 @@ def test_programs_that_do_not_connect_as_told(lab):
     assert says(str(exited.value), "program.ended.unconnected.hint")
     with pytest.raises(LabError) as crashed:
         lab.start_program("A", [*python("raise KeyError('port')"), "--zk={connect}"])
-    assert says(str(crashed.value), "program.ended.hint.run")
+    assert says(str(crashed.value), "program.ended.hint", folder=str(Path.cwd()))
+    assert "labctl run" not in str(crashed.value)  # the lab ends with the test
     direct = CONNECT.replace('os.environ["ZK_CONNECT"]', repr(lab.connection))
     with pytest.raises(LabError) as bypassed:
         lab.start_program("A", python(f"{direct}time.sleep(600)"))

@@ -7,6 +7,7 @@ from itertools import islice
 from pathlib import Path
 
 from labctl.base.console.glyphs import one_line
+from labctl.base.console.roles import Role
 from labctl.base.errors import ASKED_FALSE, CONFLICT, TIMED_OUT, USAGE, LabError
 from labctl.base.i18n.quoting import join_command
 from labctl.base.i18n.text import Text
@@ -47,7 +48,7 @@ def run(
     _refuse_running(lab, names)
     with narrating(lab, names) as story:
         programs = [ProgramFile(name, command, cwd) for name in names]
-        start_in_turn(story, programs, environment, "program.ended.hint.run")
+        start_in_turn(story, programs, environment)
 
 
 def start(
@@ -64,10 +65,7 @@ def start(
 
 
 def start_in_turn(
-    story: Story,
-    programs: Sequence[ProgramFile],
-    environment: Environment,
-    retry_hint: str = "program.ended.hint",
+    story: Story, programs: Sequence[ProgramFile], environment: Environment
 ) -> None:
     """Start each program once the one before it has connected and come to rest."""
     remaining = list(programs)
@@ -78,7 +76,7 @@ def start_in_turn(
             if story.lab.settles:
                 _await_connection(story, started)
                 story.until_quiet()
-                _raise_if_failed(story, started, remaining, retry_hint)
+                _raise_if_failed(story, started, remaining)
     finally:  # after an error, or Ctrl-C
         if names := tuple(program.name for program in remaining):
             story.lab.console.remark(Text("program.not-started", {"names": names}))
@@ -89,7 +87,8 @@ def _refuse_running(lab: OpenLab, names: Sequence[str]) -> None:
     for status in program_states(lab.folder):
         if status.name in names and status.state in ("running", "paused"):
             hint = f"program.running.{status.state}"
-            raise LabError.of("program.running", CONFLICT, hint, name=status.name)
+            params = {"name": status.name, "command": join_command(status.command)}
+            raise LabError.of("program.running", CONFLICT, hint, **params)
 
 
 def _start_keeper(
@@ -160,7 +159,7 @@ def _await_connection(story: Story, program: ProgramFile) -> None:
 
 
 def _raise_if_failed(
-    story: Story, program: ProgramFile, remaining: Sequence[ProgramFile], hint: str
+    story: Story, program: ProgramFile, remaining: Sequence[ProgramFile]
 ) -> None:
     """A program may do its work and exit, but not fail, or leave without a session."""
     name = program.name
@@ -169,16 +168,19 @@ def _raise_if_failed(
     if not end.is_end or (end.state == "exited" and not end.code and has_connected):
         return
     _quote_output(story.lab, name)
-    pending = ",".join(it.name for it in (program, *remaining))
+    copies = [it.name for it in remaining if it.command == program.command]
+    pending = ",".join([name, *copies])
     command = join_command(program.command)
     params = {
         "name": name,
         "code": end.code,
         "why": one_line(end.last_error),
-        "pending": pending,
+        "folder": program.cwd,
         "command": f"labctl run {pending}{story.lab.suffix} -- {command}",
     }
-    key = f"program.ended.{end.state}"
+    key, hint = f"program.ended.{end.state}", "program.ended.hint"
+    if story.lab.console.shows(Role.NEXT_STEP):  # a test's lab will be gone by then
+        hint = "program.ended.hint.run"
     if end.state == "exited" and not has_connected:
         key = "program.ended.unconnected"
         if not passes_address(program.command):
