@@ -61,7 +61,7 @@ class AdminClient:
 
         Callers merge the responses of all nodes, so a slow node must not be left out.
         """
-        if not self.is_up(sid):
+        if not self.is_up(sid) or self._has_lost_port(sid):
             return None
         return fetch_json(self.topology.node(sid), command, self.exchange, TIMEOUT_S)
 
@@ -93,6 +93,8 @@ class AdminClient:
 
     def _request(self, sid: int, method: str, kind: str, body: object = None) -> Any:
         self.topology.require_python([sid], kind)
+        if self._has_lost_port(sid):
+            raise LabError.of("admin.no-admin", ENVIRONMENT, sid=sid)
         text = b"" if body is None else json.dumps(body).encode()
         path = f"/commands/{LAB}/{kind}"
         try:
@@ -107,6 +109,17 @@ class AdminClient:
             ) from error
         reason = reply.decode("utf-8", "replace").strip() or status
         raise LabError.of("admin.refused", CONFLICT, sid=sid, why=reason)
+
+    def _has_lost_port(self, sid: int) -> bool:
+        """Return whether a peer whose zoo.cfg has the same port would answer for it."""
+        node = self.topology.node(sid)
+        rivals = [
+            peer.sid
+            for peer in self.topology.nodes
+            if peer.sid != sid and (peer.host, peer.admin) == (node.host, node.admin)
+        ]
+        reply = fetch_json(node, LAB, self.exchange) if rivals and node.admin else None
+        return reply is not None and reply.get("node") in rivals
 
     def _exchange(
         self, sid: int, request_line: tuple[str, str], body: bytes

@@ -204,13 +204,29 @@ def _ask(
         port_taken = answer is not None or (may_be_held and is_port_in_use(node.client))
         is_stranger = port_taken and not _has_begun_to_start(node, runtime)
         return NodeView(node, run, None, stranger=is_stranger)
-    if answer is None:
+    if answer is None or _is_from_peer(answer, topology, node, runtime, own_id):
         return NodeView(node, run, probe.query_srvr(node))  # no AdminServer
     # A restarted container extends its nonce; labctl gave others' servers none.
     is_this_run = answer.boot.startswith(run.boot)
     if (answer.lab, answer.node) != (topology.lab, own_id) or not is_this_run:
         return NodeView(node, run, None, stranger=True)
     return NodeView(node, run._replace(boot=answer.boot), answer)
+
+
+def _is_from_peer(
+    answer: probe.NodeAnswer,
+    topology: Topology,
+    node: Node,
+    runtime: Runtime,
+    own_id: int,
+) -> bool:
+    """Return whether a peer has this node's admin port, but not its client port."""
+    is_peer = answer.lab == topology.lab and answer.node != own_id
+    if not is_peer or not has(topology.runtime, LocalServers):
+        return False
+    peers = started_configs(runtime.folder, {*topology.sids} - {node.sid}).values()
+    has_admin_port = any(peer.admin_port == node.admin for peer in peers)
+    return has_admin_port and all(peer.client_port != node.client for peer in peers)
 
 
 def _has_begun_to_start(node: Node, runtime: Runtime) -> bool:

@@ -1,5 +1,6 @@
 """Advice about edited files names the edited line, and works when it is followed."""
 
+import re
 from functools import partial
 
 import pytest
@@ -306,3 +307,19 @@ def test_start_waits_for_a_leader_that_nobody_reaches_to_give_up(lab):
     assert lab.nodes(state="LEADING", serving=False) == {3}
     assert lab.run("start 2")[0] == 0
     assert lab.nodes(serving=True) == {*edits.SIDS}
+
+
+@pytest.mark.e2e
+def test_server_with_a_peers_admin_port_is_seen_to_serve(cli):
+    lab = RealLab(cli)
+    assert lab.run(f"up {lab.up_options}")[0] == 0
+    taken = re.search(
+        r"admin.serverPort=(\d+)", (lab.folder / "n2/zoo.cfg").read_text()
+    )
+    set_line(lab.folder / "n1/zoo.cfg", "admin.serverPort", taken[1])
+    assert lab.run("restart 1")[0] == 0
+    assert lab.write(1)
+    assert lab.nodes(state="FOLLOWING", serving=True) == {1, 3}
+    assert says(lab.run("hold 1->3")[1], "admin.no-admin", sid=1)
+    assert not lab.status()["faults"], "n2 has got what was meant for n1"
+    assert lab.run("hold 2->3")[0] == 0
