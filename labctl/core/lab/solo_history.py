@@ -47,5 +47,7 @@ def _with_solo_history(runtime: Runtime, members: Sequence[NodeView]) -> list[No
 
 
 def _had_another_quorum(runtime: Runtime, sid: int) -> bool:
+    """A reconfig does not count: all servers agree on it."""
     configs = (start.config for start in read_starts(runtime.node_folder(sid)))
-    return len({config.quorum for config in configs if config}) > 1
+    rules = {(c.is_standalone, c.is_dynamic or c.quorum) for c in configs if c}
+    return len(rules) > 1
