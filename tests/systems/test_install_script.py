@@ -5,6 +5,7 @@ import select
 import socket
 import subprocess
 import sys
+from contextlib import suppress
 from shutil import copy
 
 import psutil
@@ -48,7 +49,8 @@ def test_index_that_never_answers_gets_progress_and_advice(tmp_path):
         ) as process:
             lines = [process.stderr.readline() for _ in range(7)]
             for running in [process, *process.children(recursive=True)]:
-                running.kill()
+                with suppress(psutil.NoSuchProcess):  # it has ended with its parent
+                    running.kill()
     assert all(line.startswith("installing for") for line in lines[:-1])
     assert "docs/start/install.md" in lines[-1]
 
