@@ -2,18 +2,18 @@
 
 A session's end tells nobody unless it deletes a znode that somebody watches. A watch
 fires once: a program that reads again without a new one misses the next change. And a
-persistent znode keeps its place in a line, even after the code has been fixed.
+znode that an earlier run has left in a line never goes away.
 """
 
 from collections.abc import Iterator, Sequence
 from math import inf
-from posixpath import dirname, join
+from posixpath import dirname
 from typing import NamedTuple
 
-from labctl.base.i18n.quoting import join_command
 from labctl.base.i18n.text import Text
 from labctl.core.events.lab_events import JavaStarted, ProgramChanged
 from labctl.core.events.sessions import is_of_program
+from labctl.core.narration.leftover_znodes import SequentialZnodes, leftovers_text
 from node.client_events import ClientDid, ClientUnrecorded, WatchFired, WatchRequested
 from node.events import Record, SessionClosed, SessionExpired, SessionOpened
 from node.fault_events import SessionRevoked
@@ -52,7 +52,7 @@ class _Search:
         self.missed: dict[int, ProgramFinding] = {}  # by session
         self.unnoticed: dict[str, _Expiry] = {}  # by program
         self.blocked: dict[str, ProgramFinding] = {}  # by the parent of a line
-        self._persistent: set[str] = set()  # sequential znodes that programs have made
+        self._sequential = SequentialZnodes()
         self._expired: set[int] = set()
         self._outdated: set[int] = set()  # sessions of a program's earlier runs
         self._ephemerals: dict[int, list[str]] = {}
@@ -151,25 +151,16 @@ class _Search:
             self._change(number, parent, _CHILDREN, request.began_ms, request.session)
 
     def _track_leftovers(self, number: int, request: ClientDid) -> None:
-        """Find persistent znodes in the listing of a line that its reader stands in."""
         name = self.owners.get(request.session)
-        if request.op == "create":
-            self._persistent.discard(request.created)
-            if name and request.sequential and not request.ephemeral:
-                self._persistent.add(request.created)
-        elif request.op == "delete":
+        if request.op == "delete":
             self.blocked.pop(dirname(request.path), None)
+        elif request.op == "create" and name:
+            self._sequential.add(request)
         elif request.op == "children" and name:
-            own = self._ephemerals[request.session]
-            if request.path not in map(dirname, own):
-                return
-            listed = {join(request.path, child) for child in request.children.split()}
             self.blocked.pop(request.path, None)
-            if paths := tuple(sorted(listed & self._persistent)):
-                deletes = (f"delete {path}" for path in paths)
-                command = join_command(["labctl", "do", *deletes])
-                params = {"name": name, "paths": paths, "command": command}
-                text = Text("story.leftovers", params)
+            live = self.owners.keys() - self._outdated
+            if paths := self._sequential.leftovers(request, live):
+                text = leftovers_text(name, paths)
                 self.blocked[request.path] = ProgramFinding(name, number, text)
 
     def _change(

@@ -53,13 +53,24 @@ CHANGE = did(A, "create", "/e/x")
 EXPIRY = [LATER, SessionExpired(A, 4000), SessionClosed(A, 1)]
 OLD = "/e/n0000000000"
 LEFT = did(B, "create", "/e/n", sequential=True, created=OLD)
-LISTING = did(A, "children", "/e", children="a n0000000000")
+JOINS = LEFT._replace(session=A, ephemeral=True, created="/e/n0000000001")
+LISTING = did(A, "children", "/e", children="a n0000000000 n0000000001")
+B_ENDS = SessionClosed(B, 0)
+BLOCKED = [LEFT, B_ENDS, JOINS, LISTING]
 CASES = {
-    "leftover": ([LEFT, LISTING], [("leftovers", "A")]),
-    "leftover deleted": ([LEFT, LISTING, did(0, "delete", OLD)], []),
-    "leftover no longer listed": ([LEFT, LISTING, LISTING._replace(children="a")], []),
-    "leftover's name reused": ([LEFT, LEFT._replace(ephemeral=True), LISTING], []),
-    "a queue's item": ([LEFT, LISTING._replace(session=B)], []),
+    "leftover": (BLOCKED, [("leftovers", "A")]),
+    "leftover before its session expires": (
+        [LEFT, ProgramChanged("B", "started"), JOINS, LISTING],
+        [("leftovers", "A")],
+    ),
+    "leftover deleted": ([*BLOCKED, did(0, "delete", OLD)], []),
+    "leftover no longer listed": ([*BLOCKED, LISTING._replace(children="a")], []),
+    "leftover's name reused": (
+        [LEFT, B_ENDS, JOINS._replace(created=OLD), LISTING],
+        [],
+    ),
+    "a running producer's item": ([LEFT, JOINS, LISTING], []),
+    "an item that a worker lists": ([LEFT, B_ENDS, LISTING], []),
     "no ephemeral": ([*EXPIRY[:2], SessionClosed(A, 0)], [("no-ephemerals", "A")]),
     "no watch": (EXPIRY, [("unwatched", "A")]),
     "notified after the close": ([*EXPIRY, NOTIFIED, WATCH], []),
