@@ -200,14 +200,15 @@ def test_hints_lead_from_a_missing_file_and_a_persistent_znode_to_a_leader(
 
     cli.up()
     solution, file = (SOLUTIONS / "election.py").read_text(), tmp_path / "election.py"
-    missing = run("run", "A,B", "--", *shlex.split(python_command("leader-election")))
+    command = shlex.split(python_command("leader-election"))
+    missing = run("run", "A，B", "--", *command)  # as a Chinese keyboard types it
     file.write_text(solution.replace("ephemeral=True, ", ""))
     assert says(follow(missing, "run"), "story.ProgramPrinted", line="WAITING FOR A")
     file.write_text(solution)
     blocked = run("restart", "A,B")
     assert not says(blocked, "story.ProgramPrinted", line="LEADER")
     follow(blocked, "do")
-    repaired = run("restart", "A，B")
+    repaired = run("restart", "A,B")
     assert says(repaired, "story.ProgramPrinted", line="LEADER")
     # Neither has stood behind a znode of its own last run.
     assert not says(repaired, "story.ProgramPrinted", line="WAITING FOR B")

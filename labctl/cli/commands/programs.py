@@ -29,7 +29,7 @@ def _no_command() -> LabError:
 )
 def run(
     ctx: Context,
-    names: Annotated[str, typer.Argument(metavar="NAMES")],
+    names: Annotated[str, typer.Argument(metavar="NAMES"), Traits(names_nodes=True)],
     words: Annotated[
         list[str], typer.Argument(metavar="COMMAND…"), Traits(if_missing=_no_command)
     ],

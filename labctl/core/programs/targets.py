@@ -59,8 +59,7 @@ def new_names(folder: Path, argument: str) -> list[str]:
 
 
 def _terms(targets: Sequence[str]) -> list[str]:
-    terms = re.split("[,，]", ",".join(targets))
-    return [term.strip() for term in terms if term.strip()]
+    return [term.strip() for term in ",".join(targets).split(",") if term.strip()]
 
 
 def _is_free_name(word: str) -> bool:
