@@ -73,7 +73,7 @@ def test_setting_the_clock_back_costs_no_points(cli, student):
     assert says(student.type("labctl up", "labctl ex check"), "ex.sum", score=3, most=6)
 
 
-def test_watch_that_down_has_ended_does_not_judge_the_removed_lab(cli, student):
+def test_watch_gives_no_exercise_advice_while_the_lab_is_being_removed(cli, student):
     student.type("labctl up", "labctl ex start first-quorum", "labctl ex predict 2")
     assert says(student.type("labctl status"), "blocked.old-lab")
     (folder,) = (path.parent for path in cli.home.glob("labs/*/lab.json"))

@@ -157,7 +157,7 @@ def test_fault_that_would_miss_a_swapped_peer_is_refused(lab):
     assert lab.run("hold 3->2 --from ACK")[0] == 0
 
 
-def test_rule_that_all_servers_change_makes_no_suspect(lab):
+def test_changing_the_quorum_rule_on_every_server_gives_no_data_warning(lab):
     start(lab)
     for sid in edits.SIDS:
         edits.append(lab.folder, sid, "group.1=1:2:3")
