@@ -33,13 +33,9 @@ def survives_any_failure(lab, said):
 
 @check("short.spare.none")
 def survives_no_failure(lab, _said):
-    """A voter that does not serve has failed already, until a timed pause ends."""
-    paused = lab.nodes(state="PAUSED")
+    """A voter that does not serve has failed already."""
     for sid in sorted(lab.nodes(serving=True, role="participant")):
-        with lab.trial():
-            lab.run(f"kill {sid}")
-            survives = lab.write() and not paused & lab.nodes(serving=True)
-        assert not survives, f"it survives the failure of {sid}"
+        assert not _serves_without(lab, [sid]), f"it survives the failure of {sid}"
 
 
 @check("short.spare.cut-off")
