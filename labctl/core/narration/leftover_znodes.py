@@ -36,9 +36,9 @@ class SequentialZnodes:
         return sorted(path for path in persistent if self._creators[path] not in live)
 
 
-def leftovers_text(program: str, paths: list[str]) -> Text:
+def leftovers_text(paths: list[str]) -> Text:
     """Name the znodes, and the command that deletes them."""
     deletes = [f"delete {path}" for path in paths]
     command = join_command(["labctl", "do", *deletes])
-    params = {"name": program, "paths": tuple(paths), "command": command}
+    params = {"paths": tuple(paths), "command": command}
     return Text("story.leftovers", params)

@@ -160,7 +160,7 @@ class _Search:
             self.blocked.pop(request.path, None)
             live = self.owners.keys() - self._outdated
             if paths := self._sequential.leftovers(request, live):
-                text = leftovers_text(name, paths)
+                text = leftovers_text(paths)
                 self.blocked[request.path] = ProgramFinding(name, number, text)
 
     def _change(

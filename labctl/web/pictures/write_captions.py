@@ -188,7 +188,7 @@ def _reply_caption(event: client_events.ClientDid, writes: Writes) -> Caption:
             why = Text("caption.client.zxid", {"zxid": show(zxid), **parts})
             return Caption(what, why)
         return generic_caption._replace(what=what)
-    if event.op in WRITE_OPS and succeeded:
+    if event.op in WRITE_OPS and event.op != "delete" and succeeded:
         label = label_of(request)
         write = writes.by_zxid.get(acknowledged_zxid(event))
         if event.op == "create" and write and write.path:

@@ -96,6 +96,15 @@ def _tree_caption(frame: Frame) -> Caption | None:
 
 def session_caption(before: SessionsById, after: SessionsById) -> Caption | None:
     """Caption a session that has expired, or has lost or found a server."""
+    expired = [
+        session.name
+        for key, session in after.items()
+        if session.name and session.end == "unnoticed"
+        if key in before and not before[key].end
+    ]
+    if len(expired) > 1:
+        params = {"clients": _listed(expired)}
+        return Caption(Text("caption.clients.expiries", params), None)
     for key, session in after.items():
         old = before.get(key)
         if old is None or not session.name:

@@ -36,7 +36,13 @@ def found(*events):
             records.append(record)
     timeline = Timeline(Recording("x", tuple(records), (1,), ()))
     texts = findings(timeline, beats(timeline, Subject()))
-    return [(text.key.removeprefix("story."), text.params["name"]) for text in texts]
+    return [
+        (
+            text.key.removeprefix("story."),
+            text.params.get("name") or text.params["paths"],
+        )
+        for text in texts
+    ]
 
 
 def in_line(*sessions):
@@ -58,10 +64,10 @@ LISTING = did(A, "children", "/e", children="a n0000000000 n0000000001")
 B_ENDS = SessionClosed(B, 0)
 BLOCKED = [LEFT, B_ENDS, JOINS, LISTING]
 CASES = {
-    "leftover": (BLOCKED, [("leftovers", "A")]),
+    "leftover": (BLOCKED, [("leftovers", (OLD,))]),
     "leftover before its session expires": (
         [LEFT, ProgramChanged("B", "started"), JOINS, LISTING],
-        [("leftovers", "A")],
+        [("leftovers", (OLD,))],
     ),
     "leftover deleted": ([*BLOCKED, did(0, "delete", OLD)], []),
     "leftover no longer listed": ([*BLOCKED, LISTING._replace(children="a")], []),

@@ -139,3 +139,17 @@ def test_sessions_that_expire_together_are_all_named(lab):
     lab.play(*creates, "disconnect client:A --crash", "disconnect client:B --crash")
     lab.play("wait no-sessions")
     assert wording("caption.clients.expiries", clients="clients A, B") in lab.captions
+
+
+def test_sessions_without_znodes_that_expire_together_are_all_named(lab):
+    lab.play(*(f"do --client {name} 'set /x {name}'" for name in "AB"))  # in one tick
+    lab.play("disconnect client:A --crash", "disconnect client:B --crash")
+    lab.play("wait no-sessions")
+    assert wording("caption.clients.expiries", clients="clients A, B") in lab.captions
+
+
+def test_deleted_znode_is_not_said_to_be_saved(lab):
+    lab.captions.clear()
+    lab.play("do --node 2 'delete /x'")
+    assert not says(" ".join(lab.captions), "caption.acknowledged")
+    assert wording("caption.client", node=2, request="delete /x") in lab.captions
