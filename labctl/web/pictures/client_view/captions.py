@@ -96,12 +96,8 @@ def _tree_caption(frame: Frame) -> Caption | None:
 
 def session_caption(before: SessionsById, after: SessionsById) -> Caption | None:
     """Caption a session that has expired, or has lost or found a server."""
-    expired = [
-        session.name
-        for key, session in after.items()
-        if session.name and session.end == "unnoticed"
-        if key in before and not before[key].end
-    ]
+    were_open = [after[key] for key in before if key in after and not before[key].end]
+    expired = [it.name for it in were_open if it.name and it.end == "unnoticed"]
     if len(expired) > 1:
         params = {"clients": _listed(expired)}
         return Caption(Text("caption.clients.expiries", params), None)
