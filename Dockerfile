@@ -2,7 +2,7 @@
 #   docker build --build-arg BASE_IMAGE=MIRROR/library/python:3.14-slim -t quorumlab .
 ARG BASE_IMAGE=python:3.14-slim
 FROM ${BASE_IMAGE}
-ARG VERSION=0.10.0
+ARG VERSION=0.11.0.dev0
 LABEL org.opencontainers.image.title="quorumlab" \
       org.opencontainers.image.description="A ZooKeeper server in readable Python" \
       org.opencontainers.image.version="${VERSION}" \

@@ -2,6 +2,7 @@
 
 The time is that of the whole pytest process. A run that fails is counted, and its
 output is printed. With `--jobs`, several run at once, as on a busy grading machine.
+It also times the search until it has reported each mistake of a lock in Python.
 """
 
 import argparse
@@ -21,9 +22,12 @@ from tools.harness import java
 _ROOT = Path(__file__).parents[1]
 _SOLUTIONS = _ROOT / "tests" / "data" / "programs"
 _ASSIGNMENTS = {  # the test file, the Python file, the Java class, and their arguments
+    "distributed-lock": ("test_lock.py", "lock.py", "Lock", "{name}"),
     "leader-election": ("test_election.py", "election.py", "Election", "{name}"),
     "primary-backup": ("test_store.py", "store.py", "Store", ""),
 }
+_SEARCHED = _ROOT / "tests" / "data" / "search"
+_MISTAKES = ("blind-retry", "ignores-exists", "no-second-look", "assumes-own-znode")
 
 
 def timed_run(tests: Path, program: str, _number: int) -> tuple[float, bool]:
@@ -45,7 +49,7 @@ def timed_run(tests: Path, program: str, _number: int) -> tuple[float, bool]:
 def measure(folder: Path, runs: int, jobs: int) -> None:
     """Print a row for each assignment and language."""
     classpath = os.pathsep.join([java.classpath(), str(folder)])
-    sources = map(str, _SOLUTIONS.glob("*.java"))
+    sources = [_SOLUTIONS / f"{main}.java" for _, _, main, _ in _ASSIGNMENTS.values()]
     subprocess.run(["javac", "-cp", classpath, "-d", folder, *sources], check=True)
     for name, (test_file, script, main_class, rest) in _ASSIGNMENTS.items():
         tests = folder / test_file
@@ -68,6 +72,27 @@ def measure(folder: Path, runs: int, jobs: int) -> None:
             )
 
 
+def measure_mistakes(folder: Path) -> None:
+    """Print a row for each mistake."""
+    (folder / "workloads.py").write_bytes((_SEARCHED / "workloads.py").read_bytes())
+    lock = join_command([sys.executable, str(_SEARCHED / "lock.py")])
+    command = [
+        sys.executable,
+        "-m",
+        "pytest",
+        "workloads.py::test_lock",
+        "--zk-program",
+    ]
+    for mistake in _MISTAKES:
+        program = f"{lock} {{connect}} {{name}} {mistake}"
+        began = time.perf_counter()
+        result = subprocess.run(
+            [*command, program], cwd=folder, capture_output=True, check=False
+        )
+        verdict = "found" if b"--zk-fault" in result.stdout else "NOT FOUND"
+        print(f"{mistake:18} {verdict} in {time.perf_counter() - began:5.1f} s")
+
+
 def main() -> None:
     """Run the benchmark."""
     parser = argparse.ArgumentParser(description=__doc__)
@@ -75,6 +100,7 @@ def main() -> None:
     parser.add_argument("--jobs", type=int, default=1)
     options = parser.parse_args()
     with tempfile.TemporaryDirectory() as folder:
+        measure_mistakes(Path(folder))
         measure(Path(folder), options.runs, options.jobs)
 
 

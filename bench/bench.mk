@@ -15,18 +15,20 @@ BENCH_ENV = .venv/python
 #   first_run   `make up` in a fresh clone, on a current Docker engine
 #   simulated   commands in a simulated lab
 #   code_check  `labctl code check`, in a terminal and in a browser
-#   assignments  the tests of the two program assignments, on right programs
+#   assignments  the tests of the program assignments, on right programs
+#   programs    `run`, `restart`, `kill` and `why` with programs, beside another version
 #   lint        `labctl ex lint` of each exercise
 #   feedback    forty feedback pages, beside grading the same submissions
 #   slides      writing the first lesson's slides: time and size
 #   class_size  grading 30 and 300 students in one folder
+#   junit_results  grading 300 students' test results
 #   page        the live page: load time, latency and frame rate
 #   site        the browser lab: start time, frame rate and size
 SUITE = compare
 SERVER_SUITES = compare pythons scale steps
 OTHER_SUITES = stalls commands long_lab first_run simulated code_check lint feedback \
-  assignments large_labs \
-  busy_clients class_size slides page site
+  assignments programs large_labs \
+  busy_clients class_size junit_results slides page site
 ifneq ($(filter $(SERVER_SUITES),$(SUITE)),)
 bench: $(BENCH_ENV)/ready  ## run a benchmark: make bench SUITE=steps ARGS=--help
 	$(BENCH_ENV)/bin/python -m bench.$(SUITE) $(ARGS)

@@ -30,7 +30,7 @@ def main() -> int:
                 (folder / f"{name}_counter.py").write_text(source, encoding="utf-8")
             roster.write_text("\n".join(["ID number", *students]), encoding="utf-8")
             times.append(
-                cpu_seconds(str(folder), "--run-code", "--roster", str(roster))
+                cpu_seconds(str(folder), "--run-code", "--yes", "--roster", str(roster))
             )
             print(f"{size} students: {times[-1]:.1f} CPU s")
     ratio = times[1] / times[0]

@@ -1,3 +1,3 @@
 """The quorum server: Apache ZooKeeper's protocols, implemented in Python."""
 
-VERSION = "0.10.0"
+VERSION = "0.11.0.dev0"

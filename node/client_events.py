@@ -2,8 +2,12 @@
 
 from typing import NamedTuple
 
+from node.outcome import Outcome
+
 WRITE_OPS = ("create", "set", "delete", "multi", "setAcl")  # as `ClientDid.op`
 HIDDEN = "…"  # in place of what is private, or too long
+# The kinds of watch, in the order of their numbers in `node.tree.watches`.
+WATCH_KINDS = ("data", "children", "persistent", "recursive")
 
 # Who records a session's requests. A client of labctl does so itself, since only it
 # knows when it gave up, and since its server may be Java's.
@@ -18,7 +22,7 @@ class ClientDid(NamedTuple):
     op: str  # create | set | get | delete | sync | …
     path: str
     value: str
-    result: str  # "ok …", or the error's name; "unknown" if the answer was lost
+    result: str  # the stored form of `outcome`
     began_ms: float  # wall clock
     took_ms: float
     session: int = 0  # 0: none, or not recorded
@@ -32,6 +36,16 @@ class ClientDid(NamedTuple):
     times: int = 1  # how many equal requests with this reply it stands for
     by_server: bool = False  # its client is not labctl, so its server recorded it
     parts: tuple[str, ...] = ()  # a multi's last operations, such as "delete /a"
+
+    @property
+    def outcome(self) -> Outcome:
+        """Whether it succeeded, failed or got no reply."""
+        return Outcome.parse(self.result)
+
+    @property
+    def written_zxid(self) -> int:
+        """The zxid of a write that succeeded; 0 for any other request."""
+        return self.outcome.zxid if self.op in WRITE_OPS else 0
 
 
 class ClientUnrecorded(NamedTuple):
@@ -53,12 +67,34 @@ class ClientWrote(NamedTuple):
     result: str  # OK, NODE_EXISTS, …; unknown: the connection broke before the reply
     zxid: int
 
+    @property
+    def outcome(self) -> Outcome:
+        """Whether the server had carried it out, or refused it."""
+        return Outcome.parse(self.result)
+
 
 class WatchRequested(NamedTuple):
     """A read has set a watch that its connection did not have yet."""
 
     session: int
     op: str  # get | exists | children | addwatch
+    path: str
+    is_recursive: bool = False
+
+
+class WatchRestored(NamedTuple):
+    """A client that has reconnected sets one of its watches again."""
+
+    session: int
+    kind: str  # data | children | persistent | recursive
+    path: str
+
+
+class WatchRemoved(NamedTuple):
+    """A watch has ended without a notification, as by `removewatches`."""
+
+    session: int
+    kind: str
     path: str
 
 
@@ -68,3 +104,4 @@ class WatchFired(NamedTuple):
     session: int
     change: str  # NODE_CREATED | NODE_DELETED | NODE_DATA_CHANGED | …
     path: str
+    zxid: int = 0  # of the change; -1: it was missed before a reconnection

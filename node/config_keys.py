@@ -21,7 +21,7 @@ from node.properties import parse_properties
 
 MEMBERSHIP_PREFIXES = ("server.", *GROUP_KEYS)
 MASK_TEXT = "***"  # shown in place of a secret
-SUPPORT_LEVELS = OBEYED, IGNORED, JVM_ONLY = "obeyed", "ignored", "jvm-only"
+OBEYED, IGNORED, JVM_ONLY = "obeyed", "ignored", "jvm-only"
 
 
 class ConfigKey(NamedTuple):

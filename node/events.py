@@ -502,6 +502,7 @@ class TxnsProposed(NamedTuple):
     sessions: tuple[int, ...] = ()  # that sent them
     # In a lab, unless it is under load: what each does; see `node.wire.txn_changes`.
     changes: tuple[str, ...] = ()
+    options: tuple[str, ...] = ()  # of `requests`, as in zkCli: "-e -s", "-v 3"
 
 
 class TxnsLogged(NamedTuple):
@@ -562,6 +563,8 @@ class SessionOpened(NamedTuple):
     client: str
     recorded_by: str = ""  # of its requests, in a lab: server | client | nobody
     name: str = ""  # that `do --client` or `run` gave a new session
+    asked_ms: int = -1  # the timeout that the client asked for; -1: not recorded
+    is_abandoned: bool = False  # the client had stopped waiting for the answer
 
 
 class SessionRefused(NamedTuple):
@@ -570,11 +573,12 @@ class SessionRefused(NamedTuple):
     session: int
     client: str
     # expired | saw-newer-zxid | bad-password | too-many-connections | not-read-only |
-    # throttled
+    # throttled | ambiguous (in a lab: it may be any of several programs)
     why: str
     seen_zxid: int = 0  # saw-newer-zxid: the client's
     last_zxid: int = 0  # and the server's
     limit: int = 0  # too-many-connections: maxClientCnxns, if that was reached
+    is_abandoned: bool = False  # the client had stopped waiting for the answer
 
 
 class SessionExpired(NamedTuple):
@@ -613,7 +617,9 @@ EVENTS: dict[str, Any] = {
         vars(service_events),
     )
     for name, kind in module.items()
-    if isinstance(kind, type) and issubclass(kind, tuple)
+    if isinstance(kind, type)
+    and issubclass(kind, tuple)
+    and kind.__module__ == module["__name__"]
 }
 
 

@@ -6,6 +6,8 @@ publishes one of them.
 
 from typing import NamedTuple
 
+from node.outcome import Outcome
+
 
 class NodeFaultSet(NamedTuple):
     """A fault of the disk or the wall clock begins; see `node.faults.node_faults`."""
@@ -51,7 +53,7 @@ class MessageDelivered(NamedTuple):
 class LinkFaultSet(NamedTuple):
     """A fault of the link to one peer begins; see `node.faults.link_faults`."""
 
-    fault: str  # "f1>3"; the part before ">" is the lab's name of the fault
+    fault: str  # "f1>3"; see `fault_id_of`
     to: int
     action: str  # cut | hold | delay | lose
     from_type: str  # from the first message of this type on; "": at once
@@ -145,3 +147,13 @@ class ReplyLost(NamedTuple):
     path: str
     result: str  # OK, NODE_EXISTS, …; unknown: the connection broke before the reply
     zxid: int
+
+    @property
+    def outcome(self) -> Outcome:
+        """Whether the server had carried it out, or refused it."""
+        return Outcome.parse(self.result)
+
+
+def fault_id_of(part_id: str) -> str:
+    """Return the lab's id of a fault, "f1", from that of one of its links, "f1>3"."""
+    return part_id.partition(">")[0]

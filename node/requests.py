@@ -351,7 +351,7 @@ class Requests:
             entry = prepare(request, zxid, wall_ms)
             proposals.append(Proposal(zxid, entry))
             if describe:  # here, because the next request may change an ACL
-                self._summarize(zxid, entry, request.session, len(requests))
+                self._summarize(zxid, entry, request, len(requests))
             if request.op == Op.RECONFIG:
                 break
         if self.tracker.now_ms >= self.digest_due_ms:
@@ -363,12 +363,14 @@ class Requests:
                 self.env.publish(note(excess))
         return proposals
 
-    def _summarize(self, zxid: int, entry: bytes, session: int, count: int) -> None:
+    def _summarize(self, zxid: int, entry: bytes, request: Request, count: int) -> None:
         """Keep a write's changes and its summary, such as `create /a 1`, for a lab."""
         is_public = self.preparer.is_public
         self.proposed.changes[zxid] = encode_changes(entry, is_public)
         if self.proposed.has_room(count):
-            self.proposed.summaries[zxid] = summary_of(entry, is_public), session
+            summary = summary_of(entry, is_public)
+            options = request.options() if summary else ""
+            self.proposed.summaries[zxid] = summary, request.session, options
 
     def _add_digest(self, batch: list[Proposal]) -> None:
         """Attach the expected tree digest to a batch's last transaction."""

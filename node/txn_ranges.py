@@ -51,7 +51,8 @@ class ProposedRange(TxnRange):
         """Summaries of paths and values are included only if `in_lab`."""
         super().__init__(TxnsProposed)
         self.in_lab = in_lab
-        self.summaries: dict[int, tuple[str, int]] = {}  # request and session, by zxid
+        # By zxid: the request, its session and its options.
+        self.summaries: dict[int, tuple[str, int, str]] = {}
         self.changes: dict[int, str] = {}  # by zxid
         self._burst_budget = BURST_BUDGET
 
@@ -80,8 +81,8 @@ class ProposedRange(TxnRange):
             event = event._replace(changes=tuple(changes[zxid] for zxid in zxids))
         if not all(zxid in summaries for zxid in zxids):
             return event
-        requests, sessions = zip(*(summaries[zxid] for zxid in zxids), strict=True)
-        return event._replace(requests=requests, sessions=sessions)
+        requests, sessions, options = zip(*(summaries[z] for z in zxids), strict=True)
+        return event._replace(requests=requests, sessions=sessions, options=options)
 
 
 class TxnRanges:

@@ -31,7 +31,9 @@ pytest_plugins = [
     "tests.support.fixtures",
     "tests.support.two_hosts",
     "tests.tiers",
+    "tests.durations",
     "tests.support.isolation",
+    "tests.support.ordering",
     "tests.support.seeds",
     "tests.support.shared_fixtures",
 ]
@@ -87,16 +89,6 @@ def _configure_hypothesis(config: pytest.Config) -> None:
     settings.load_profile("untimed")
 
 
-def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    """Start with the longest tests, which would leave cores idle if last."""
-    longest = (
-        "tests/browser/test_wandering.py",
-        "tests/simulator/",
-        "tests/systems/test_stand_ins.py",
-    )
-    items.sort(key=lambda item: not item.nodeid.startswith(longest))
-
-
 @pytest.hookimpl(wrapper=True)
 def pytest_collection() -> Generator[None, object, object]:
     """Keep the garbage collector away from the collected tests, which all survive."""
@@ -110,22 +102,20 @@ def pytest_collection() -> Generator[None, object, object]:
 
 def pytest_runtest_setup(item: pytest.Item) -> None:
     """Skip a test whose tools are missing, or fail it if CI requires them."""
+    markers = {marker.name for marker in item.iter_markers()}
     for marker, (name, missing) in _REQUIREMENTS.items():
-        if item.get_closest_marker(marker) is None:
-            continue
-        if missing_tool := missing():
+        if marker in markers and (missing_tool := missing()):
             pytest.skip(f"{name}: {missing_tool}")
 
 
-@pytest.fixture(autouse=True)
-def exercise_ports(request):
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_protocol(item: pytest.Item) -> Generator[None, object, object]:
     """Let real labs of `broken-ensemble` take turns, since its files name the ports."""
-    name = request.node.name.replace("_", "-")
-    if "broken-ensemble" in name and request.node.get_closest_marker("e2e"):
+    name = item.name.replace("_", "-")
+    if "broken-ensemble" in name and item.get_closest_marker("e2e"):
         with own_engine.machine_lock("quorumlab-broken-ensemble"):
-            yield
-    else:
-        yield
+            return (yield)
+    return (yield)
 
 
 @pytest.hookimpl(wrapper=True)

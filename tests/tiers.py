@@ -4,7 +4,9 @@
     system   `make test-system`  `system`, or SYSTEM_MARKERS without `smoke`
     full     `make test-full`    FULL_MARKERS; the target also runs the lower tiers
 
+`durations.py` adds the marker `system` to the tests that have proved too slow.
 A test marked `long` runs only with `--long`, as it does every night.
+`--part` chooses tests by the tools that they need, and `--shard` divides them evenly.
 
 A marker can list the ids of cases that run one tier lower: `system(in_quick=["en"])`,
 `full(in_system=["kill-*"])` or `long(in_full=["0"])`. The lowest listing counts.
@@ -16,10 +18,15 @@ from fnmatch import fnmatchcase
 
 import pytest
 
-SYSTEM_MARKERS = {
-    "slow", "e2e", "docker", "compose", "engine", "interop", "cclient", "browser",
-    "site", "chinese", "terminal", "systemd", "promtool", "wine",
-}  # fmt: skip
+# A test is in the first part that has one of its markers, or else in the last.
+PARTS = {
+    "browser": {"browser", "site", "chinese"},
+    "docker": {"docker", "compose", "engine"},
+    "java": {"interop", "cclient"},
+    "processes": {"e2e", "terminal", "systemd", "promtool", "wine"},
+    "python": {"slow"},
+}
+SYSTEM_MARKERS = set().union(*PARTS.values())
 FULL_MARKERS = {"full", "long", "torture", "cluster"}
 LOWER_TIER_KEYWORDS = {"system": "in_quick", "full": "in_system", "long": "in_full"}
 FULL_TIMEOUT_S = 3600  # only stops a test that hangs
@@ -27,13 +34,27 @@ FULL_TIMEOUT_S = 3600  # only stops a test that hangs
 
 def tier(item):
     """Return the lowest tier that runs a test."""
-    names = {marker.name for marker in item.iter_markers()}
+    names = marker_names(item)
     if names & FULL_MARKERS:
         is_kept = "full" in names and _is_exempt(item, "full")
         return "system" if is_kept and not names & {"torture", "cluster"} else "full"
     if names & SYSTEM_MARKERS and "smoke" not in names:
         return "system"
     return "quick" if _is_exempt(item, "system") else "system"
+
+
+def is_plain(item):
+    """Return whether only its duration can keep a test out of `make test`."""
+    return not marker_names(item) & (SYSTEM_MARKERS | FULL_MARKERS)
+
+
+def marker_names(item):
+    return {marker.name for marker in item.iter_markers()}
+
+
+def part(item):
+    names = marker_names(item)
+    return next((name for name, markers in PARTS.items() if names & markers), "python")
 
 
 def _is_long(item):
@@ -87,7 +108,8 @@ def _shard(items, number, count):
 def pytest_addoption(parser):
     parser.addoption("--tier", choices=["quick", "system", "full"], default="full")
     parser.addoption("--long", action="store_true", help="add the long searches")
-    parser.addoption("--shard", type=_parse_shard, help="run one part, such as 3/12")
+    parser.addoption("--part", choices=list(PARTS), help="run tests with these tools")
+    parser.addoption("--shard", type=_parse_shard, help="run a share, such as 3/12")
 
 
 @pytest.hookimpl(wrapper=True)
@@ -110,6 +132,8 @@ def pytest_collection_modifyitems(config, items):
     selected = [item for item in items if requested in ("full", tier(item))]
     if not config.getoption("--long"):
         selected = [item for item in selected if not _is_long(item)]
+    if name := config.getoption("--part"):
+        selected = [item for item in selected if part(item) == name]
     if shard := config.getoption("--shard"):
         selected = _shard(selected, *shard)
     config.hook.pytest_deselected(items=list(set(items) - set(selected)))

@@ -1,5 +1,5 @@
-# Runs `make test-full` with the long searches, on fresh seeds, and the quick tests
-# with the newest libraries.
+# Runs `make test-full` with the long searches, on fresh seeds, and the tests that
+# need only Python with the newest libraries.
 # A failure opens an issue, or adds a comment to the one that is open.
 # Add a shard when one takes more than 30 minutes.
 name: nightly
@@ -15,7 +15,7 @@ jobs:
       fail-fast: false
       matrix:
         shard: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]
-    uses: ./.github/workflows/tests.yml
+    uses: ./.github/workflows/debian.yml
     with:
       args: test-full SHARD=${{ matrix.shard }}/${{ strategy.job-total }} ARGS=--long
 
@@ -32,6 +32,7 @@ jobs:
         with:
           python-version: "3.13"
       - run: make test
+      - run: make test-system ARGS="-m system"
       - run: make test-system ARGS="tests/systems/test_lab.py tests/labctl/api"
 
   report:

@@ -46,11 +46,12 @@ jobs:
       matrix:
         python: ["3.12", "3.14", "3.15"]
     runs-on: ubuntu-latest
-    timeout-minutes: 15
+    timeout-minutes: 30
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-python@v6
         with:
           python-version: ${{ matrix.python }}
       - run: make test
+      - run: make test-system ARGS="-m system"
       - run: make test-system ARGS="tests/systems/test_lab.py tests/labctl/api"

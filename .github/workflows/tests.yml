@@ -1,33 +1,21 @@
-# Runs .ci/run on Debian, which packages Apache ZooKeeper and the three browsers.
+# What .ci/run does on one machine, in parallel jobs.
 name: tests
-on:
-  push:
-  pull_request:
-  workflow_call:
-    inputs:
-      args:
-        description: arguments for .ci/run
-        type: string
+on: [push, pull_request]
 permissions:
   contents: read
 jobs:
-  run:
-    runs-on: ubuntu-latest
-    timeout-minutes: 90
-    steps:
-      - uses: actions/checkout@v5
-        with:
-          fetch-depth: 0 # the tests run the code of earlier releases
-          persist-credentials: false
-      - uses: mamba-org/setup-micromamba@v2
-        with:
-          micromamba-binary-path: ${{ runner.temp }}/bin/micromamba
-      # Privileged, because the tests start Docker engines and mount small disks.
-      - run: >-
-          docker run --init --privileged --cgroupns host --shm-size 4g --env CI_ARGS
-          --volume /var/lib/docker --volume /var/lib/containers --volume /tmp
-          --volume "$RUNNER_TEMP/bin/micromamba:/usr/local/bin/micromamba:ro"
-          --volume "$PWD:/checkout:ro" node:22-bookworm
-          sh -c "cp -r /checkout /quorumlab && /quorumlab/.ci/run \$CI_ARGS"
-        env:
-          CI_ARGS: ${{ inputs.args }}
+  part:
+    strategy:
+      fail-fast: false
+      matrix:
+        args:
+          - check docs-site test
+          - test-system PART=browser
+          - test-system PART=docker
+          - test-system PART=java
+          - test-system PART=processes
+          - test-system PART=python SHARD=1/2
+          - test-system PART=python SHARD=2/2
+    uses: ./.github/workflows/debian.yml
+    with:
+      args: ${{ matrix.args }}

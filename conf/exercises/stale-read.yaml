@@ -75,8 +75,8 @@ steps:
         needs: [agreed]
         say: {en: "another server showed {new}", zh: "另一台服务器显示 {new}"}
         rule:
-          en: "A server that has the COMMIT shows the new value."
-          zh: "收到 COMMIT 的服务器显示新值。"
+          en: "The ACKs of a majority commit a write, and a server that has its COMMIT shows it."
+          zh: "多数派 ACK 之后写入即提交，收到 COMMIT 的服务器就会显示新值。"
         eventually: {event: ClientDid, op: get, path: "{path}", node: [2, 3], value: "{new}"}
     hints:
       - cost: 0.5

@@ -18,6 +18,7 @@ from labctl.api.connection import IDLE_FOLDER, KEY_BYTES
 from labctl.base.console.streams import redirected
 from labctl.base.errors import LabError
 from labctl.base.i18n.text import CATALOG
+from labctl.base.system.home import use_temporary_home
 from labctl.core.config.capabilities import HostProcesses, VirtualTime, has
 
 _BACKLOG = 128  # the threads of a test may connect at the same time
@@ -51,7 +52,11 @@ def _serve(listener: Listener) -> None:
     while True:
         with suppress(OSError, EOFError):  # the caller has gone
             connection = listener.accept()
-            threading.Thread(target=_respond, args=(connection,), daemon=True).start()
+            thread = threading.Thread(target=_respond, args=(connection,), daemon=True)
+            try:
+                thread.start()
+            except RuntimeError:  # a limit on processes; the caller must not wait
+                connection.close()
 
 
 def _respond(connection: Connection) -> None:
@@ -78,13 +83,15 @@ def main() -> None:
         sys.stdout.write(f"{listener.address}\n")
         sys.stdout.flush()
         home = cleanup.enter_context(TemporaryDirectory(prefix="quorumlab-"))
-        os.environ["LABCTL_HOME"] = home
+        use_temporary_home(home)
         os.environ.pop("FORCE_COLOR", None)  # Jupyter sets it; outputs are plain text
         runtime = sys.argv[1]
         os.environ["LABCTL_RUNTIME"] = runtime if has(runtime, VirtualTime) else ""
         if has(runtime, HostProcesses) and sys.platform == "linux":
+            from labctl.core.programs.keeper_start import expect_many_keepers
             from labctl.core.runtimes.fork_server import fork_nodes
 
+            expect_many_keepers()
             cleanup.enter_context(fork_nodes())
         with suppress(LabError):  # an unsupported Typer; each request reports it
             from labctl.api.hosted_lab import remove_all

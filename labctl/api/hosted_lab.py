@@ -10,17 +10,20 @@ from random import sample
 from threading import Lock
 from typing import Any, cast
 
+from labctl.api.account import Account, Server
 from labctl.api.connection import SwitchedOff
-from labctl.api.outputs import NarratedLine, change_of, explanation_of
+from labctl.api.outputs import NarratedLine, account_of, change_of, explanation_of
 from labctl.base.console.console import Console
 from labctl.base.console.results import Json, Status
 from labctl.base.console.roles import Role
 from labctl.base.console.values import Output
 from labctl.base.errors import ENVIRONMENT, USAGE, LabError
 from labctl.base.i18n.quoting import join_command
-from labctl.base.i18n.text import Text
+from labctl.base.i18n.text import Text, translations
+from labctl.base.system.atomic import write_output
 from labctl.base.system.home import lab_folder
 from labctl.base.system.ports import LOOPBACK, is_port_in_use
+from labctl.base.system.program_files import read_program, read_programs
 from labctl.cli.reports.why import WhyReport
 from labctl.core.clients.background import stop_all
 from labctl.core.config.capabilities import OwnBridge, VirtualTime, has
@@ -34,16 +37,13 @@ from labctl.core.execution.sandbox import CaptureStream, Sandbox
 from labctl.core.faults.firings import has_fired
 from labctl.core.lab.open_lab import OpenLab, open_lab
 from labctl.core.lab.runs import current_recording
-from labctl.core.narration.client_findings import findings, omissions
-from labctl.core.narration.client_timeline import Subject, beats, steps, story_line
 from labctl.core.narration.timeline import Timeline
 from labctl.core.operations.rollback import kill_nodes
-from labctl.core.programs.ending import end_programs
+from labctl.core.programs.ending import kill_programs
 from node.client_events import WRITE_OPS, ClientDid
 from node.config_keys import find_key, nearest_key
 from node.system.packages import install_command
 
-TIMELINE_LINES_MAX = 200  # lines
 _PORT_BLOCKS = range(10_000, 20_000, 400)  # each has room for four families of ports
 _BUSY_TIMEOUT_S = 10  # how long a removal waits for a running command
 
@@ -148,7 +148,7 @@ class HostedLab:
         try:
             if (self.folder / "lab.json").exists():
                 lab = self.lab
-                end_programs(self.folder)
+                kill_programs(self.folder, read_programs(self.folder))
                 stop_all(self.folder)
                 kill_nodes(lab, lab.topology.sids)
                 lab.remove()
@@ -196,22 +196,36 @@ class HostedLab:
         requests = (it.event for it in records if isinstance(it.event, ClientDid))
         return sum(request.times for request in requests if request.op in WRITE_OPS)
 
-    def timeline(self) -> str:
-        """Return the latest lines of `why clients`, as plain text."""
-        timeline = Timeline(current_recording(self.lab))
-        story = beats(timeline, Subject())
-        text = self.lab.console.text
-        rows = []
-        if (omitted_count := len(story) - TIMELINE_LINES_MAX) > 0:
-            rows.append(text(Text("testing.omitted", {"count": omitted_count})))
-        for step in steps(timeline, story[-TIMELINE_LINES_MAX:]):
-            line = story_line(step.line)
-            seconds = (line.at_ms - story[0].record.at_ms) / 1000
-            reason = f" ({text(line.why)})" if line.why else ""
-            who = f"{line.selector:<9} {line.who:<3}"
-            rows.append(f"t+{seconds:<7.3f} {who} {text(line.what)}{reason}")
-        rows += map(text, (*findings(timeline, story), *omissions(timeline, Subject())))
-        return "\n".join(rows)
+    def account(self) -> Account:
+        """Return what has happened since the servers started."""
+        return account_of(Timeline(current_recording(self.lab)), self.language)
+
+    def save_failure_page(self, file: str, test: str, failure: str) -> None:
+        """Write the run as a page that names a test, and says why it has failed."""
+        from labctl.web.pictures.html import Heading, html
+        from labctl.web.pictures.saving import reporting_write_errors
+        from labctl.web.pictures.spacetime import full_scope
+
+        run = current_recording(self.lab)
+        english, chinese = translations(Text("page.title.failed", {"name": test}))
+        heading = Heading((english, chinese), failure)
+        page = html(run, full_scope(run), self.language, heading=heading)
+        with reporting_write_errors(Path(file)):
+            write_output(Path(file), page.encode(errors="replace"))
+
+    def servers(self) -> list[Server]:
+        """Return the servers, for a search."""
+        lab = self.lab
+        state_of, token = lab.runtime.process_state, lab.admin.token
+        return [
+            Server(node.host, node.admin, token, state_of(node.sid).pid)
+            for node in lab.topology.nodes
+        ]
+
+    def keeper_of(self, name: str) -> int:
+        """Return the id of the process from which a program's processes descend."""
+        program = read_program(self.folder, name)
+        return program.keeper_pid if program else 0
 
     def _reserve_ports(self, spec: LabSpec) -> int:
         """Return a base port in a block that no other program's lab has.

@@ -6,19 +6,20 @@ The commands run in another process (`labctl.api.host`), so a program may have i
 
 import json
 import os
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from functools import partial
 from secrets import token_hex
-from typing import Any, Self, Unpack, cast
+from typing import Any, Self, TypeVar, Unpack, cast
 
 from labctl.api.connection import Host, SwitchedOff
 from labctl.api.fault import Fault, Selection, client_name, is_client, warn_of_unfired
-from labctl.api.program import LabCommands, Program
+from labctl.api.program import LabCommands, Program, poll
 from labctl.base.console.results import Status
 from labctl.base.console.values import Change, Explanation, Output, Reply
 from labctl.base.errors import NO_MATCH, USAGE, LabError
 from labctl.base.i18n.text import ENGLISH
 
+T = TypeVar("T")
 Node = int | str  # an id, or a role such as "leader" and "follower:1"
 Nodes = Node | Collection[Node]  # one node, or a list, tuple or set of them
 Client = int | str  # a session id, "owner:/path" or "clients"
@@ -63,6 +64,7 @@ class Lab:
         self._name = f"test-{token_hex(3)}"  # it names the containers, too
         self._host: Host | None = None
         self._client_faults: list[Fault] = []
+        self._language = ENGLISH
 
     def open(self) -> Self:
         """Start the servers; all of them serve when this returns."""
@@ -141,8 +143,8 @@ class Lab:
         if "," in name:
             raise LabError.of("program.name", USAGE, name=name)
         self._execute(_command_line("run", [name, command], {}), wait=wait)
-        commands = LabCommands(self.status, self._change, self._inject)
-        return Program(commands, name, self._request("location"))
+        commands = LabCommands(self.status, self._change, self._inject, self._poll)
+        return Program(commands, name, self._request("location"), self._language)
 
     def kill(self, *nodes: Nodes, wait: bool = True) -> Change:
         """Kill nodes with SIGKILL."""
@@ -258,6 +260,7 @@ class Lab:
         self._bring_up(ENGLISH, "utf-8")
 
     def _bring_up(self, language: str, encoding: str) -> None:
+        self._language = language
         up = _command_line("up", (), {"yes": True, **self._options})
         self._execute(self._request("prepare", up, self._settings, language, encoding))
 
@@ -266,6 +269,10 @@ class Lab:
 
     def _echo(self, text: str) -> None:
         """Hook that receives a command's output; subclasses may display it."""
+
+    def _poll(self, probe: Callable[[], T], timeout_s: float) -> T:
+        __tracebackhide__ = True
+        return poll(probe, timeout_s)
 
     def _change(
         self, command: str, *args: object, wait: bool, **options: object

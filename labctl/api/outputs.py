@@ -6,11 +6,18 @@ unpickles them without importing `node`.
 
 from collections.abc import Sequence
 
+from labctl.api.account import Account, Row
 from labctl.base.console.line import STORY, Action, Line
 from labctl.base.console.results import Status
 from labctl.base.console.values import Change, Event, Explanation, Output
 from labctl.base.i18n.text import Text, text
 from labctl.cli.reports.why import WhyReport
+from labctl.core.events.lab_events import ProgramChanged
+from labctl.core.narration.client_timeline import Subject, steps, story_after_start
+from labctl.core.narration.omissions import omissions
+from labctl.core.narration.story_rows import ENSEMBLE_EVENTS, story_line
+from labctl.core.narration.timeline import Timeline
+from node import fault_events
 from node.events import Record
 
 NarratedLine = tuple[Line, Record | None]  # the lab narrates its own actions directly
@@ -25,6 +32,26 @@ _KIND_BY_ACTION: dict[object, str] = {  # the event that the lab records for an 
     Action.SET_FAULT: "FaultSet",
     Action.HEAL_FAULT: "FaultHealed",
 }
+_FAULT_EVENTS = (*ENSEMBLE_EVENTS, fault_events.RequestLost, fault_events.ReplyLost)
+
+
+def account_of(timeline: Timeline, lang: str) -> Account:
+    """Return the lines of `why clients`, and the faults before the first client."""
+    story, harms = story_after_start(timeline)
+    return Account(
+        [_row_of(story_line(step.line), lang) for step in steps(timeline, story)],
+        [text(harm.text, lang) for harm in harms],
+        [text(omission, lang) for omission in omissions(timeline, Subject())],
+    )
+
+
+def _row_of(line: Line, lang: str) -> Row:
+    who = "@".join(filter(None, (line.client, line.who)))
+    reason = f" ({text(line.why, lang)})" if line.why else ""
+    is_fault = isinstance(line.event, _FAULT_EVENTS)
+    if isinstance(line.event, ProgramChanged):
+        is_fault = line.event.state != "started"
+    return Row(line.at_ms, who, text(line.what, lang) + reason, is_fault)
 
 
 def change_of(

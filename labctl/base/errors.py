@@ -114,6 +114,14 @@ class StartFailed(LabError):
     """A server exited while it was starting."""
 
 
+class ProgramFailed(LabError):
+    """A user's program has ended or has no session, through no fault of the lab."""
+
+    def __reduce__(self) -> tuple[object, ...]:
+        """Keep the type, by which a test's process tells whose failure it is."""
+        return ProgramFailed, super().__reduce__()[1]
+
+
 class EndlessSimulation(LabError):
     """Simulated nodes kept working without letting time pass."""
 

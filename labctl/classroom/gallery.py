@@ -13,7 +13,7 @@ from labctl.classroom.attempts.scripted_lab import ScriptedLab
 from labctl.classroom.journal import events_of
 from labctl.core.events.lab_events import LabOpened
 from labctl.core.events.recording import Recording
-from labctl.web.pictures.html import Names, html
+from labctl.web.pictures.html import Heading, Names, html
 from labctl.web.pictures.saving import reporting_write_errors, save
 from labctl.web.pictures.spacetime import full_scope
 
@@ -49,7 +49,7 @@ def perform(scene: Scene) -> Recording:
 def page_of(scene: Scene, lang: str) -> str:
     """Return the HTML page of one scenario."""
     recording = perform(scene)
-    return html(recording, full_scope(recording), lang, name=scene.title)
+    return html(recording, full_scope(recording), lang, heading=Heading(scene.title))
 
 
 def write_gallery(folder: Path, console: Console) -> None:

@@ -34,9 +34,8 @@ def precompile(app: Path, libraries: list[str]) -> None:
     gc.disable()  # the imports make many objects and hardly any garbage
     mode = PycInvalidationMode.UNCHECKED_HASH
     for name in ("labctl", *libraries):
-        optimize = 0 if name == "labctl" else _NO_DOCSTRINGS_OR_ASSERTS
         for path in list((app / name).rglob("*.py")):
-            bytecode = _bytecode(path.read_bytes(), str(path), optimize)
+            bytecode = _bytecode(path.read_bytes(), str(path))
             path.with_suffix(".pyc").write_bytes(bytecode)
             path.unlink()
     compileall.compile_dir(app, quiet=1, invalidation_mode=mode)
@@ -54,14 +53,12 @@ def precompile(app: Path, libraries: list[str]) -> None:
     with ZipFile(library, "w") as archive:  # stored: the bundle is compressed whole
         for name, source in sources.items():
             if name in loaded:
-                archive.writestr(
-                    f"{name}c", _bytecode(source, name, _NO_DOCSTRINGS_OR_ASSERTS)
-                )
+                archive.writestr(f"{name}c", _bytecode(source, name))
             elif Path(name).parts[0].removesuffix(".py") not in _UNUSABLE:
                 archive.writestr(name, source)
 
 
-def _bytecode(source: bytes, filename: str, optimize: int) -> bytes:
+def _bytecode(source: bytes, filename: str) -> bytes:
     """Return the content of a .pyc file."""
-    code = compile(source, filename, "exec", optimize=optimize)
+    code = compile(source, filename, "exec", optimize=_NO_DOCSTRINGS_OR_ASSERTS)
     return _PYC_HEADER + marshal.dumps(code)

@@ -14,7 +14,6 @@ from labctl.classroom.attempts import attempt, storage
 from labctl.classroom.attempts.checklist import outcome
 from labctl.classroom.attempts.exhibit import print_exhibit
 from labctl.classroom.attempts.feedback import goal_of, mismatch_params
-from labctl.classroom.attempts.partners import partners_of
 from labctl.classroom.attempts.step_status import Action, StepStatus
 from labctl.classroom.attempts.submission import file_name
 from labctl.classroom.exercises.exercise import Question, Variables
@@ -23,6 +22,7 @@ from labctl.classroom.scoring.mark import Mark
 from labctl.core.lab.open_lab import open_lab
 from labctl.core.lab.runs import current_recording
 from labctl.site import terminal
+from labctl.site.names import signature_of
 
 Json = dict[str, Any]
 _UNTRACED = ("labctl wait", "labctl doctor")  # they remain until a later one has run
@@ -52,8 +52,7 @@ def card(lang: str, last_line: str = "") -> Json | None:
     return {
         "id": exercise.id,
         "attempt": active.began_ms,
-        "student": active.student,
-        "names": "; ".join((active.student, *partners_of(active))),
+        **signature_of(active),
         "title": exercise.title.render(lang, {}),
         "subject": "clients"
         if exercise.is_about_clients and not planned
@@ -133,6 +132,7 @@ def _question(question: Question, status: StepStatus, lang: str) -> Json:
         choices = [f"n{sid}" for sid in status.server_ids]
     return {
         "id": question.id,
+        "kind": question.kind,
         "ask": question.ask.render(lang, params),
         "options": [name.render(lang, params) for name in question.names],
         "choices": choices,

@@ -21,7 +21,7 @@ from labctl.classroom.attempts.step_status import current_status
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import Bilingual
 from labctl.core.execution.sandbox import Sandbox
-from labctl.site.names import correct_name
+from labctl.site.names import signature_of
 from labctl.web.pictures.json_data import to_json
 from node import rules
 
@@ -48,8 +48,6 @@ def answer(request: Json, box: Sandbox) -> Json | None:
             name: [TRACKS[name].starter(lang) for lang in LANGUAGES] for name in TRACKS
         }
     with box.entered():
-        if has_attempt:
-            correct_name(request.get("corrections", {}))
         result["step"] = _current_step() if has_attempt else None
         result["attempts"] = _packed_files(attempt.classroom(), box.home.parent)
     return result
@@ -154,7 +152,7 @@ def _current_step() -> Json:
     status = current_status(Console(ENGLISH))
     step, marks, hint = status.step, status.marks, status.next_hint
     return {
-        "student": status.attempt.student,
+        **signature_of(status.attempt),
         "track": step.track,
         "step": status.number,
         "steps": len(status.exercise.steps),

@@ -6,7 +6,7 @@ pytest 7.0 and pluggy 0.12 have: `hookwrapper=True`, and not `wrapper=True`.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 import pytest
 
@@ -19,15 +19,21 @@ if TYPE_CHECKING:
 
 # The labs of a test's fixtures; `funcargs` lacks them if another fixture has failed.
 _LABS = pytest.StashKey["list[ZooKeeperLab]"]()
+_SEARCH = "zk_search"  # the marker, and the section of a passed search's report
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    """Add the command-line options: the program to test, and lost replies."""
+    """Add the command-line options: the program to test, and its faults."""
     group = parser.getgroup("zookeeper_lab")
     group.addoption(
         "--zk-program",
         metavar="COMMAND",
         help="the value of the fixture zookeeper_program, as 'java Node {connect}'",
+    )
+    group.addoption(
+        "--zk-fault",
+        metavar="FAULTS",
+        help="replay one run of a search, as its failure says: B:3:hold",
     )
     group.addoption(
         "--zk-lose-replies",
@@ -48,7 +54,14 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    """Reject lost-reply options that would have no effect."""
+    """Declare the markers; reject lost-reply options that would have no effect."""
+    meaning = "try each fault at each request of the test's programs, then N pairs"
+    config.addinivalue_line("markers", f"{_SEARCH}(pairs=N): {meaning}")
+    config.addinivalue_line("markers", "points(n): the points that labctl grade gives")
+    if config.getoption("xmlpath", None):
+        from labctl.testing import scoring
+
+        config.pluginmanager.register(scoring)
     number = config.getoption("zk_lose_reply")
     if number is not None and number < 1:
         raise pytest.UsageError("--zk-lose-reply counts writes from 1")
@@ -59,12 +72,32 @@ def pytest_configure(config: pytest.Config) -> None:
         )
 
 
+def pytest_collection_finish(session: pytest.Session) -> None:
+    """Load the search, if a test asks for one."""
+    found = {item: item.get_closest_marker(_SEARCH) for item in session.items}
+    markers = {item: marker for item, marker in found.items() if marker}
+    faults = session.config.getoption("zk_fault")
+    if markers or (faults and found):
+        from labctl.testing.search.hooks import SearchHooks
+
+        session.config.pluginmanager.register(SearchHooks(markers, faults))
+
+
+def pytest_terminal_summary(terminalreporter: Any) -> None:
+    """Say what each passed search has tried."""
+    for report in terminalreporter.stats.get("passed", ()):
+        for _, summary in report.get_sections(_SEARCH):
+            terminalreporter.write_sep("-", report.head_line)
+            terminalreporter.write_line(summary)
+
+
 @pytest.fixture
-def zookeeper_lab() -> Iterator[ZooKeeperLab]:
-    """Three quorum servers as processes, new for this test; no Docker is needed."""
+def zookeeper_lab(request: pytest.FixtureRequest) -> Iterator[ZooKeeperLab]:
+    """Three quorum servers as processes, new for this test; in a search, one."""
     from labctl.testing.lab import ZooKeeperLab
 
-    with ZooKeeperLab(runtime="process") as lab:
+    nodes = 1 if request.node.get_closest_marker(_SEARCH) else 3
+    with ZooKeeperLab(nodes, runtime="process") as lab:
         yield lab
 
 
@@ -92,8 +125,9 @@ def pytest_fixture_setup(
     if _is_lab(outcome.get_result()):
         request.node.stash.setdefault(_LABS, []).append(outcome.get_result())
     option = request.config.option
-    if option.zk_lose_replies or option.zk_lose_reply:
-        from labctl.testing.reruns import prepare_lab
+    loses_replies = option.zk_lose_replies or option.zk_lose_reply
+    if loses_replies and not request.node.get_closest_marker(_SEARCH):
+        from labctl.testing.lost_replies import prepare_lab
 
         prepare_lab(outcome.get_result(), request)
 
@@ -105,26 +139,30 @@ def pytest_runtest_protocol(
     """With --zk-lose-replies, rerun a lab test once for each of its requests."""
     if not item.config.getoption("zk_lose_replies"):
         return None
-    from labctl.testing.reruns import run_losing_each_reply
+    from labctl.testing.lost_replies import run_losing_each_reply
+    from labctl.testing.reruns import report_once
 
-    run_losing_each_reply(item, nextitem)
+    report_once(item, nextitem, lambda: run_losing_each_reply(item))
     return True
 
 
 @pytest.hookimpl(hookwrapper=True)
 def pytest_runtest_makereport(
-    item: pytest.Item,
+    item: pytest.Item, call: pytest.CallInfo[None]
 ) -> Generator[None, Result[pytest.TestReport], None]:
-    """Add each lab's timeline to the report of a failed test."""
+    """Make the report of a failed test tell what its labs saw."""
     outcome = yield
-    if outcome.excinfo:
+    if outcome.excinfo or not outcome.get_result().failed:
         return
-    report = outcome.get_result()
-    if report.when != "teardown" and report.failed:
-        values = [*item.stash.get(_LABS, []), *getattr(item, "funcargs", {}).values()]
-        for lab in dict.fromkeys(filter(_is_lab, values)):
-            report.sections.append(("ZooKeeper timeline", lab._failure_report()))  # noqa: SLF001
+    if outcome.get_result().longrepr is None:  # a search will not show it
+        return
+    funcargs = getattr(item, "funcargs", None) or {}
+    values = [*item.stash.get(_LABS, []), *funcargs.values()]
+    if labs := list(dict.fromkeys(filter(_is_lab, values))):
+        from labctl.testing.failure import explain
+
+        explain(outcome.get_result(), item, call.excinfo, labs)
 
 
 def _is_lab(value: object) -> bool:
-    return hasattr(type(value), "_failure_report")  # a mock itself has any attribute
+    return hasattr(type(value), "_save_run")  # a mock itself has any attribute

@@ -1,98 +1,50 @@
-"""`pytest --zk-lose-replies`: reruns a passing test, losing one reply each time."""
+"""Runs one test several times, and reports it once."""
 
-import warnings
-from collections.abc import Iterator
+from collections.abc import Callable
 from os.path import relpath
+from typing import Any
 
 import pytest
 from _pytest.runner import runtestprotocol  # as every plugin that reruns tests does
 
-from labctl.api.fault import REPORT_TIMEOUT_S
 from labctl.base.i18n.quoting import join_command
-from labctl.base.i18n.text import Text, text
-from labctl.testing.lab import ZooKeeperLab, language
+from labctl.testing.failure import TRIGGER_KEY
 
-_RERUNS_MAX = 1000  # a fault lets at most this many requests pass first
+Reports = list[pytest.TestReport]  # of one run: its setup, call and teardown
 
-WRITE_COUNT_KEY = pytest.StashKey[int]()  # how many writes the test's latest run made
-LOST_REPLY_KEY = pytest.StashKey[int]()  # the reply that this run loses, from 1
-WAS_LOST_KEY = pytest.StashKey[bool]()  # the latest run got as far as that request
-LAB = pytest.StashKey[ZooKeeperLab]()  # the lab that is prepared for this run
+_PROPERTY_COUNT_KEY = pytest.StashKey[int]()  # that a test has before any run
 
 
-def prepare_lab(value: object, request: pytest.FixtureRequest) -> None:
-    """If a fixture's value is a lab, set this run's fault and record its outcome."""
-    if not isinstance(value, ZooKeeperLab):
-        return
-    if request.scope != "function":
-        params = {"fixture": request.fixturename}
-        message = text(Text("testing.shared-lab", params), language())
-        warnings.warn(message, stacklevel=1)
-        return
-    stash = request.node.stash
-    if stash.get(LAB, None) is value:  # one fixture passes on the lab of another
-        return
-    stash[LAB] = value
-    op = _selected_op(request.config)
-    fault = None
-    if number := stash.get(LOST_REPLY_KEY, request.config.getoption("zk_lose_reply")):
-        fault = value.lose_reply(op=op, skip=number - 1)
-
-    def record_run() -> None:
-        stash[WRITE_COUNT_KEY] = value.write_count
-        if fault is not None and op != "write" and LOST_REPLY_KEY in stash:
-            fault.reported = True  # the last rerun is meant to find no such request
-            stash[WAS_LOST_KEY] = fault.fires_within(REPORT_TIMEOUT_S)
-
-    request.addfinalizer(record_run)
-
-
-def run_losing_each_reply(item: pytest.Item, nextitem: pytest.Item | None) -> None:
-    """Rerun a test losing each reply in turn; report the first failure, if any."""
+def report_once(
+    item: pytest.Item, nextitem: pytest.Item | None, runs: Callable[[], Reports]
+) -> None:
+    """Take the place of pytest's own protocol; `runs` returns the run to report."""
     item.ihook.pytest_runtest_logstart(nodeid=item.nodeid, location=item.location)
-    item.stash[LOST_REPLY_KEY] = 0
-    reports = runtestprotocol(item, log=False, nextitem=nextitem)
-    passed = all(report.passed for report in reports)
-    writes = item.stash.get(WRITE_COUNT_KEY, 0)
-    numbers = _request_numbers(item) if passed else ()
-    for number in numbers:
-        item.stash[LOST_REPLY_KEY] = number
-        item._report_sections.clear()  # noqa: SLF001  (the earlier runs' output)
-        rerun = runtestprotocol(item, log=False, nextitem=nextitem)
-        if failed := [report for report in rerun if report.failed]:
-            failed[0].sections.append(("Lost reply", _rerun_hint(item, number, writes)))
-            reports = rerun
-            break
+    item.stash[_PROPERTY_COUNT_KEY] = len(item.user_properties)
+    reports = runs()
+    fixtures = item.session._setupstate  # noqa: SLF001
+    end = pytest.CallInfo.from_call(
+        lambda: fixtures.teardown_exact(nextitem), "teardown"
+    )
+    if end.excinfo:
+        reports[-1] = item.ihook.pytest_runtest_makereport(item=item, call=end)
     for report in reports:
         item.ihook.pytest_runtest_logreport(report=report)
     item.ihook.pytest_runtest_logfinish(nodeid=item.nodeid, location=item.location)
 
 
-def _selected_op(config: pytest.Config) -> str:
-    return str(config.getoption("zk_lose_op") or "write")
+def run_again(item: pytest.Item, trigger: str = "") -> Reports:
+    """Run a test afresh; fixtures of a wider scope than its function stay."""
+    item._report_sections.clear()  # noqa: SLF001  (the earlier runs' output)
+    del item.user_properties[item.stash[_PROPERTY_COUNT_KEY] :]
+    item.stash[TRIGGER_KEY] = trigger
+    parent: Any = item.parent
+    return runtestprotocol(item, log=False, nextitem=parent)
 
 
-def _request_numbers(item: pytest.Item) -> Iterator[int]:
-    """Yield the number of the reply that each rerun loses."""
-    if WRITE_COUNT_KEY not in item.stash:  # the test has no lab of its own
-        return
-    if _selected_op(item.config) == "write":
-        yield from range(1, item.stash[WRITE_COUNT_KEY] + 1)
-        return
-    # The number of reads varies, so go on until a run has none with that number.
-    for number in range(1, _RERUNS_MAX + 1):
-        item.stash[WAS_LOST_KEY] = False
-        yield number
-        if not item.stash[WAS_LOST_KEY]:
-            return
-
-
-def _rerun_hint(item: pytest.Item, number: int, writes: int) -> str:
+def command_for(item: pytest.Item, *options: str) -> str:
+    """Return the command that runs this test alone, with these options."""
     test = f"{relpath(item.path)}::{item.nodeid.partition('::')[2]}"
-    args = ["pytest", test, f"--zk-lose-reply={number}"]
-    key = "testing.lost-reply"
-    if (op := _selected_op(item.config)) != "write":
-        args.append(f"--zk-lose-op={op}")
-        key = f"testing.lost-reply.{op}"
-    params = {"number": number, "writes": writes, "command": join_command(args)}
-    return text(Text(key, params), language())
+    program = item.config.getoption("zk_program")
+    program_option = ["--zk-program", program] if program else []
+    return join_command(["pytest", test, *options, *program_option])

@@ -1,6 +1,7 @@
 """The server's per-connection state: buffers, pending requests and statistics."""
 
 from collections import deque
+from collections.abc import Callable
 from typing import NamedTuple, Protocol
 
 from node.sasl.digest_md5 import DigestServer
@@ -105,6 +106,8 @@ class Trace(Protocol):
     recorded_by: str
     name: str
     tag: int  # the protocol version of its handshake
+    asked_ms: int  # the session timeout in its handshake
+    has_hung_up: Callable[[], bool]  # even if the server has yet to read that
 
     def greeted(self, request: ConnectRequest) -> None:
         """Note the client's handshake."""
@@ -115,8 +118,14 @@ class Trace(Protocol):
     def skipped(self, count: int) -> None:
         """Count requests that were not wanted."""
 
-    def watch_set(self, op: str, path: str) -> None:
+    def watch_set(self, op: str, kind: int, path: str) -> None:
         """Note a new watch."""
+
+    def watch_restored(self, kind: int, path: str) -> None:
+        """Note a watch of an earlier connection that is set again."""
+
+    def watch_removed(self, kind: int, path: str) -> None:
+        """Note a watch that has ended without a notification."""
 
     def produced(self, output: bytes) -> None:
         """Record the frames that the server is about to write."""

@@ -24,6 +24,7 @@ from node.clients.state import TXN_OPS, ClientState
 from node.events import SessionClosed
 from node.service_events import SessionUpgraded
 from node.tree.apply import TxnResult, apply, reply_body
+from node.tree.watches import spent_kinds
 from node.wire.client import (
     MULTI_END,
     REPLY_HEAD_BYTES,
@@ -185,6 +186,9 @@ class FinalProcessor:
                 allowed = state.tree.acls.allows(acl, Perm.READ, conn.ids)
                 if allowed and not conn.closing:
                     state.put(conn, frame)
+                elif conn.trace and not allowed:
+                    for kind in spent_kinds(event_type):
+                        conn.trace.watch_removed(kind, path)
 
     def _on_session_changed(self, applied: TxnResult) -> None:
         """Handle a session that was opened or closed, here or at another server."""

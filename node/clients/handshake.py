@@ -98,7 +98,12 @@ class Handshaker:
         self.state.touched[conn.session] = conn.timeout_ms
         event = SessionOpened(conn.session, conn.timeout_ms, reattached, conn.address)
         if trace := conn.trace:
-            event = event._replace(recorded_by=trace.recorded_by, name=trace.name)
+            event = event._replace(
+                recorded_by=trace.recorded_by,
+                name=trace.name,
+                asked_ms=trace.asked_ms,
+                is_abandoned=_is_abandoned(conn),
+            )
         self.state.notes.append(event)
 
     def _open_session(
@@ -129,6 +134,7 @@ class Handshaker:
                 "saw-newer-zxid",
                 seen_zxid=request.last_zxid_seen,
                 last_zxid=state.tree.processed_zxid,
+                is_abandoned=_is_abandoned(conn),
             )
             state.notes.append(refusal)
             state.close(conn)
@@ -186,8 +192,13 @@ class Handshaker:
     ) -> None:
         if response:
             self.state.put(conn, response)
-        self.state.notes.append(SessionRefused(session, conn.address, why))
+        refusal = SessionRefused(session, conn.address, why)
+        self.state.notes.append(refusal._replace(is_abandoned=_is_abandoned(conn)))
         self.state.close(conn)
+
+
+def _is_abandoned(conn: Connection) -> bool:
+    return conn.trace is not None and conn.trace.has_hung_up()
 
 
 def connect_response(conn: Connection, *, read_only: bool = False) -> bytes:

@@ -99,7 +99,7 @@ class Reads:
 
     def _watch(self, conn: Connection, kind: int, op: str, path: str) -> None:
         if conn.trace and not self.watches.has(path, conn, (kind,)):
-            conn.trace.watch_set(op, path)
+            conn.trace.watch_set(op, kind, path)
         self.watches.add(kind, path, conn)
 
     def _get_data(self, conn: Connection, body: bytes) -> bytes:
@@ -182,8 +182,11 @@ class Reads:
                 )
                 if event_type:
                     conn.out.append(event_frame(event_type, path, -1))
-                else:
-                    self.watches.add(_WATCH_KIND_OF_LIST[list_index], path, conn)
+                    continue
+                kind = _WATCH_KIND_OF_LIST[list_index]
+                self.watches.add(kind, path, conn)
+                if conn.trace:
+                    conn.trace.watch_restored(kind, path)
         return b""
 
     def _add_watch(self, conn: Connection, body: bytes) -> bytes:
@@ -196,8 +199,11 @@ class Reads:
 
     def _remove_watches(self, conn: Connection, body: bytes) -> bytes:
         path, kinds = _parse_path_and_watch_kinds(body)
-        if path is None or not self.watches.remove(path, conn, kinds):
+        if path is None or not (removed := self.watches.remove(path, conn, kinds)):
             raise Refused(Err.NO_WATCHER)
+        if conn.trace:
+            for kind in removed:
+                conn.trace.watch_removed(kind, path)
         return b""
 
     def _check_watches(self, conn: Connection, body: bytes) -> bytes:

@@ -8,6 +8,7 @@ import math
 from collections.abc import Callable, Sequence
 from typing import Generic, Protocol, TypeVar
 
+from node.fault_events import fault_id_of
 from node.faults.commands import CommandRefused
 
 DURATION_MAX_MS = 24 * 3600 * 1000
@@ -58,7 +59,7 @@ class ActiveFaults(Generic[F]):
         removed = [
             fault
             for fault in self.by_id.values()
-            if name in ("*", fault.id, fault.id.partition(">")[0])
+            if name in ("*", fault.id, fault_id_of(fault.id))
         ]
         for fault in removed:
             del self.by_id[fault.id]

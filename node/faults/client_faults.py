@@ -68,6 +68,7 @@ class ClientFaults:
         self.counts = counts
         self.rng = rng
         self.proxies: dict[ClientProxy, None] = {}
+        self.has_turns = False  # see `client_turns`
         self._active: ActiveFaults[ClientFault] = ActiveFaults(
             "client faults", FAULTS_MAX, self.clear
         )
@@ -79,7 +80,7 @@ class ClientFaults:
     @property
     def needs_proxies(self) -> bool:
         """Whether any new message could be affected."""
-        return len(self._active.by_id) > len(self._used_up_ids)
+        return self.has_turns or len(self._active.by_id) > len(self._used_up_ids)
 
     def shown_path(self, path: str) -> str:
         """Return a request's paths as an event may show them."""

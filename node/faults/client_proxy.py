@@ -10,6 +10,7 @@ messages before it.
 
 import asyncio
 import struct
+from collections import deque
 from contextlib import suppress
 from typing import Any, Protocol
 
@@ -42,7 +43,7 @@ from node.faults.client_queue import (
     QueueCallbacks,
 )
 from node.wire import limits
-from node.wire.client import Xid, unpack_connect_request
+from node.wire.client import REQUEST_HEADER, Xid, is_program_tag, unpack_connect_request
 from node.wire.jute import INT, MalformedRecord
 
 QUEUED_BYTES_MAX = 64 << 20  # bytes in one direction; a connection with more is dropped
@@ -72,6 +73,7 @@ class ProxyTable(FaultTable, Protocol):
     """The node's client faults, with the proxies that are in place."""
 
     proxies: dict["ClientProxy", None]
+    has_turns: bool
 
     def shown_path(self, path: str) -> str:
         """Return a request's paths as an event may show them."""
@@ -115,7 +117,7 @@ class ClientProxy(asyncio.Protocol):
         )  # not the client protocol: it passes
         # From the handshake, which the server may have yet to see.
         self._claimed_session = 0
-        self._tag = self.conn.trace.tag if self.conn.trace else 0
+        self.tag = self.conn.trace.tag if self.conn.trace else 0
         self._reported_faults: set[str] = (
             set()
         )  # faults that have fired on this connection
@@ -125,6 +127,8 @@ class ClientProxy(asyncio.Protocol):
             False  # a reply will be lost, so no further request arrives
         )
         self._server_closed = False
+        self.waiting: deque[bytes] = deque()  # for their turn; see `client_turns`
+        self.passed_xid: int | None = None  # of a request whose turn it is
         self.socket.set_protocol(self)
         client.transport = self
         if self.conn.trace:
@@ -141,6 +145,13 @@ class ClientProxy(asyncio.Protocol):
         for _, faults in self._faults_by_xid.values():
             matched_faults += faults
         return fault in matched_faults
+
+    def pass_request(self) -> None:
+        """Give the first waiting request its turn."""
+        frame = self.waiting.popleft()
+        self.passed_xid = REQUEST_HEADER.unpack_from(frame)[1]
+        self.inbound.put(frame)
+        self.inbound.flush()
 
     def update(self) -> None:
         """Deliver what the faults allow; remove the proxy once no fault applies."""
@@ -220,6 +231,9 @@ class ClientProxy(asyncio.Protocol):
             del self._unparsed_bytes[:end]
             if self._awaits_handshake and not self.inbound:
                 self._note_handshake(frame)
+            elif self._needs_turn(frame):
+                self.waiting.append(frame)
+                continue
             self.inbound.put(frame)
         if self._is_passthrough and self._unparsed_bytes:
             rest = bytes(self._unparsed_bytes)
@@ -227,11 +241,17 @@ class ClientProxy(asyncio.Protocol):
             self.inbound.flush()
             self.client.data_received(rest)
 
+    def _needs_turn(self, frame: bytes) -> bool:
+        if not (self.table.has_turns and is_program_tag(self.tag)):
+            return False
+        is_whole = len(frame) >= REQUEST_HEADER.size
+        return is_whole and REQUEST_HEADER.unpack_from(frame)[1] >= 0
+
     def _note_handshake(self, frame: bytes) -> None:
         with suppress(MalformedRecord, struct.error):
             request = unpack_connect_request(frame[INT.size :])
             self._claimed_session = request.session
-            self._tag = request.protocol_version
+            self.tag = request.protocol_version
 
     # --- as the client port's transport -----------------------------------------
 
@@ -341,6 +361,8 @@ class ClientProxy(asyncio.Protocol):
         if frame == CLOSE_MARKER:
             self._close_socket()
             return
+        if reply_xid(frame) == self.passed_xid:
+            self.passed_xid = None
         request, faults = self._faults_by_xid.pop(reply_xid(frame), (None, []))
         loss_fault = _loss_fault(faults)
         if request is not None and loss_fault is not None:
@@ -364,7 +386,7 @@ class ClientProxy(asyncio.Protocol):
     # --- effects of the faults --------------------------------------------------
 
     def _faults(self) -> list[ClientFault]:
-        return self.table.for_client(self.session, self._tag)
+        return self.table.for_client(self.session, self.tag)
 
     def _is_isolated(self) -> bool:
         """Return whether the client is isolated; publish an event the first time."""

@@ -16,6 +16,7 @@ from node.faults.client_messages import (
     summarize_reply,
     summarize_request,
 )
+from node.outcome import NO_REPLY, Outcome
 from node.tree.acl import WORLD
 from node.tree.znodes import Tree
 from node.wire.client import REPLY_HEADER, REQUEST_HEADER, Op, Perm
@@ -55,7 +56,7 @@ def describe(tree: Tree, frame: bytes, reply: bytes | None) -> ClientDid | None:
         op=_COMMAND_NAMES.get(request.name, request.name),
         path=shown_paths(tree, (part.path for part in parts)),
         value="",
-        result="unknown",
+        result=str(NO_REPLY),
         began_ms=0.0,
         took_ms=0.0,
         watch=request.sets_watch,
@@ -83,7 +84,7 @@ def describe(tree: Tree, frame: bytes, reply: bytes | None) -> ClientDid | None:
     _, result, path = summarize_reply(request, reply)
     if result != "OK":
         return event._replace(result=result, zxid=zxid)
-    event = event._replace(result=f"ok {zxid:#x}", zxid=zxid)
+    event = event._replace(result=str(Outcome.ok(zxid)), zxid=zxid)
     if request.name == "create":
         return event._replace(created=shown_paths(tree, [path]))
     if request.name == "get":

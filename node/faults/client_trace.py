@@ -9,6 +9,7 @@ until it has calmed down; `ClientUnrecorded` marks that gap. Watches have a budg
 their own, so they are recorded in such a gap too.
 """
 
+from collections import deque
 from collections.abc import Callable, Iterable
 from typing import NamedTuple, Protocol
 
@@ -18,11 +19,14 @@ from node.client_events import (
     BY_NOBODY,
     BY_SERVER,
     HIDDEN,
+    WATCH_KINDS,
     WRITE_OPS,
     ClientDid,
     ClientUnrecorded,
     WatchFired,
+    WatchRemoved,
     WatchRequested,
+    WatchRestored,
 )
 from node.clients.connection import Connection
 from node.clients.service import Service
@@ -30,6 +34,7 @@ from node.effects import EXTERNAL_CAUSE, Note, note
 from node.faults.client_messages import reply_xid, split_frames, summarize_event
 from node.faults.client_records import describe, shown_paths
 from node.faults.trace_limits import Gap, Repeats
+from node.tree.watches import RECURSIVE
 from node.tree.znodes import Tree
 from node.wire.client import (
     NAME_PREFIX,
@@ -83,6 +88,9 @@ class TracedClient(Protocol):
 
     conn: Connection | None
 
+    def has_hung_up(self) -> bool:
+        """Return whether the client has closed its end."""
+
 
 class ClientTraces:
     """The traces of one server's connections, and the budgets that they share."""
@@ -99,7 +107,7 @@ class ClientTraces:
     def connected(self, client: TracedClient) -> None:
         """Trace a new connection."""
         if client.conn is not None:
-            client.conn.trace = ConnectionTrace(self, client.conn)
+            client.conn.trace = ConnectionTrace(self, client.conn, client.has_hung_up)
 
     def tick(self) -> None:
         """Record the counts that are due, and end the gaps of clients that are calm."""
@@ -111,7 +119,11 @@ class ClientTraces:
 class ConnectionTrace:
     """Records one connection; it implements `node.clients.connection.Trace`."""
 
-    def __init__(self, traces: ClientTraces, conn: Connection) -> None:
+    def __init__(
+        self, traces: ClientTraces, conn: Connection, has_hung_up: Callable[[], bool]
+    ) -> None:
+        self.has_hung_up = has_hung_up
+        self.asked_ms = 0
         self.wants_requests = False
         self.is_proxied = False
         self.recorded_by = ""
@@ -127,6 +139,8 @@ class ConnectionTrace:
         self._repeats = Repeats()
         self._unanswered: dict[int, _Exchange] = {}  # by xid
         self._notes: list[Note] = []  # the service does no I/O, so these wait
+        # Each with the number of bytes of output that come before it.
+        self._watch_events: deque[tuple[int, object]] = deque()
         self._has_greeted = False
 
     # --- from the service ---------------------------------------------------------
@@ -136,6 +150,7 @@ class ConnectionTrace:
         self.recorded_by = _RECORDERS.get(request.protocol_version, BY_SERVER)
         self.wants_requests = self.recorded_by == BY_SERVER
         self.tag = request.protocol_version
+        self.asked_ms = request.timeout_ms
         password = request.password or b""
         name = password.removeprefix(NAME_PREFIX)
         if not request.session and name != password and name.isalnum():
@@ -155,19 +170,30 @@ class ConnectionTrace:
         if gap := self._gaps.get(REQUESTS):
             gap.missed += count
 
-    def watch_set(self, op: str, path: str) -> None:
+    def watch_set(self, op: str, kind: int, path: str) -> None:
         """Note a new watch."""
-        if self._is_within_budget(WATCHES, WATCHES):
-            self._note(
-                WatchRequested(self._conn.session, op, shown_paths(self._tree, [path]))
-            )
+        event = WatchRequested(self._conn.session, op, path, kind == RECURSIVE)
+        self._queue_watch_event(event)
+
+    def watch_restored(self, kind: int, path: str) -> None:
+        """Note a watch of an earlier connection that is set again."""
+        event = WatchRestored(self._conn.session, WATCH_KINDS[kind], path)
+        self._queue_watch_event(event)
+
+    def watch_removed(self, kind: int, path: str) -> None:
+        """Note a watch that has ended without a notification."""
+        event = WatchRemoved(self._conn.session, WATCH_KINDS[kind], path)
+        self._queue_watch_event(event)
 
     # --- from the client port and the proxy -----------------------------------------
 
     def produced(self, output: bytes) -> None:
         """Record the notifications in the server's output, and unhindered replies."""
         if self._unanswered or _EVENT_XID in output or not self._has_greeted:
+            offset = 0
             for frame in split_frames(output):
+                self._note_watch_events(offset)
+                offset += len(frame)
                 if not self._has_greeted:  # the handshake's response has no xid
                     self._has_greeted = True
                 elif reply_xid(frame) == Xid.EVENT:
@@ -176,6 +202,7 @@ class ConnectionTrace:
                     self._describe_early(frame)
                 else:
                     self._note_reply(frame)
+        self._note_watch_events(len(output))
         if self._notes:
             self._publish()
 
@@ -211,13 +238,25 @@ class ConnectionTrace:
 
     # --- events ---------------------------------------------------------------------
 
+    def _queue_watch_event(
+        self, event: WatchRequested | WatchRestored | WatchRemoved
+    ) -> None:
+        """Keep its place among the notifications, which are noted as they leave."""
+        if self._is_within_budget(WATCHES, WATCHES):
+            shown = event._replace(path=shown_paths(self._tree, [event.path]))
+            self._watch_events.append((sum(map(len, self._conn.out)), shown))
+
+    def _note_watch_events(self, offset: int) -> None:
+        while self._watch_events and self._watch_events[0][0] <= offset:
+            self._note(self._watch_events.popleft()[1])
+
     def _note_notification(self, frame: bytes) -> None:
         self._note_requests(self._repeats.end())
-        if self._is_within_budget(WATCHES, WATCHES):
+        if self._is_within_budget(WATCHES, WATCHES) and not self.has_hung_up():
             change, path, *_ = summarize_event(frame)
-            self._note(
-                WatchFired(self._conn.session, change, shown_paths(self._tree, [path]))
-            )
+            shown = shown_paths(self._tree, [path])
+            zxid = REPLY_HEADER.unpack_from(frame)[2]
+            self._note(WatchFired(self._conn.session, change, shown, zxid))
 
     def _describe_early(self, reply: bytes) -> None:
         """Describe a reply now; when it is delivered, its znode may be gone."""
@@ -235,11 +274,13 @@ class ConnectionTrace:
         keys = hash(exchange.request[_AFTER_XID:]), hash(reply[_AFTER_ZXID:])
         if self._repeats.fold(keys, now_ms, exchange.began_ms, zxid):
             self._traces.counting[self] = None
+        elif self.has_hung_up():  # `closed` records that it got no reply
+            self._unanswered[xid] = exchange
         elif event := exchange.answered or describe(
             self._tree, exchange.request, reply
         ):
             event = self._completed(event, exchange)
-            if event.op in WRITE_OPS and event.result.startswith("ok"):
+            if event.op in WRITE_OPS and event.outcome.is_ok:
                 earlier = self._repeats.end()
             else:
                 earlier = self._repeats.remember(keys, event, now_ms)
@@ -297,7 +338,8 @@ class ConnectionTrace:
     def _end_gap(self, what: str) -> None:
         self._note_gap(what, is_over=True)
         del self._gaps[what]
-        self.wants_requests |= what == REQUESTS
+        if what == REQUESTS:
+            self.wants_requests = True
 
     def _note_gap(self, what: str, *, is_over: bool) -> None:
         missed = self._gaps[what].missed

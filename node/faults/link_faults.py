@@ -38,6 +38,7 @@ from node.fault_events import (
     LinkFaultCleared,
     LinkFaultSet,
     MessageLost,
+    fault_id_of,
 )
 from node.faults.active import DURATION_MAX_MS, ActiveFaults
 from node.faults.commands import (
@@ -156,7 +157,7 @@ class LinkFaults:
             else:
                 self.active.by_id[fault.id] = fault._replace(times=fault.times - 1)
                 self._apply_faults()
-            return fault.id.partition(">")[0]
+            return fault_id_of(fault.id)
         return ""
 
     def losses(self) -> list[tuple[str, int, str]]:

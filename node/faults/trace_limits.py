@@ -4,6 +4,7 @@ from dataclasses import dataclass
 
 from node.budgets import SECOND_MS, Rate
 from node.client_events import ClientDid
+from node.outcome import Outcome
 
 SINGLE_REPEATS = 10  # so many equal requests are recorded one by one
 _SERIES_PAUSE_MS = 10_000  # after a longer pause, the next is the first again
@@ -110,7 +111,7 @@ class Repeats:
 
 def _count_of(series: _Series) -> ClientDid:
     event = series.event
-    if event.result.startswith("ok"):
-        event = event._replace(result=f"ok {series.zxid:#x}")
+    if event.outcome.is_ok:
+        event = event._replace(result=str(Outcome.ok(series.zxid)))
     began_ms = round(series.began_ms, 3)
     return event._replace(times=series.folded, began_ms=began_ms, zxid=series.zxid)

@@ -13,8 +13,9 @@ scrapers have their own.  Everything else needs a Host header that no web page c
 
 import asyncio
 import json
+import re
 from collections.abc import Mapping
-from typing import Protocol
+from typing import TYPE_CHECKING, Protocol
 from urllib.parse import parse_qsl
 
 from node.admin.commands import Commands
@@ -30,16 +31,23 @@ from node.shell.descriptors import AdmissionControl
 from node.shell.eventlog import EventLog
 from node.shell.http import (
     EVENTS_PATH,
+    KEEPER_PATH,
+    LAB_PATH,
     BodyConsumer,
     BufferedBody,
     HttpConnection,
+    Outcome,
     Response,
     is_address,
 )
 from node.shell.secure import Sockets, TlsListener, credentials_of
 from node.tls.settings import admin_tls
 
+if TYPE_CHECKING:
+    from node.faults.program_gate import ProgramGate
+
 FAULT_PATH_SEGMENT = "quorumlab"  # /commands/quorumlab/link-faults, …
+_PROGRAM_NAME = re.compile(r"[A-Za-z0-9]{1,20}")
 
 
 class AdminPortOwner(Protocol):
@@ -56,6 +64,10 @@ class AdminPortOwner(Protocol):
     @property
     def events(self) -> EventLog:
         """The node's event stream."""
+
+    @property
+    def program_gate(self) -> "ProgramGate":
+        """What names the connections of a lab's programs."""
 
     def publish(self, published: Note, /) -> object:
         """Publish an event."""
@@ -123,7 +135,7 @@ class AdminPort:
     def allows_request(self, method: str, target: str, host: bytes) -> bool:
         """Return whether this request is allowed with this Host header."""
         is_read_request = method in ("GET", "HEAD") and self.handler(target) is None
-        is_public = is_read_request and not target.startswith(EVENTS_PATH)
+        is_public = is_read_request and not target.startswith(LAB_PATH)
         if is_public and self.commands.is_read_only(
             self._command_name(target.partition("?")[0])
         ):
@@ -139,8 +151,8 @@ class AdminPort:
 
     def respond(
         self, method: str, target: str, authorization: str | None = None
-    ) -> Response | BodyConsumer:
-        """Return the response, or the consumer of the request's body."""
+    ) -> Outcome:
+        """Return the response, or what takes the request's body or its connection."""
         path, _, query = target.partition("?")
         name = self._command_name(path)
         if name in (*RESTORE, *SHED) and path.startswith(self.prefix):
@@ -151,6 +163,9 @@ class AdminPort:
             from node.shell import event_feed  # only a lab in containers asks
 
             return event_feed.respond(self.owner.events, query)
+        takes_faults = "client-faults" in self.owner.fault_commands
+        if path == KEEPER_PATH and takes_faults and _PROGRAM_NAME.fullmatch(query):
+            return self.owner.program_gate.link(query)
         if not path.startswith(self.prefix):
             return 404, "text/plain", f"try {self.prefix}\n".encode()
         if not name:

@@ -7,7 +7,6 @@ client gets all its replies in one write.
 import asyncio
 import socket
 from collections.abc import Callable, Sequence
-from functools import partial
 from typing import Any, NamedTuple, Protocol
 
 from node.clients.connection import Connection
@@ -77,6 +76,7 @@ class ClientPort:
         self.pending_bytes = 0  # an upper bound, recounted when it passes the limit
         self.servers: list[Listeners] = []
         self.on_connect: list[Callable[[Client], None]] = []  # in a lab
+        self.wrap: Callable[[Client], object] | None = None  # in a lab with programs
         self.move_task: asyncio.Task[None] | None = None
 
     async def open(self, bound_sockets: Sequence[socket.socket] = ()) -> None:
@@ -93,7 +93,7 @@ class ClientPort:
     ) -> Listeners:
         name, host, port, sockets = endpoint
         listeners = Listeners()
-        factory = partial(Client, self)
+        factory = self._new_protocol
         for sock in bound_sockets:
             listeners.listeners.append(await sockets.serve_on_socket(factory, sock))
         if not bound_sockets:
@@ -102,6 +102,10 @@ class ClientPort:
             )
         self.owner.publish(note(ListenerOpened(name, host or "0.0.0.0", port)))
         return listeners
+
+    def _new_protocol(self) -> object:
+        client = Client(self)
+        return self.wrap(client) if self.wrap else client
 
     def move_listener(self, host: str, port: int) -> None:
         """Move the listener to another port after a reconfig; connections stay open."""
@@ -165,14 +169,15 @@ class Client(asyncio.Protocol):
 
     def __init__(self, port: ClientPort) -> None:
         self.port = port
-        self.transport: Any = None
+        self.socket: Any = None
+        self.transport: Any = None  # the socket, or a proxy in front of it
         self.conn: Connection | None = None
         self.slow = False  # it does not read what we wrote
         self.reading = True
 
     def connection_made(self, transport: Any) -> None:
         """Register the connection with the service, which may refuse it."""
-        self.transport = transport
+        self.socket = self.transport = transport
         set_socket_options(transport, keepalive=self.port.keepalive)
         transport.set_write_buffer_limits(high=UNSENT_BYTES_HIGH)
         address = format_address(transport.get_extra_info("peername"))
@@ -221,6 +226,14 @@ class Client(asyncio.Protocol):
             self.port.throttled_clients.pop(self, None)
             self.port.owner.service.disconnect(self.conn)
             self.port.owner.settle()
+
+    def has_hung_up(self) -> bool:
+        """Return whether the client has closed its end, even if that is still unread.
+
+        A server that was paused, or has waited for its leader, answers handshakes and
+        requests that their clients gave up long ago.
+        """
+        return bool(self.socket.is_closing()) or _is_at_eof(self.socket)
 
     def pause_writing(self) -> None:
         """Stop reading requests from a client that reads its replies too slowly."""
@@ -290,3 +303,15 @@ class Client(asyncio.Protocol):
                 self.transport.resume_reading()
             else:
                 self.transport.pause_reading()
+
+
+def _is_at_eof(transport: Any) -> bool:
+    """Return whether the end of the input is all that is left to read."""
+    sock = transport.get_extra_info("socket")
+    if sock is None:  # a simulated transport
+        return bool(transport.get_extra_info("is_at_eof"))
+    try:
+        with sock.dup() as copy:  # the event loop's own wrapper cannot read
+            return not copy.recv(1, socket.MSG_PEEK)
+    except OSError as error:
+        return isinstance(error, ConnectionError)

@@ -15,9 +15,8 @@ from node.storage import snapshot, txnlog
 from node.system.durable import make_folder
 from node.system.folder_lock import LockHeldError, lock, open_lock
 
-LOG_LOCATION_FILE = (
-    "quorumlab.dataLogDir"  # beside the snapshots: where the log is, if apart
-)
+# Where the log is, if apart: beside the snapshots, and in the log's own folder.
+LOG_LOCATION_FILE = "quorumlab.dataLogDir"
 INITIALIZE_FILE = "initialize"  # beside myid: this server is new, so it has no data yet
 
 
@@ -29,7 +28,8 @@ class FolderError(Exception):
 def locked_data_folders(config: Config) -> Iterator[tuple[str, ...]]:
     """Create and lock the data directories for the duration; yield warnings.
 
-    Raises FolderError if one cannot be created or locked, or has misplaced files.
+    Raises FolderError if one cannot be created or locked, or if files are misplaced or
+    gone.
     """
     data, log = (
         Path(directory, "version-2")
@@ -37,7 +37,7 @@ def locked_data_folders(config: Config) -> Iterator[tuple[str, ...]]:
     )
     with ExitStack() as locks:
         warnings = _create_and_lock(locks, config, "dataDir", data)
-        warnings += _check_log_location(config, data, log)
+        _check_log_location(config, data, log)
         if not (log.exists() and log.samefile(data)):
             warnings += _create_and_lock(locks, config, "dataLogDir", log)
             _reject_misplaced_files(config, data, log)
@@ -110,34 +110,49 @@ def _reject_misplaced_files(config: Config, data: Path, log: Path) -> None:
             )
 
 
-def _check_log_location(config: Config, data: Path, log: Path) -> list[str]:
-    """Refuse to start if the log directory moved but the old one still has logs.
+def _check_log_location(config: Config, data: Path, log: Path) -> None:
+    """Refuse to start if the log was left in its old folder, or is gone with it.
 
-    Java begins with the last snapshot, and what was written since is forgotten.
+    Java begins with the last snapshot, and what was written since is forgotten.  An
+    empty folder proves no loss: there is no log before the first write or after a SNAP.
     """
-    old_folder = Path(_recorded_log_location(data))
+    recorded = _recorded_log_location(data)
+    old_folder = Path(recorded)
     where = config.where("dataLogDir")
     if not old_folder.is_absolute() or any(log.glob(f"{txnlog.PREFIX}*")):
-        return []
+        return
     if any(old_folder.glob(f"{txnlog.PREFIX}*")):
         raise FolderError(
             f"{where}: the log is in {old_folder}: move {txnlog.PREFIX}* from there to"
             f" {log}, or let dataLogDir be {old_folder.parent}"
         )
-    if old_folder.exists():
-        return []
-    problem = f"the log was in {old_folder}, and that is gone: is its disk mounted?"
-    return [f"{where}: {problem} What came after the last snapshot is missing here"]
+    was_moved_whole = _recorded_log_location(log) == recorded and not log.samefile(data)
+    if old_folder.exists() or was_moved_whole:
+        return
+    advice = "To start without the writes since the last snapshot"
+    if config.servers:
+        advice = (
+            "If the other servers have a leader, it sends the missing writes; if not,"
+            " they may be lost. To start without the log"
+        )
+    raise FolderError(
+        f"{where}: the log was in {old_folder}, and that is gone: mount its disk or"
+        f" volume again. {advice}, delete {data.absolute() / LOG_LOCATION_FILE}"
+    )
 
 
-def _recorded_log_location(data: Path) -> str:
-    path = data / LOG_LOCATION_FILE
+def _recorded_log_location(folder: Path) -> str:
+    path = folder / LOG_LOCATION_FILE
     return path.read_text("utf-8", "replace") if path.exists() else ""
 
 
 def _record_log_location(data: Path, log: Path) -> None:
-    """Record the log's location for the next start."""
+    """Record the log's location for the next start; its folder is durable by now.
+
+    `data` is first: after a crash in between, it names a folder that exists.
+    """
     current = "" if log.samefile(data) else str(log.absolute())
-    if _recorded_log_location(data) != current:
-        with suppress(OSError):  # a full disk is reported by the next log write
-            Files(data).replace(LOG_LOCATION_FILE, current.encode())
+    with suppress(OSError):  # a full disk is reported by the next log write
+        for folder in (data, log):
+            if _recorded_log_location(folder) != current:
+                Files(folder).replace(LOG_LOCATION_FILE, current.encode())

@@ -14,7 +14,9 @@ IDLE_TIMEOUT_S = 30.0  # zookeeper.admin.idleTimeout
 BODY_MAX = 1 << 16  # bytes; only a restore may post more
 BYTES_PER_TURN = 32 << 10  # read from one client before yielding to others
 TOKEN_HEADER = b"x-quorumlab-token"
-EVENTS_PATH = "/quorumlab/events"  # guarded like a fault command: it shows data
+LAB_PATH = "/quorumlab/"  # guarded like a fault command: it shows data
+EVENTS_PATH = f"{LAB_PATH}events"
+KEEPER_PATH = f"{LAB_PATH}keeper"
 UNKNOWN_HOST_MESSAGE = (
     b"under this name the server only tells how it is: call it by its address,"
     b" or send the header Host: localhost\n"
@@ -53,6 +55,9 @@ class BodyConsumer(Protocol):
         """Handle the end of the body: call `reply`, now or later."""
 
 
+Outcome = Response | BodyConsumer | asyncio.Protocol
+
+
 class Site(Protocol):
     """An HTTP application: it answers requests and may accept fault commands."""
 
@@ -63,10 +68,8 @@ class Site(Protocol):
     def allows_request(self, method: str, target: str, host: bytes) -> bool:
         """Return whether this request is allowed with this Host header."""
 
-    def respond(
-        self, method: str, target: str, authorization: str | None
-    ) -> Response | BodyConsumer:
-        """Return the response, or the consumer of the request's body."""
+    def respond(self, method: str, target: str, authorization: str | None) -> Outcome:
+        """Return the response, or what takes the request's body or its connection."""
 
     def handler(self, target: str) -> CommandHandler | None:
         """Return the fault command handler at this URL, if there is one."""
@@ -172,6 +175,9 @@ class HttpConnection(asyncio.Protocol):
         if isinstance(event, h11.Request):
             self.method = event.method.decode("latin-1")
             outcome = self._route(event)
+            if isinstance(outcome, asyncio.Protocol):
+                self._switch_to(outcome)
+                return
             expects_continue = self.http.they_are_waiting_for_100_continue
             if isinstance(outcome, tuple) and (
                 expects_continue or self.method != "POST"
@@ -194,8 +200,14 @@ class HttpConnection(asyncio.Protocol):
         elif isinstance(event, h11.EndOfMessage) and self.consumer is not None:
             self.consumer.end(self._respond)
 
-    def _route(self, request: h11.Request) -> "Response | BodyConsumer":
-        """Return the response, or the consumer of the request's body."""
+    def _switch_to(self, protocol: asyncio.Protocol) -> None:
+        self.connection_lost(None)
+        self.transport.write(b"HTTP/1.1 101 Switching Protocols\r\n\r\n")
+        self.transport.set_protocol(protocol)
+        protocol.connection_made(self.transport)
+
+    def _route(self, request: h11.Request) -> Outcome:
+        """Return the response, or what takes the request's body or its connection."""
         target = request.target.decode("latin-1")
         hosts = [value for name, value in request.headers if name == b"host"]
         if not all(
@@ -203,7 +215,7 @@ class HttpConnection(asyncio.Protocol):
         ):
             return 421, "text/plain", UNKNOWN_HOST_MESSAGE
         handler = self.site.handler(target)
-        is_for_lab = handler is not None or target.startswith(EVENTS_PATH)
+        is_for_lab = handler is not None or target.startswith(LAB_PATH)
         if is_for_lab and not self._is_from_lab(request):
             return 403, "text/plain", b"only from this machine's tools\n"
         if handler is None:

@@ -4,7 +4,7 @@ import asyncio
 import socket
 import sys
 from collections.abc import Callable, Iterator, Sequence
-from functools import partial
+from functools import cached_property, partial
 from typing import TYPE_CHECKING, TypeVar
 
 from node.admin.commands import Commands
@@ -48,6 +48,7 @@ from node.wire.quorum import Batch
 
 if TYPE_CHECKING:
     from node.faults.client_trace import ClientTraces
+    from node.faults.program_gate import ProgramGate
     from node.shell.admin_port import AdminPort
     from node.shell.metrics_port import MetricsPort
     from node.shell.student_code import CodeInstaller
@@ -121,7 +122,12 @@ class Node:
         restore(self.fault_commands, system.variables.get("QUORUMLAB_FAULTS", ""))
         self._init_admin()
         if lab:
+            self._expect_programs()
             self._use_student_code()
+
+    def _expect_programs(self) -> None:
+        if names := self.system.variables.get("QUORUMLAB_PROGRAMS"):
+            self.program_gate.expect(names.split())
 
     def _use_student_code(self) -> None:
         if "QUORUMLAB_ELECTION" in self.system.variables:
@@ -153,6 +159,15 @@ class Node:
         self.client_port.on_connect.append(traces.connected)
         return traces
 
+    @cached_property
+    def program_gate(self) -> "ProgramGate":
+        """What names the connections of a lab's programs, from its first use on."""
+        from node.faults.program_gate import ProgramGate  # few labs have any
+
+        gate = ProgramGate(self.publish_aside)
+        self.client_port.wrap = gate.wrap
+        return gate
+
     def publish_aside(self, event_note: Note) -> None:
         """Publish an event after the writes before it, and outside any causal chain."""
         self.server.publish_txn_ranges()
@@ -164,6 +179,7 @@ class Node:
         """Return the handler of each kind of lab command."""
         # Imported here, so that a server outside a lab starts without them.
         from node.faults.client_faults import ClientFaults
+        from node.faults.client_turns import ClientTurns
         from node.faults.shared_count import SharedCount
 
         shared_count = SharedCount(
@@ -179,6 +195,7 @@ class Node:
             "power": PowerCut(self._lose_power),
             "step": self.stepping,
             "tap": self.stepping.tap,
+            "turns": ClientTurns(client_faults),
         }
         if lab_of(self.system.variables) and not self.token:
             return {kind: handlers[kind] for kind in READ_ONLY_COMMANDS}

@@ -180,6 +180,7 @@ def log_context(config: Config) -> LogContext:
         V3_5, config.my_id, f"{shown}:{config.client_port}", _server_lines(config)
     )
     me.folder = f"{config.data_dir}/version-2"
+    me.max_cnxns = config.extra.get("maxCnxns", "0")
     me.startup_message = (
         f"Created server with tickTime {config.tick_ms}"
         f" minSessionTimeout {config.min_session_ms}"

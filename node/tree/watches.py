@@ -65,12 +65,12 @@ class Watches(Generic[W]):
         """Return whether this watcher has a watch of one of these kinds here."""
         return any(watcher in self.tables[kind].get(path, {}) for kind in kinds)
 
-    def remove(self, path: str, watcher: W, kinds: Iterable[int]) -> bool:
-        """Remove watches; False if there were none."""
+    def remove(self, path: str, watcher: W, kinds: Iterable[int]) -> list[int]:
+        """Remove watches; return the kinds that there were."""
         held_kinds = [k for k in kinds if watcher in self.tables[k].get(path, {})]
         for kind in held_kinds:
             self._drop(kind, path, watcher)
-        return bool(held_kinds)
+        return held_kinds
 
     def forget(self, watcher: W) -> None:
         """Drop all of a watcher's watches when its connection closes."""
@@ -93,6 +93,11 @@ class Watches(Generic[W]):
         del own_watches[kind, path]
         if not own_watches:
             del self.by_watcher[watcher]
+
+
+def spent_kinds(event_type: int) -> list[int]:
+    """Return the kinds of watch that an event uses up."""
+    return [kind for kind in _TRIGGERED_KINDS[event_type] if kind in (DATA, CHILD)]
 
 
 def _path_and_ancestors(path: str) -> Iterable[str]:

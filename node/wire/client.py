@@ -192,11 +192,26 @@ class ConnectRequest(NamedTuple):
 # server checks: the protocol version, and the password of a session that is new.
 RECORDS_ITSELF, RECORDS_NOTHING = 0x6C6101, 0x6C6102
 NAME_PREFIX = b"lab:"
+HANDSHAKE_BYTES_MAX = 256  # a four-letter word or TLS reads as a far larger length
+_PROGRAM_BIT = 1 << 30
 
 
 def program_tag(name: str) -> int:
     """Return the protocol version that marks each connection of a program in a lab."""
-    return zlib.crc32(name.encode()) >> 2 | 1 << 30
+    return zlib.crc32(name.encode()) >> 2 | _PROGRAM_BIT
+
+
+def is_program_tag(protocol_version: int) -> bool:
+    """Return whether a handshake with this version is marked as a program's."""
+    return bool(protocol_version & _PROGRAM_BIT)
+
+
+def of_program(request: ConnectRequest, name: str) -> ConnectRequest:
+    """Return a handshake that says which program has sent it."""
+    request = request._replace(protocol_version=program_tag(name))
+    if request.session:
+        return request
+    return request._replace(password=NAME_PREFIX + name.encode())
 
 
 class ConnectResponse(NamedTuple):

@@ -52,6 +52,7 @@ class LogContext:
         self.servers = dict(servers or {})
         self.folder = UNKNOWN  # of the snapshots
         self.startup_message = ""  # what a new server logs about its settings
+        self.max_cnxns = UNKNOWN  # the limit on all clients' connections
         self.reconfig_enabled = False
         self.state = ""
         self.took_ms = 0  # the last election

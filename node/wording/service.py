@@ -142,14 +142,17 @@ def log_session_opened(context: LogContext, event: events.SessionOpened) -> Line
         yield Line(f"CommitProcessor:{context.my_id}", java_class, text)
 
 
-def log_session_refused(_context: LogContext, event: events.SessionRefused) -> Lines:
+def log_session_refused(context: LogContext, event: events.SessionRefused) -> Lines:
     """Log why a client's session request was rejected."""
     where = f"/{event.client}"
     thread = f"NIOWorkerThread-{UNKNOWN}"
     match event.why:
         case "too-many-connections":
-            limit = event.limit or UNKNOWN
-            text = f"Too many connections from {where} - max is {limit}"
+            if event.limit:
+                host = event.client.rpartition(":")[0]
+                text = f"Too many connections from /{host} - max is {event.limit}"
+            else:
+                text = f"Too many connections max allowed is {context.max_cnxns}"
             text = f"Error accepting new connection: {text}"
             yield Line(thread, "NIOServerCnxnFactory", text, "WARN")
         case "not-read-only":

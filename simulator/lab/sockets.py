@@ -146,7 +146,10 @@ class Socket:
         self.protocol = protocol
 
     def get_extra_info(self, name: str, default: Any = None) -> Any:
-        """Return the address of either end."""
+        """Return the address of either end, or whether the other end's EOF is here."""
+        if name == "is_at_eof":
+            has_arrived = self.peer.arrival_us <= self.process.scheduler.now_us
+            return self.peer.is_closing() and has_arrived
         addresses = {"sockname": self.address, "peername": self.peer.address}
         return addresses.get(name, default)
 

@@ -12,8 +12,8 @@ def follow(reader: Reader, selector: str, place: str) -> None:
 def begin(reader: Reader, name: str, student: str = "Ada") -> None:
     """Begin an exercise from its address; a name that was given before is kept."""
     reader.page.evaluate(f"quorumlab.app.navigate('exercise={name}')")
-    reader.page.until(f"Boolean(document.querySelector('#student')) && {IS_IDLE_JS}")
-    if not reader.page.evaluate("document.querySelector('#student').value"):
+    reader.page.until(f"Boolean(document.querySelector('#ex-begin')) && {IS_IDLE_JS}")
+    if reader.page.evaluate("document.querySelector('#student')?.value === ''"):
         reader.fill("#student", student)
     reader.click("#ex-begin")
 

@@ -7,6 +7,7 @@ from tools.harness.browser.site import IS_IDLE_JS, Reader
 SOURCE_JS = "document.querySelector('#source')"
 # The tab does not catch up by itself.
 FREEZE_JS = "void Object.defineProperty(document, 'hidden', {value: true})"
+_HAS_RELOADED_JS = "!window.isOldPage && document.body?.dataset.status === 'ready'"
 
 
 class Tabs:
@@ -43,8 +44,23 @@ class Tabs:
         self.page.until(IS_IDLE_JS)
         self.page.until(
             "document.body.dataset.screen !== 'lab' || Boolean(document.querySelector("
-            "'#ex-list, #student, #ex-action, #exercises[hidden]'))"
+            "'#ex-list, #ex-begin, #ex-action, #exercises[hidden]'))"
         )
+
+    def hand_over(self, selector: str) -> None:
+        """Choose another student in the open dialog, and wait for every tab to load."""
+        driver = self.page.driver
+        present = driver.current_window_handle
+        handles = [*(handle for handle in self.handles if handle != present), present]
+        for handle in handles:
+            driver.switch_to.window(handle)
+            self.page.evaluate("void (window.isOldPage = true)")
+        click = f"document.querySelector('{selector}').click()"
+        self.page.evaluate(f"void setTimeout(() => {click})")
+        for handle in handles:
+            driver.switch_to.window(handle)
+            self.page.until(_HAS_RELOADED_JS)
+            self.settle()
 
     def close_all(self) -> None:
         driver = self.page.driver
@@ -66,7 +82,7 @@ class Tabs:
 def press_next_button(reader: Reader, student: str = "Ada") -> bool:
     """Do what the exercise's card offers; return False if it is finished."""
     if reader.texts("#ex-begin"):
-        if not reader.page.evaluate("document.querySelector('#student').value"):
+        if reader.page.evaluate("document.querySelector('#student')?.value === ''"):
             reader.fill("#student", student)
         reader.click("#ex-begin")
     elif reader.texts("#card .question"):

@@ -16,6 +16,7 @@ from tests.browser.course import STEP_BUTTON, choose_view, open_chapter
 from tests.browser.exercises import answer as answer_question
 from tests.browser.exercises import begin, follow, hand_in, run_commands
 from tests.browser.storage import saved_files
+from tests.browser.students import credited_by, working
 from tests.browser.test_exported_page import VIEWPORT_SIZES, screenshot_path
 from tests.released.test_browser import STORAGE, STORED_RECORD_JSON
 from tests.support.messages import says, wording
@@ -186,8 +187,9 @@ def test_browser_submissions_get_the_same_grade_from_the_cli(reader):
     reader.click("#to-exercises")
     assert reader.texts(".exercise[data-id=ours]"), "the teacher's own"
     for name in ("first-quorum", "no-majority"):  # test_exercises.py has kill-leader
-        follow(reader, f".exercise[data-id={name}]", "#student")
-        reader.page.evaluate("document.querySelector('#student').value = 'Ada 李'")
+        follow(reader, f".exercise[data-id={name}]", "#ex-begin")
+        if name == "first-quorum":
+            reader.page.evaluate("document.querySelector('#student').value = 'Ada 李'")
         reader.click("#ex-begin")
         reader.click("#ex-hint")
         assert reader.texts("#card blockquote")
@@ -300,7 +302,7 @@ def test_browser_storage_from_an_earlier_release_is_restored(still_reader, url):
     assert says(reader.texts("#card h2")[0], "tab.ex.step", score=6, most=12)
 
 
-@pytest.mark.full(in_system=["eb7b50e3a"])
+@pytest.mark.full(in_system=["eb7b50e3a", "afb028c83"])
 @pytest.mark.long(in_full=["f3567cf8"])
 @pytest.mark.parametrize("entry", STORAGE)
 def test_progress_stored_by_a_released_site_is_shown(entry, still_reader, url):
@@ -327,6 +329,12 @@ def test_progress_stored_by_a_released_site_is_shown(entry, still_reader, url):
     assert f"{wording('tab.code.track.counter')} ✓" in reader.texts("#tracks option")
     (heading,) = reader.texts("#code-exercise summary")
     assert says(heading, "tab.ex.step", score=2.5, most=15)
+    assert [working(reader)] == credited_by(reader, "#code-submit") == ["Ann"]
+    if any(lab["id"] == "attempt start-order" for lab in STORAGE[entry]["labs"]):
+        reader.visit(f"{url}#exercise=start-order")  # stored since 0.10.0
+        signature = wording("tab.ex.signed", names="Ann")
+        assert reader.texts("#ex-result small") == [signature]
+        assert credited_by(reader, "#ex-submit") == ["Ann"]
 
 
 @pytest.mark.full

@@ -113,6 +113,18 @@ def test_page_stops_until_the_prediction_is_made_and_its_step_has_played(reader)
     assert address(reader).endswith("locks&section=a-queue-instead-of-a-crowd")
 
 
+def test_link_to_a_chapter_returns_to_where_it_was_left(reader, url):
+    reader.click("#show-chapter")
+    scroll_to(reader, ".step", 3)
+    reader.page.until("location.hash.includes('section')")
+    place = address(reader)
+    reader.visit(f"{url}#course=partitions")
+    assert address(reader) == place
+    reader.click("#contents")
+    reader.click("#chapters a[href*=partitions]")
+    reader.page.until("location.hash === '#course=partitions'")
+
+
 def test_looking_up_a_term_uncovers_nothing_for_good(reader):
     reader.click("#contents")
     reader.click("#terms a", reader.texts("#terms a").index(TERM))

@@ -6,6 +6,7 @@ from labctl.base.console.console import Console
 from labctl.classroom.grader.grading import grade
 from tests.browser.axe import axe_violations, load_axe
 from tests.browser.course import choose, settle, shown_text
+from tests.browser.students import working
 from tests.browser.tabs import FREEZE_JS
 from tests.browser.test_small_screens import box_of
 from tests.labctl.classroom.assignments.replications import WRONG
@@ -170,9 +171,7 @@ def test_recipe_exercise_is_kept_when_switching_screens_and_is_graded(reader, ur
     assert path.name in reader.texts("#code-submitted")[0]
     choose(reader, "#tracks", "rules")
     settle(reader)
-    assert (
-        reader.page.evaluate("document.querySelector('#code-student').value") == "Ann"
-    )
+    assert working(reader) == "Ann"
 
 
 @pytest.mark.full

@@ -8,6 +8,7 @@ from labctl.core.execution.sandbox import Sandbox
 from tests.browser.axe import axe_violations, load_axe
 from tests.browser.course import address
 from tests.browser.exercises import answer, begin, follow, hand_in, run_commands
+from tests.browser.students import change, working
 from tests.browser.test_small_screens import box_of
 from tests.support.messages import says, wording
 from tools.harness.browser.site import IS_IDLE_JS, open_reader
@@ -16,7 +17,6 @@ from tools.harness.waiting import wait_for
 pytestmark = [pytest.mark.browser, pytest.mark.site, pytest.mark.slow]
 
 PHONE = (390, 750)
-NAMES_JS = "[...document.querySelectorAll('#card input')].map((one) => one.value)"
 # A third of Python arrives, and the rest when the test says so.
 SLOW_DOWNLOAD_JS = """{
   const real = fetch;
@@ -67,8 +67,8 @@ def test_pair_on_a_phone_begins_during_the_download_and_hands_in(url, tmp_path):
             reader.click(last_button)
         file = reader.downloads / "kill-leader-Ada.sub.gz"
         wait_for(lambda: file.exists() and file.stat().st_size, "the download")
-        follow(reader, "#ex-onward", "#student")
-        assert page.evaluate(NAMES_JS) == ["Ada", "Bo"]
+        follow(reader, "#ex-onward", "#ex-begin")
+        assert working(reader) == "Ada; Bo"
         reader.click("#ex-begin")
         reader.page.evaluate("quorumlab.app.navigate('exercise=kill-leader')")
         page.until("Boolean(document.querySelector('#ex-result'))")
@@ -87,9 +87,8 @@ def test_saved_notice_names_everyone_in_the_file(still_reader, url):
     assert hand_in(reader) == file
     notice = wording("tab.ex.saved.unfinished", file=file, names="Ada，Bo")
     assert reader.texts("#ex-saved") == [notice]
-    reader.click("#ex-menu summary")
-    reader.fill("#ex-partners", "Cy")
-    assert reader.texts("#ex-saved") == [notice], "the file is as it was"
+    change(reader, partners="Cy")
+    assert reader.texts("#ex-saved") == [], "that file has the former names"
     hand_in(reader)
     assert reader.texts("#ex-saved") == [notice.replace("，Bo", "，Bo; Cy")]
 
@@ -136,6 +135,18 @@ def test_list_leads_to_each_exercise_and_back(still_reader, url):
     follow(reader, ".exercise[data-id=write-zab]", "#code-check")
     assert address(reader) == "#code=server-replication"
     reader.click("#code-start")
-    assert (
-        reader.page.evaluate("document.querySelector('#code-partners').value") == "Bo"
-    )
+    assert working(reader) == "Ada; Bo"
+
+
+@pytest.mark.full
+def test_invalid_answer_on_a_phone_is_explained_beside_its_question(still_reader, url):
+    reader = still_reader
+    reader.visit(f"{url}#exercises=all", PHONE)
+    begin(reader, "herd-effect")
+    answer(reader, "-many")
+    assert reader.texts("#ex-invalid") == [wording("tab.ex.format.number")]
+    for part in (".question", "#ex-invalid", ".working"):
+        assert is_on_screen(reader, part), part
+    reader.paste(".question input", "2")
+    reader.click(".question button")
+    assert (reader.code, reader.texts("#ex-invalid")) == (0, [])

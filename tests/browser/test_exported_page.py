@@ -8,7 +8,7 @@ import pytest
 
 from labctl.core.execution.sandbox import Sandbox
 from labctl.core.lab.runs import load
-from labctl.web.pictures.html import html
+from labctl.web.pictures.html import Heading, html
 from labctl.web.pictures.spacetime import full_scope
 from tests.support.goldens import is_rewriting
 from tests.support.messages import wording
@@ -46,6 +46,19 @@ def page(browser: Page, file: Path) -> Iterator[Page]:
         r for r in browser.requests if not r.startswith(("file:", "data:"))
     ]
     assert external_requests == []
+
+
+def test_page_of_a_failed_test_shows_its_rule_as_text(browser: Page, tmp_path: Path):
+    run, file = load(RECORDING), tmp_path / "run.html"
+    heading = Heading(("test_a", "test_a"), "<i>B</i> must wait\nassert False")
+    page = html(run, full_scope(run), "en", heading=heading)
+    file.write_text(page, encoding="utf-8")
+    browser.open_fresh_tab()
+    browser.open(file.as_uri())
+    browser.until(IS_READY_JS)
+    assert browser.evaluate("document.title") == "test_a"
+    shown = browser.evaluate("document.getElementById('failure').innerText")
+    assert shown == heading.failure
 
 
 def is_visible_script(part: str, box: str) -> str:

@@ -4,6 +4,7 @@ import pytest
 
 from tests.browser.course import address, open_chapter, shown_text
 from tests.browser.exercises import answer, begin, follow, hand_in, run_commands
+from tests.browser.students import working
 from tests.browser.test_exported_page import VIEWPORT_SIZES
 from tests.browser.test_small_screens import LAPTOP_SIZES, box_of
 from tests.support.messages import says, wording
@@ -106,13 +107,11 @@ def test_finished_exercise_leads_on_and_the_name_is_asked_once(reader):
     follow(reader, "#ex-all", ".exercise[data-finished]")
     points = wording("ex.points", score=1, most=7)
     assert reader.texts(".exercise[data-finished] small") == [f"✓ {points}"]
-    follow(reader, ".exercise[data-id=stale-read]", "#student")
+    follow(reader, ".exercise[data-id=stale-read]", "#ex-begin")
     reader.click("#ex-begin")
     assert hand_in(reader) == "held-commit-Ada.sub.gz"
     reader.click("#to-code")
-    assert (
-        reader.page.evaluate("document.querySelector('#code-student').value") == "Ada"
-    )
+    assert working(reader) == "Ada"
 
 
 def test_no_server_stays_selected_when_the_lab_is_gone(reader):

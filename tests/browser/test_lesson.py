@@ -33,10 +33,11 @@ HOST = "127.1"
 
 
 @contextmanager
-def presenting(cli):
+def presenting(cli, *options):
     """Serve the lesson, and yield the links for the projector and for phones."""
     port = str(cli.base_port)
-    with cli.popen("ex", "present", "lesson", "--host", HOST, "--port", port) as server:
+    args = ("ex", "present", "lesson", "--host", HOST, "--port", port, *options)
+    with cli.popen(*args) as server:
         try:
             yield re.findall(r"http\S+", "".join(next(server.stdout) for _ in range(3)))
         finally:
@@ -138,6 +139,33 @@ def test_votes_and_hands_survive_a_second_window_a_failed_start_and_a_restart(
         browser.press("ArrowRight")
         browser.until(f"{VOTE_COUNTS_JS} === '7,1,0'")
         assert browser.evaluate("document.querySelector('input').value") == "7"
+        browser.open_fresh_tab()
+    browser.console_errors.clear()  # the requests while labctl was not running
+
+
+@pytest.mark.full
+def test_hands_that_are_typed_while_labctl_is_stopped_are_kept(browser, cli):
+    with presenting(cli) as (projector_link, _):
+        browser.open_fresh_tab()
+        browser.open(f"{projector_link}#6")
+    browser.until(f"!/\\d/.test({TALLY_JS})")
+    assert says(browser.evaluate(TALLY_JS), "page.slides.offline")
+    browser.press("ArrowRight")
+    browser.evaluate("document.querySelector('input').focus()")
+    browser.press("7")
+    browser.reopen()  # the tab is closed, too
+    with presenting(cli) as (projector_link, _):
+        browser.open(f"{projector_link}#6")
+        browser.press("ArrowRight")
+        browser.until(f"{VOTE_COUNTS_JS} === '7,0,0'")
+        wait_for(
+            lambda: post_form(projector_link, poll="copies")["hands"] == {"1": "7"},
+            "labctl to get the hands",
+        )
+    before = browser.evaluate(TALLY_JS)
+    with presenting(cli, "--again"):
+        browser.until(f"{TALLY_JS} !== {json.dumps(before)}")
+        assert says(browser.evaluate(TALLY_JS), "page.slides.expired")
         browser.open_fresh_tab()
     browser.console_errors.clear()  # the requests while labctl was not running
 

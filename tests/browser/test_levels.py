@@ -26,8 +26,9 @@ def shared_link(page):
 def handed_in_score(reader, level):
     reader.page.until("Boolean(document.querySelector('#level-hand-in'))")
     reader.click("#level-hand-in")
-    reader.fill("#level-student", "Ada")
-    reader.click("#level-submit")
+    if reader.texts("dialog[open] #student-name"):
+        reader.fill("#student-name", "Ada")
+        reader.click("#student-save")
     file = reader.downloads / f"{level}-Ada.sub.gz"
     wait_for(lambda: file.exists() and file.stat().st_size, "the download")
     with Sandbox() as box:
@@ -247,11 +248,11 @@ def test_puzzle_level_solved_in_the_browser_is_submitted_and_graded(still_reader
     solve_level(reader, "two-of-three")
     assert says(reader.texts("#level-points")[0], "tab.level.points", score=4.5, most=5)
     reader.click("#level-hand-in")
-    reader.fill("#level-student", "Ada")
-    reader.fill("#level-partners", "Bo; Cy")
-    reader.click("#level-submit")
+    reader.fill("#student-name", "Ada")
+    reader.fill("#student-name-partners", "Bo; Cy")
+    reader.click("#student-save")
     file = reader.downloads / "two-of-three-Ada.sub.gz"
-    assert file.name in reader.texts(".hand-in p")[0]
+    assert file.name in reader.texts("#level-saved")[0]
     wait_for(lambda: file.exists() and file.stat().st_size, "the download")
     with Sandbox() as box:
         result = box.run(["grade", str(file), "--format", "json", "--rerun"])
@@ -259,6 +260,10 @@ def test_puzzle_level_solved_in_the_browser_is_submitted_and_graded(still_reader
     assert json.loads(result.out)["submissions"][0]["partners"] == ["Bo", "Cy"]
     (marks,) = json.loads(result.out)["submissions"]
     assert (marks["student"], marks["score"]) == ("Ada", 4.5)
+    reader.click("#level-again")
+    (points,) = reader.texts("#level-points")
+    assert says(points, "tab.level.points", score=4.5, most=5)
+    assert says(points, "tab.ex.signed", names="Ada; Bo; Cy")
 
 
 def test_lost_write_and_diverged_logs_are_visible_in_the_picture(animated_reader, url):

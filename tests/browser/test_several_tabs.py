@@ -1,16 +1,18 @@
-"""No finished work and no typed code is lost or hidden, whatever the tabs do."""
+"""No work is lost, hidden or credited to the wrong student, whatever the tabs do."""
 
 import gzip
 import json
+from dataclasses import dataclass, field
 from random import Random
 
 import pytest
 
 from labctl.base.console.console import Console
 from labctl.classroom.grader.grading import grade
-from tests.browser.exercises import hand_in
+from tests.browser.exercises import answer, hand_in
 from tests.browser.levels import click_move, solve_level
 from tests.browser.storage import saved_files
+from tests.browser.students import change, credited_by, names_shown, text_in_view_of
 from tests.browser.tabs import (
     FREEZE_JS,
     SOURCE_JS,
@@ -38,20 +40,38 @@ ADDRESSES = (
     CODE,
 )
 PHONE = (390, 750)
+DESKTOP = (1440, 900)
 ACTIONS = 24
+COPIES_JS = """import('quorumlab/site/saved-labs.js').then((labs) => labs.savedLabs())
+  .then((labs) => labs.map(({id}) => `${id}`).filter((id) => id.startsWith('copy')))"""
 
 
+@dataclass
 class Student:
-    """Works in any tab at random, and remembers what has been achieved."""
+    """What one of the students has entered and achieved."""
+
+    name: str = ""
+    partners: list[str] = field(default_factory=list)
+    results: dict[str, str] = field(default_factory=dict)  # the points, by address
+    solved: set[str] = field(default_factory=set)
+    typed: str = ""
+
+
+class SharedBrowser:
+    """Two students take turns, and work in any tab at random."""
 
     def __init__(self, tabs: Tabs, rng: Random) -> None:
         self.tabs = tabs
         self.reader = tabs.reader
         self.rng = rng
         self.addresses: dict[str, str] = {}  # by tab
-        self.results: dict[str, str] = {}  # by address
-        self.solved: set[str] = set()
-        self.typed = ""
+        self.student, self.other = Student(), Student()
+        self.names: list[str] = []  # all that were ever typed
+        self.file_count = 0
+
+    def new_name(self) -> str:
+        self.names.append(f"Kim{len(self.names):02}")
+        return self.names[-1]
 
     def open_links(self, *addresses: str) -> None:
         self.addresses = {self.tabs.open(address): address for address in addresses}
@@ -59,50 +79,109 @@ class Student:
     def act(self) -> None:
         tab = self.rng.choice(list(self.addresses))
         self.tabs.choose(tab)
-        action = self.rng.choices(("work", "go", "reload"), (5, 4, 1))[0]
+        actions = ("work", "go", "reload", "partners", "correct")
+        action = self.rng.choices(actions, (4, 5, 1, 2, 1))[0]
         if action == "go":
             self.addresses[tab] = self.rng.choice(ADDRESSES)
             self.tabs.go(self.addresses[tab])
         if action == "reload":
             self.reader.reload()
             self.tabs.settle()
+        if action == "partners" and self.student.name:
+            self.student.partners = [self.new_name()] * self.rng.choice((0, 1, 1))
+            change(self.reader, partners="".join(self.student.partners))
+        if action == "correct" and self.student.name:
+            self.student.name = self.new_name()
+            change(self.reader, name=self.student.name)
         self.work(self.addresses[tab])
+
+    def hand_over(self) -> None:
+        if not self.student.name:
+            return
+        self.reader.click("#panel .student")
+        self.student, self.other = self.other, self.student
+        self.tabs.hand_over("#students button")  # the other student, or else a new one
 
     def work(self, address: str) -> None:
         kind, _, name = address.partition("=")
         if kind == "code":
-            self.check_code()
-            text = f"#{self.rng.randrange(1000)}"
-            type_code(self.reader, text)
-            self.typed = text + self.typed
-        elif kind == "level" and name not in self.solved:
-            solve_level(self.reader, name)
-            self.solved.add(name)
-        elif kind == "exercise":
+            self.work_on_code()
+        elif kind == "level":
+            self.work_on_level(name)
+        else:
             self.work_on_exercise(address, self.rng.choice((1, 3, 40)))
 
+    def work_on_code(self) -> None:
+        self.check_code()
+        text = f"#{self.rng.randrange(1000)}"
+        type_code(self.reader, text)
+        self.student.typed = text + self.student.typed
+        if self.reader.texts("#code-exercise:not([open])"):
+            self.reader.click("#code-exercise summary")
+        if self.reader.texts("#code-start"):
+            self.give_names("#code-student")
+            self.reader.click("#code-start")
+        self.check_file("#code-submit")
+
+    def work_on_level(self, name: str) -> None:
+        if name not in self.student.solved:
+            self.check_name_in_view("#level-hint")
+            solve_level(self.reader, name)
+            self.student.solved.add(name)
+        if self.student.name:
+            self.check_file("#level-hand-in")
+
     def work_on_exercise(self, address: str, clicks: int) -> None:
-        if address in self.results:
-            assert self.reader.texts("#ex-result") == [self.results[address]]
+        reader, results = self.reader, self.student.results
+        if address in results:
+            assert self.points() == results[address]
+        self.give_names("#student")
         for _ in range(clicks):
-            if not press_next_button(self.reader):
+            if reader.texts("#card .question"):
+                self.check_name_in_view(".question button")
+            if not press_next_button(reader):
                 break
-        for result in self.reader.texts("#ex-result"):
-            self.results[address] = result
+        if reader.texts("#ex-result"):
+            results[address] = self.points()
+        elif reader.texts("#ex-menu:not([open])"):
+            reader.click("#ex-menu summary")
+        self.check_file("#ex-submit")
+
+    def points(self) -> str:
+        (result,) = self.reader.texts("#ex-result")
+        return result.removesuffix(self.reader.texts("#ex-result small")[0])
+
+    def give_names(self, name_field: str) -> None:
+        if not self.student.name:
+            self.student.name = self.new_name()
+            self.student.partners = [self.new_name()]
+            self.reader.fill(name_field, self.student.name)
+            self.reader.fill(f"{name_field}-partners", self.student.partners[0])
+
+    def check_name_in_view(self, selector: str) -> None:
+        assert self.student.name in text_in_view_of(self.reader, selector)
+
+    def check_file(self, selector: str) -> None:
+        shown = names_shown(self.reader, self.names)
+        credited = credited_by(self.reader, selector)
+        assert credited == [self.student.name, *self.student.partners]
+        assert set(credited) == shown
+        self.file_count += 1
 
     def check_code(self) -> None:
         source = self.reader.page.evaluate(f"{SOURCE_JS}.value")
-        assert source.startswith(f'{self.typed}"""')
+        assert source.startswith(f'{self.student.typed}"""')
 
     def check_everything(self) -> None:
         tabs, reader = self.tabs, self.reader
         tabs.go("exercises=all")
-        finished = {address.partition("=")[2] for address in self.results}
+        finished = {address.partition("=")[2] for address in self.student.results}
         reader.page.until("Boolean(document.querySelector('#ex-list'))")
         tabs.settle()
         assert ticked(reader) == finished
         tabs.go("levels")
-        assert set(reader.texts(".tile[data-solved] code")) == self.solved
+        assert set(reader.texts(".tile[data-solved] code")) == self.student.solved
+        assert reader.page.evaluate(COPIES_JS) == []
         tabs.go(CODE)
         self.check_code()
 
@@ -114,19 +193,23 @@ class Student:
 def test_work_survives_tabs_reloads_and_restarts(browser, seed, url, tmp_path):
     rng = Random(seed)
     with open_reader(browser, tmp_path) as reader:
-        tabs = Tabs(reader, url)
-        student = Student(tabs, rng)
+        size = rng.choice((PHONE, DESKTOP)) if browser == "chromium" else DESKTOP
+        tabs = Tabs(reader, url, size)
+        shared = SharedBrowser(tabs, rng)
         for _ in range(2):
-            student.open_links(*rng.choices(ADDRESSES, k=rng.choice((2, 3))))
-            for _ in range(ACTIONS // 2):
-                student.act()
+            shared.open_links(*rng.choices(ADDRESSES, k=rng.choice((2, 3))))
+            turn = rng.randrange(3, ACTIONS // 2)
+            for number in range(ACTIONS // 2):
+                if number == turn:
+                    shared.hand_over()
+                shared.act()
             for tab in tabs.handles:
                 tabs.choose(tab)
-                student.check_everything()
+                shared.check_everything()
             tabs.restart_browser()
         tabs.open("levels")
-        student.check_everything()
-        assert student.results or student.solved or student.typed
+        shared.check_everything()
+        assert shared.file_count
 
 
 @pytest.mark.full
@@ -161,6 +244,12 @@ def my_labs(reader) -> list[str]:
     return reader.texts(".saved-lab code")
 
 
+def dismiss_dialog(reader) -> str:
+    (text,) = reader.texts("dialog[open] #dialog-body")
+    reader.click("#dialog form button")
+    return text
+
+
 def test_click_in_a_tab_that_fell_behind_shows_the_finished_attempt(tabs):
     reader = tabs.reader
     behind = tabs.open("exercise=next-in-line")
@@ -173,26 +262,71 @@ def test_click_in_a_tab_that_fell_behind_shows_the_finished_attempt(tabs):
     tabs.choose(behind)
     reader.click("#ex-run")
     assert reader.texts("#ex-result") == [result]
-    assert reader.texts("#notice") == [wording("tab.ex.elsewhere")]
+    assert dismiss_dialog(reader) == wording("tab.ex.elsewhere")
     assert reader.commands == commands
     assert len(my_labs(reader)) == 1
 
 
+# Python answers this request only after `release()`.
+HOLD_JS = """{
+  const {python} = quorumlab.session;
+  const request = python.request.bind(python);
+  const released = new Promise((resolve) => (window.release = resolve));
+  python.request = async (target, body) => {
+    if (target === "%s") {
+      window.isHeld = true;
+      await released;
+    }
+    return request(target, body);
+  };
+  null;
+}"""
+LAST_ANSWER_JS = "void document.querySelector('.question button:last-child').click()"
+
+
 @pytest.mark.full
-def test_save_that_loses_a_race_is_kept_as_another_version(tabs):
-    reader = tabs.reader
+@pytest.mark.parametrize(
+    ("held", "message", "copies"),
+    [("save", "tab.ex.conflict.kept", 1), ("restore", "tab.ex.elsewhere", 0)],
+)
+def test_tab_whose_answer_came_second_says_so(tabs, held, message, copies):
+    """It answers just before the other tab does, or while it is catching up."""
+    reader, page = tabs.reader, tabs.page
+    loser = tabs.open("exercise=kill-leader")
+    press_next_button(reader)
+    page.evaluate(HOLD_JS % held)
+    if held == "save":
+        page.evaluate(LAST_ANSWER_JS)
     tabs.open("exercise=kill-leader")
-    press_next_button(reader)
-    reader.page.evaluate("void (window.begun = quorumlab.lab.saved)")
-    press_next_button(reader)
-    reader.page.evaluate(
-        "import('quorumlab/site/attempts.js').then((attempts) =>"
-        " attempts.saveAttempt({...begun, savedAt: Date.now()}, begun))"
-    )
-    reader.reload()
-    assert reader.texts("#ex-run code") == ["labctl up --nodes 5"]
-    title = "The leader dies"
-    assert my_labs(reader) == [wording("tab.labs.copy", title=title), title]
+    answer(reader)
+    predicted = reader.texts(".predicted")
+    page.driver.switch_to.window(loser)
+    page.until("window.isHeld")
+    if held == "restore":
+        page.evaluate(LAST_ANSWER_JS)
+    page.evaluate("void release()")
+    tabs.settle()
+    assert dismiss_dialog(reader) == wording(message)
+    assert reader.texts(".predicted") == predicted
+    assert len(page.evaluate(COPIES_JS)) == copies
+
+
+@pytest.mark.full
+def test_visible_tab_that_follows_saves_nothing(tabs):
+    reader, page = tabs.reader, tabs.page
+    follower = tabs.open("exercise=kill-leader")
+    page.evaluate(FREEZE_JS.replace("true", "false"))  # as in a second window
+    page.evaluate(HOLD_JS % "save")
+    tabs.open("exercise=kill-leader")
+    result = finish(reader)
+    page.driver.switch_to.window(follower)
+    page.until("window.isHeld || Boolean(document.querySelector('#ex-result'))")
+    assert not page.evaluate("Boolean(window.isHeld)")
+    tabs.settle()
+    assert reader.texts("#ex-result") == [result]
+    assert page.evaluate(COPIES_JS) == []
+    tabs.go("exercises=all")
+    assert ticked(reader) == {"kill-leader"}
 
 
 @pytest.mark.full
@@ -254,7 +388,9 @@ def test_forked_copies_of_a_release_open_with_the_furthest_of_each_attempt(tabs)
     rows = my_labs(reader)
     other = wording("tab.labs.copy", title="The leader dies")
     assert (len(rows), rows.count(other)) == (5, 2)
+    reader.page.evaluate("window.confirm = (text) => Boolean(window.asked = text)")
     reader.click(".saved-lab > :first-child", rows.index(other))
+    assert reader.page.evaluate("asked") == wording("tab.labs.copy.sure")
     reader.page.until("Boolean(document.querySelector('#ex-run'))")
     tabs.settle()
     swapped = my_labs(reader)

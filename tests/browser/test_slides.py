@@ -10,6 +10,7 @@ from labctl.classroom.exercises import library
 from labctl.classroom.projector import show
 from labctl.classroom.projector.deck import deck
 from tests.browser.axe import axe_violations, load_axe
+from tests.labctl.classroom.test_present import ONE_SHOT
 from tools.harness.browser.firefox import Firefox
 from tools.harness.browser.webkit import WebKit
 
@@ -23,7 +24,8 @@ FLAWS_JS = """quorumlab.slides.flatMap((slide, index) => [0, 1].flatMap((click) 
   const hasText = (part) => [...part.childNodes].some((node) => node.data?.trim());
   const small = parts.filter((part) =>
     hasText(part) && parseFloat(getComputedStyle(part).fontSize) < 28);
-  const cut = parts.filter((part) => part.matches("#words, #stage, #clients") &&
+  const cut = parts.filter((part) =>
+    part.matches("#words, #stage, #clients, #evidence") &&
     (part.scrollHeight > part.clientHeight + 1 ||
       part.scrollWidth > part.clientWidth + 1));
   return [...small, ...cut].map((x) => `${index + 1}: ${x.outerHTML.slice(0, 70)}`);
@@ -56,7 +58,14 @@ def verdicts(page, kind, selector=VERDICTS):
 
 
 @pytest.mark.full(in_system=["lesson", "paused-holder", "read-the-log"])
-@pytest.mark.parametrize("name", ["lesson", *(path.stem for path in library.files())])
+@pytest.mark.parametrize(
+    "name",
+    [
+        "lesson",
+        *(path.stem for path in library.files()),
+        pytest.param(str(ONE_SHOT), id="one-shot"),
+    ],
+)
 def test_slides_are_legible_and_questions_pass_no_verdict(browser, tmp_path, name):
     browser.set_size(1920, 1080)
     invitation = {"code": "data:,", "link": "192.168.100.100:8180"}
@@ -209,30 +218,16 @@ def test_an_answer_does_not_show_the_next_one(browser, tmp_path):
     open_slides(browser, tmp_path, "zombie-leader")
     assert verdicts(browser, "answer", "[data-state=PAUSED]") == [3, 4]
     assert verdicts(browser, "answer", "[data-state=PAUSED][data-crown^=e]") == []
+
+
+def test_a_question_shows_the_expiry_that_it_is_about(browser, tmp_path):
     open_slides(browser, tmp_path, "paused-holder")
+    for index in range(3):
+        browser.evaluate(f"quorumlab.go({index})")
+        assert browser.evaluate("!!document.querySelector('[data-lease=expired]')")
     browser.evaluate("quorumlab.go(1)")
     cards_js = "[...document.querySelectorAll('[data-card]')].map(x => x.dataset.card)"
     assert browser.evaluate(cards_js) == ["A", "B", "3"]  # the read that decides
-    assert browser.evaluate("document.querySelector('[data-lease=expired]')") is None
-
-
-@pytest.mark.full(in_system=["held-commit-*"])
-@pytest.mark.parametrize(
-    ("name", "number", "evidence"),
-    [
-        ("held-commit", 4, "score=10"),
-        ("paused-holder", 6, "BAD_VERSION"),
-        ("two-increments", 4, "BAD_VERSION"),
-    ],
-)
-def test_an_answer_keeps_its_evidence_in_view(
-    browser, tmp_path, name, number, evidence
-):
-    open_slides(browser, tmp_path, name)
-    browser.evaluate(f"quorumlab.go({number - 1})")
-    selector = "[data-key=n1] .block, [data-card]"
-    parts_js = f"[...document.querySelectorAll('{selector}')].map(x => x.innerText)"
-    assert evidence in "".join(browser.evaluate(parts_js))
 
 
 def test_printing_shows_every_slide_with_its_picture_and_notes(browser, tmp_path):

@@ -3,9 +3,12 @@
 import pytest
 
 from labctl.base.console.console import Console
+from labctl.classroom.attempts.submission import PARTNERS_MAX
 from labctl.classroom.grader.grading import grade
 from tests.browser.axe import axe_violations, load_axe
-from tests.browser.exercises import hand_in
+from tests.browser.exercises import begin, hand_in
+from tests.browser.levels import solve_level
+from tests.browser.students import change, credited_by, retype, working
 from tests.browser.tabs import SOURCE_JS, Tabs, finish, ticked, type_code
 from tests.support.messages import wording
 from tools.harness.waiting import wait_for
@@ -15,16 +18,7 @@ pytestmark = [pytest.mark.browser, pytest.mark.site, pytest.mark.slow, pytest.ma
 
 def hand_over(tabs, selector):
     tabs.reader.click(".student")
-    choose(tabs, selector)
-
-
-def choose(tabs, selector):
-    tabs.page.evaluate("void (window.isOldPage = true)")
-    tabs.page.evaluate(
-        f"void setTimeout(() => document.querySelector('{selector}').click())"
-    )
-    tabs.page.until("!window.isOldPage && document.body.dataset.status === 'ready'")
-    tabs.settle()
+    tabs.hand_over(selector)
 
 
 def test_corrected_name_signs_every_attempt_and_keeps_its_points(still_reader, url):
@@ -40,7 +34,7 @@ def test_corrected_name_signs_every_attempt_and_keeps_its_points(still_reader, u
     load_axe(reader.page)
     assert axe_violations(reader.page) == []
     reader.paste("#student-name", "Mei Chen")
-    reader.click("#student-correct")
+    reader.click("#student-save")
     assert reader.texts("#ex-result small") == [
         wording("tab.ex.signed", names="Mei Chen")
     ]
@@ -53,6 +47,18 @@ def test_corrected_name_signs_every_attempt_and_keeps_its_points(still_reader, u
     wait_for(lambda: all(file.exists() for file in files), "the downloads")
     for graded in (grade(file, Console("en")) for file in files):
         assert (graded.student, graded.why) == ("Mei Chen", None)
+
+
+def test_dialog_takes_no_more_partners_than_the_grader_credits(still_reader, url):
+    reader = still_reader
+    reader.visit(f"{url}#exercise=start-order")
+    begin(reader, "start-order")
+    names = [f"Partner {number}" for number in range(PARTNERS_MAX + 1)]
+    change(reader, partners="; ".join(names))
+    assert working(reader) == "Ada"
+    retype(reader, "#student-name-partners", "; ".join(names[1:]))
+    reader.click("#student-save")
+    assert working(reader) == "; ".join(["Ada", *names[1:]])
 
 
 def test_next_student_begins_afresh_and_the_first_finds_everything(still_reader, url):
@@ -77,23 +83,64 @@ def test_next_student_begins_afresh_and_the_first_finds_everything(still_reader,
     assert reader.page.evaluate(f"{SOURCE_JS}.value").startswith("#a")
 
 
-def test_another_name_on_a_start_form_changes_nothing_until_the_student_chooses(
-    still_reader, url
-):
+def test_another_name_changes_nothing_until_the_student_chooses(still_reader, url):
     reader, tabs = still_reader, Tabs(still_reader, url)
     reader.visit(f"{url}#exercise=start-order")
-    result = finish(reader, "Ada")
-    tabs.go("exercise=next-in-line")
-    reader.paste("#student", "Bo")
-    reader.click("#ex-begin")
-    reader.click("#student-name")
+    finish(reader, "Ada")
+    change(reader, partners="Cy")
+    result = reader.texts("#ex-result")
+    tabs.go("level=two-of-three")
+    solve_level(reader, "two-of-three")
+    reader.click("#panel .student")
+    reader.paste("#student-name", "Bo")
     reader.page.press("Enter")
-    choose(tabs, "#student-new")
-    assert reader.page.evaluate("document.querySelector('#student').value") == "Bo"
-    reader.click(".student")
+    assert working(reader) == "Ada; Cy"
+    tabs.hand_over("#student-new")
+    assert working(reader) == "Bo"
+    reader.click("#panel .student")
     reader.paste("#student-name", "Ada")
-    reader.click("#student-correct")
+    reader.click("#student-save")
     assert reader.page.evaluate("document.querySelector('#student-name:invalid').value")
-    choose(tabs, "#students button")
+    tabs.hand_over("#students button")
     tabs.go("exercise=start-order")
-    assert reader.texts("#ex-result") == [result]
+    assert reader.texts("#ex-result") == result
+
+
+def test_names_typed_in_the_terminal_are_the_ones_on_the_screen(still_reader, url):
+    reader = still_reader
+    reader.visit(f"{url}#exercises=all")
+    reader.type("ex start kill-leader --student Ada")
+    reader.type("ex submit --partner Bo")
+    assert working(reader) == "Ada; Bo"
+    change(reader, "Ida", "Cy")
+    reader.type("ex start start-order")
+    reader.type("ex submit")
+    assert credited_by(reader, "#screen pre:last-child .file") == ["Ida", "Cy"]
+
+
+def test_partners_that_a_release_stored_count_until_they_are_changed(still_reader, url):
+    reader, tabs = still_reader, Tabs(still_reader, url)
+    reader.visit(f"{url}#exercises=all")
+    stored = {"student": "Ada", "partners kill-leader": "Bo", "last partners": "Cy"}
+    for name, value in stored.items():
+        reader.page.evaluate(f"localStorage['quorumlab /lab/ {name}'] = '\"{value}\"'")
+    for name, partner in (("start-order", "Cy"), ("kill-leader", "Bo")):
+        begin(reader, name)
+        assert working(reader) == f"Ada; {partner}"
+        reader.click("#ex-menu summary")
+        assert credited_by(reader, "#ex-submit") == ["Ada", partner]
+    change(reader, partners="")
+    reader.click("#ex-menu summary")
+    assert credited_by(reader, "#ex-submit") == ["Ada"]
+    tabs.go("exercise=start-order")
+    assert working(reader) == "Ada"
+
+
+def test_names_last_until_a_reload_in_a_browser_that_stores_nothing(still_reader, url):
+    reader = still_reader
+    reader.visit(f"{url}#exercises=all")
+    reader.page.evaluate("void (Storage.prototype.setItem = () => { throw Error(); })")
+    begin(reader, "kill-leader")
+    change(reader, "Ida", "Bo")
+    reader.click("#ex-menu summary")
+    assert credited_by(reader, "#ex-submit") == ["Ida", "Bo"]

@@ -51,10 +51,12 @@ def base_with_pip(folder: Path) -> Iterator[str]:
         _BASE_DOCKERFILE.format(base=engine.base_image(), name=name)
     )
     run(["docker", "build", "--force-rm", "-t", name, "."], folder)
+    # A session's fixture ends within the last test, from which Docker may be hidden.
+    environment = dict(os.environ)
     try:
         yield name
     finally:
-        run(["docker", "rmi", name], folder)
+        run(["docker", "rmi", name], folder, environment)
 
 
 def with_plugins(folder: Path, *plugins: str) -> dict[str, str]:

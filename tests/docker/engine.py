@@ -3,6 +3,7 @@
 import os
 import shutil
 import subprocess
+from functools import cache
 
 from labctl.core.runtimes.docker.build_context import build_context, pack
 
@@ -27,6 +28,7 @@ def missing() -> str:
     return ""
 
 
+@cache  # docker-compose takes a second to start
 def compose() -> list[str]:
     """Return the command that runs compose, v2 or 1.29; empty if there is none."""
     for command in (["docker", "compose"], ["docker-compose"]):

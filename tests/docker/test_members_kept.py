@@ -53,6 +53,7 @@ class MemberContainers:
             *("run", "-d", "--name", self.of(sid), "--network", self.name),
             *("--network-alias", f"zoo{sid}", "-p", f"{self.address(sid)}:2181"),
             *("-v", f"{self.of(sid)}:/data", "-e", f"ZOO_MY_ID={sid}"),
+            *("-e", "ZOO_DATA_LOG_DIR=/data"),  # the log must outlive the container too
             *("-e", f"ZOO_SERVERS={servers}", "-e", f"ZOO_CFG_EXTRA={EXTRA_SETTINGS}"),
             *(
                 "-e",

@@ -15,13 +15,20 @@ import yaml
 from tools.harness import pages
 
 EXAMPLE_PLAN = yaml.safe_load(Path(__file__).with_suffix(".yaml").read_text("utf-8"))
-_DEVELOPER_PAGES = [
-    "labctl/README.md",
-    "labctl/web/frontend/README.md",
-    "node/README.md",
-    "node/README.zh.md",
+_DEVELOPER_GLOBS = (
+    "CONTRIBUTING.md",
+    "labctl/**/README.md",
+    "node/README*.md",
+    "tests/docs/README.md",
+    "tests/released/README.md",
+    "tools/**/README.md",
+)
+DEVELOPER_PAGES = [
+    path.relative_to(pages.ROOT).as_posix()
+    for pattern in _DEVELOPER_GLOBS
+    for path in sorted(pages.ROOT.glob(pattern))
 ]
-PAGES = [*pages.PAGES, "CONTRIBUTING.md", *_DEVELOPER_PAGES]
+PAGES = [*pages.PAGES, *DEVELOPER_PAGES]
 
 _CODE_BLOCK_PATTERN = re.compile(r"^ *```(\w*)\n(.*?)^ *```$", re.MULTILINE | re.DOTALL)
 _PROGRAM_ALTERNATIVES = "|".join(map(re.escape, EXAMPLE_PLAN["programs"]))

@@ -101,6 +101,9 @@ simulated:
 groups:
   term: ["export LABCTL_EXERCISES=*", "labctl ex lint keep-writing", "labctl ex submit -o ana.sub.gz",
     "labctl grade * --accept *", "labctl grade * --regrade", "python -m zipfile *"]
+  grading_programs: ["docker build -t grader .", "docker run --rm -i grader *", sh test-all.sh,
+    "sed * ~/result.xml", done,
+    "labctl grade unpacked *", "python3 -m zipfile -c *"]
   term_install: ["uv tool install --force *"]
   backup: [labctl start 1, labctl start all]
   snapshot: ["curl -H *"]
@@ -138,6 +141,7 @@ groups:
   pip_install: ["pip install *"]
   programs: ["labctl run *election.py*", labctl why C, labctl kill A]
   programs_pytest: ["pytest test_leader.py *"]
+  programs_search: ["pytest test_holder.py *"]
   pytest_guide: [pytest test_my_program.py]
   lose_replies: ["pytest *--zk-lose-repl*"]
 
@@ -160,7 +164,7 @@ groups:
 
   # Commands for developers need no test.
   developer: [make check, make fix, "make test*", "make docs*", make pictures,
-    make mutants, make code-mutants, make windows, make macos, "make bench*", "make .venv/*", .ci/run,
+    make mutants, make code-mutants, make windows, make macos, "make bench*", "make .venv/*",
     ".venv/bin/python -m pytest *", "python -m tests.simulator.replay *"]
 
 # The test that runs the Python blocks of each page.

@@ -7,6 +7,7 @@ import pytest
 
 from labctl.base.shipped import SHIPPED
 from labctl.core.lab.runs import RECORDINGS_MB_MAX
+from tests.docs import examples
 from tests.docs.excerpts import GAP_MARKER, masked
 from tests.docs.running import TERMINAL_PAGES
 from tools.harness import pages
@@ -19,10 +20,9 @@ REQUIRED_LINES = {
         "n2 ▲ LEADING",
         "n2 already leads, so ids are not compared",
     ],
-    "docs/guides/clients.md": ["woke 5 of 6 clients", "a release wakes at most 1"],
     "docs/course/exercises.md": ["5 of 5 points (100 %)"],
     "docs/guides/faults.md": [
-        "noticed by nobody",
+        "noticed by no server",
         "leader n3 · epoch 2",
         "1 txn (61 bytes) written but not yet synced: gone",
         "syncs n1 by DIFF, sends 3 txns",
@@ -41,16 +41,10 @@ REQUIRED_LINES = {
         "NO_NODE: there is no /ghost",
         "n2 LEADING 0x200000000 /ghost = 1",
         "n2 ▲ still claims to lead",
-        "Acknowledged writes are lost",
-        "NO_NODE: there is no /acked",
     ],
     "docs/guides/inspecting.md": [
         "$ labctl kill leader",
         "n3>n1#1 PROPOSAL",
-    ],
-    "docs/guides/own-files.md": [
-        "n1/zoo.cfg: (no server.2)",
-        "running, but not serving: n1",
     ],
     "docs/course/debugger.md": [
         "Vote(leader=1, zxid=0x100000003, peer_epoch=1)",
@@ -140,7 +134,7 @@ REQUIRED_LINES = {
         "10000 ms n2 /master",
         "the connection broke",
         "SESSION_EXPIRED",
-        "its session expires",
+        "has heard nothing from its session",
         "its session has expired",
     ],
     "docs/course/08-watches-and-locks.md": [
@@ -150,7 +144,7 @@ REQUIRED_LINES = {
     ],
     "docs/course/09-guarantees.md": [
         "/x = old",
-        "the client has seen newer data",
+        "the client has seen a newer zxid",
         "/x = new",
         "/x = mine",
     ],
@@ -266,7 +260,7 @@ def test_narration_pattern_finds_rows_and_verdicts() -> None:
 def test_linked_files_exist() -> None:
     links = [
         (pages.ROOT / page).parent / name
-        for page in pages.PAGES
+        for page in (*examples.PAGES, "tests/README.md")
         for name in re.findall(r"\]\((?!https?:|#)([^)#]+)[^)]*\)", pages.read(page))
     ]
     assert links

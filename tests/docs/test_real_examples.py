@@ -51,21 +51,43 @@ def backup_scripts():
     return sorted(scripts, key=lambda script: script.count("docker"))
 
 
-def test_copied_data_directory_restores_the_old_tree(cli, tmp_path):
+@pytest.mark.parametrize("has_log_dir", [False, True])
+def test_copied_data_directory_restores_the_old_tree(cli, tmp_path, has_log_dir):
     cli.up()
+    folders = {node: [data_directory(cli, node)] for node in (1, 2, 3)}
+    if has_log_dir:
+        cli.ok("stop", "all")
+        for node, own in folders.items():
+            own.append(move_log(own[0], tmp_path / f"log{node}"))
+        cli.ok("start", "all")
     cli.ok("do", "--node", "1", "create /a old")
-    copy, _, _ = backup_scripts()
-    copy = copy.replace("DATADIR", str(data_directory(cli, 1)))
-    run(["bash", "-ec", copy], tmp_path, cli.environment)
+    stop, copy, start = backup_scripts()[0].splitlines()
+    copies = (
+        copy.replace("DATADIR backup", f"{folder} backup{number}")
+        for number, folder in enumerate(folders[1])
+    )
+    run(["bash", "-ec", "\n".join([stop, *copies, start])], tmp_path, cli.environment)
     cli.ok("do", "set /a new")
 
     cli.ok("stop", "all")
-    for node in (1, 2, 3):
-        current = data_directory(cli, node) / "version-2"
-        current.rename(tmp_path / f"aside-{node}")
-        shutil.copytree(tmp_path / "backup/version-2", current)
+    for node, own in folders.items():
+        for number, folder in enumerate(own):
+            (folder / "version-2").rename(tmp_path / f"aside-{node}-{number}")
+            shutil.copytree(
+                tmp_path / f"backup{number}/version-2", folder / "version-2"
+            )
     cli.ok("start", "all")
     assert has_old_tree(cli)
+
+
+def move_log(data, log):
+    """Give a stopped node a dataLogDir, and return that."""
+    (log / "version-2").mkdir(parents=True)
+    for path in data.glob("version-2/log.*"):
+        shutil.move(path, log / "version-2")
+    with (data.parent / "zoo.cfg").open("a") as config:
+        config.write(f"dataLogDir={log}\n")
+    return log
 
 
 @pytest.mark.full

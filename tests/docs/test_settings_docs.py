@@ -10,7 +10,7 @@ import pytest
 
 from labctl.base.i18n.settings import meaning_of
 from labctl.base.i18n.text import CATALOG
-from node.config_keys import KEYS, SUPPORT_LEVELS
+from node.config_keys import IGNORED, JVM_ONLY, KEYS, OBEYED
 from tests.support.goldens import assert_matches_golden
 from tools.references.markdown import code, fill
 
@@ -36,7 +36,7 @@ CAVEATS_INTRO = (
 
 def sections(language: int) -> Iterator[str]:
     """Yield the lines of the generated part; 0 is English, 1 is Chinese."""
-    for support_level in SUPPORT_LEVELS:
+    for support_level in (OBEYED, IGNORED, JVM_ONLY):
         yield from ("", f"## {SECTIONS[support_level][language]}", "")
         if support_level != "obeyed":
             text = CATALOG[f"key.{support_level}"][language]

@@ -126,11 +126,12 @@ def test_class_installs_one_release_from_a_fixed_commit(script, user, tmp_path):
     assert says(output, "verdict.yes", leader=2)
 
 
-def test_example_diffs_in_contributing_md_work_when_applied(user, tmp_path):
+def test_example_diffs_in_the_recipes_work_when_applied(user, tmp_path):
     copy = tmp_path / "copy"
     for package in ("labctl", "node", "simulator", "conf"):
         shutil.copytree(ROOT / package, copy / package)
-    for diff in examples.blocks("CONTRIBUTING.md", "diff"):
+    recipes = examples.DEVELOPER_PAGES
+    for diff in [diff for page in recipes for diff in examples.blocks(page, "diff")]:
         for part in f"\n{diff}".split("\n # ")[1:]:
             name, *lines = part.splitlines()
             assert (copy / name).exists(), name

@@ -101,6 +101,7 @@ def test_lab_survives_a_change_of_host_name(cli):
     assert lab_resources(cli) == NO_RESOURCES
 
 
+@pytest.mark.full
 def test_lab_from_an_older_release_is_recognized_after_a_host_rename(cli):
     options = ("--lab", lab_name(cli), "--base-port", str(cli.base_port))
     OldCli("7d925a5f", cli.home).ok("up", "--runtime", "docker", *options)

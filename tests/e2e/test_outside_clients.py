@@ -171,14 +171,15 @@ def test_retry_says_which_clients_stand_in_for_the_students_own(cli):
 
 
 @pytest.mark.slow
-def test_picture_doubts_a_watch_from_before_a_reconnection(lab_cli):
-    def doubts():
-        return last_scene(lab_cli)["clients"]["unrecorded"]
+def test_picture_drops_kazoos_watch_with_its_connection(lab_cli):
+    def watches():
+        return [watch["path"] for watch in last_scene(lab_cli)["clients"]["watches"]]
 
     with kazoo(lab_cli) as client:
         client.exists("/watched", watch=id)
+        wait_for(lambda: watches() == ["/watched"], "the watch to be drawn")
         lab_cli.ok("disconnect", hex(client.client_id[0]))
-        wait_for(lambda: doubts() == ["reconnected"], "the client to reconnect")
+        client.retry(client.exists, "/other", watch=id)
+        wait_for(lambda: "/other" in watches(), "the new watch to be drawn")
         assert "/watched" not in lab_cli.ok("watches")
-        client.retry(client.exists, "/watched", watch=id)
-        wait_for(lambda: doubts() == [], "the new watch to be recorded")
+        assert watches() == ["/other"]

@@ -1,5 +1,6 @@
 """The assignments' tests pass right programs, and say what wrong ones did."""
 
+import json
 import os
 import re
 import shlex
@@ -12,6 +13,7 @@ import pytest
 
 from tests.docs.examples import documented_lines, scripts_of
 from tests.labctl.testing.test_fixture import files_on_page
+from tests.support.desk import Desk
 from tests.support.messages import says
 from tests.support.suggested_commands import suggested_commands
 from tools.harness import forked, java
@@ -21,22 +23,29 @@ pytestmark = pytest.mark.e2e
 
 SOLUTIONS = ROOT / "tests/data/programs"
 ASSIGNMENTS = {  # the Python file, the Java class, and their arguments
+    "distributed-lock": ("lock.py", "Lock", "{connect} {name}"),
     "leader-election": ("election.py", "Election", "{connect} {name}"),
     "primary-backup": ("store.py", "Store", "{connect}"),
 }
 # The assignment, an edit of its solution, the test that fails, and what that says.
 MISTAKES = {
+    "never-releases": (
+        "distributed-lock",
+        ('zk.retry(zk.delete, f"/lock/{held}")', "pass"),
+        "released_lock",
+        "B must print ENTER, because A has left.",
+    ),
     "takes-over-from-anybody": (
         "leader-election",
         ("new_role = look(zk, own)", 'new_role = "LEADER" if role else look(zk, own)'),
         "no_second_leader",
-        "C must print WAITING FOR A, because B is gone, but A still leads.",
+        "C must print WAITING FOR A, because B has lost its place, but A still leads.",
     ),
     "persistent-znode": (
         "leader-election",
         ("ephemeral=True, ", ""),
         "crashed_leader",
-        "the session of A expired: it owned no ephemeral znode",
+        "A znode that is created without the ephemeral flag outlives its session",
     ),
     "ignores-expiry": (
         "leader-election",
@@ -66,6 +75,78 @@ MISTAKES = {
         "B must answer 'PUT x 1' with 'NOT_PRIMARY'",
     ),
 }
+FORGETS_ITS_CREATE = ("if child.startswith(prefix):", "if False:")
+# Those that pass the scripted tests: the assignment, the edit, a fault, and the rule.
+SEARCHED_MISTAKES = {
+    "lock-repeats-its-create": (
+        "distributed-lock",
+        ("zk.create(", "zk.retry(zk.create, "),
+        "A:3:lose-reply",
+        "Everybody must get the lock.",
+    ),
+    "lock-ignores-a-vanished-predecessor": (
+        "distributed-lock",
+        ("watch=news.put):", "watch=news.put) or True:"),
+        "B:5:hold",
+        "Everybody must get the lock.",
+    ),
+    "lock-does-not-look-again": (
+        "distributed-lock",
+        ("news.get()", 'if getattr(news.get(), "type", "") == "DELETED": return own'),
+        "B:wait1:crash",
+        "Never two at once: C printed 'ENTER' while the 'ENTER' of A",
+    ),
+    "lock-releases-only-once": (
+        "distributed-lock",
+        (
+            "(NoNodeError):\n    zk.retry(zk.delete, ",
+            "(ConnectionLoss):\n    zk.delete(",
+        ),
+        "A:5:lose-request",
+        "Everybody must get the lock.",
+    ),
+    "election-repeats-its-create": (
+        "leader-election",
+        FORGETS_ITS_CREATE,
+        "A:2:lose-reply",
+        "Exactly one candidate must lead.",
+    ),
+    "election-does-not-watch-again": (
+        "leader-election",
+        (
+            "if news.get() == KazooState.LOST:",
+            'while getattr(it := news.get(), "type", it) not in ("DELETED", "LOST"):\n'
+            "            pass\n"
+            "        if it == KazooState.LOST:",
+        ),
+        "B:wait1:disconnect",
+        "The other candidate must replace a crashed leader.",
+    ),
+    "election-ignores-a-vanished-predecessor": (
+        "leader-election",
+        ("            continue\n", '            return ""\n'),
+        "B:4:hold",
+        "The other candidate must replace a crashed leader.",
+    ),
+    "store-repeats-its-create": (
+        "primary-backup",
+        FORGETS_ITS_CREATE,
+        "A:2:lose-reply",
+        "One replica must become the primary.",
+    ),
+    "store-skips-the-copy": (
+        "primary-backup",
+        (
+            'members = set(zk.retry(zk.get_children, "/store"))',
+            "members = {own}\n"
+            "                with suppress(ConnectionLoss):\n"
+            '                    members = set(zk.get_children("/store"))',
+        ),
+        "A:6:lose-request",
+        "B must answer 'GET x' with 'VALUE 1', because that write was acknowledged.",
+    ),
+}
+LANGUAGES = ["python", pytest.param("java", marks=pytest.mark.interop)]
 
 
 def run_pytest(folder, *args):
@@ -78,8 +159,8 @@ def run_pytest(folder, *args):
     )
 
 
-def hand_out(folder, name):
-    command = [sys.executable, "-m", "labctl", "code", "new", name]
+def hand_out(folder, name, *options):
+    command = [sys.executable, "-m", "labctl", "code", "new", name, *options]
     subprocess.run(command, cwd=folder, check=True, capture_output=True)
     return folder / name
 
@@ -92,46 +173,104 @@ def python_command(name):
 def java_command(name, folder, source):
     _, main, arguments = ASSIGNMENTS[name]
     path = os.pathsep.join([java.classpath(), str(folder)])
-    compiler = ["javac", "-cp", path, "-d", folder, source / f"{main}.java"]
-    subprocess.run(compiler, check=True)
+    compiler = ["javac", "-encoding", "UTF-8", "-cp", path, "-d", folder]
+    subprocess.run([*compiler, source / f"{main}.java"], check=True)
     return f"java -cp {path} {main} {arguments}"
 
 
-@pytest.mark.full(in_system=["leader-election-java", "primary-backup-python"])
-@pytest.mark.parametrize(
-    "language", ["python", pytest.param("java", marks=pytest.mark.interop)]
-)
-@pytest.mark.parametrize("name", ASSIGNMENTS)
-def test_a_right_program_passes(tmp_path, name, language):
-    folder = hand_out(tmp_path, name)
+def right_command(name, folder, language):
+    if language == "java":
+        return java_command(name, folder, SOLUTIONS)
     file = ASSIGNMENTS[name][0]
     (folder / file).write_bytes((SOLUTIONS / file).read_bytes())
-    command = python_command(name)
-    if language == "java":
-        command = java_command(name, folder, SOLUTIONS)
-    result = run_pytest(folder, "--zk-program", command)
-    assert "3 passed" in result.stdout, result.stdout
+    return python_command(name)
+
+
+def wrong_command(name, folder, edit):
+    file = ASSIGNMENTS[name][0]
+    source = (SOLUTIONS / file).read_text()
+    assert source.count(edit[0]) == 1
+    (folder / file).write_text(source.replace(*edit))
+    return python_command(name)
+
+
+@pytest.mark.full(in_system=["leader-election-java", "primary-backup-python"])
+@pytest.mark.parametrize("language", LANGUAGES)
+@pytest.mark.parametrize("name", ASSIGNMENTS)
+def test_a_right_program_passes_the_scripted_tests(tmp_path, name, language):
+    folder = hand_out(tmp_path, name)
+    command = right_command(name, folder, language)
+    result = run_pytest(folder, "-m", "not zk_search", "--zk-program", command)
+    assert re.search(r" [23] passed, 1 deselected in ", result.stdout), result.stdout
+
+
+@pytest.mark.full
+@pytest.mark.parametrize("language", LANGUAGES)
+@pytest.mark.parametrize("name", ASSIGNMENTS)
+def test_a_right_program_survives_the_search(tmp_path, name, language):
+    folder = hand_out(tmp_path, name)
+    command = right_command(name, folder, language)
+    output = run_pytest(folder, "-m", "zk_search", "--zk-program", command).stdout
+    assert " 1 passed, " in output, output
+    assert says(output, "search.singles"), output
+
+
+@pytest.mark.full
+@pytest.mark.parametrize("mistake", SEARCHED_MISTAKES)
+def test_the_search_finds_a_mistake(tmp_path, mistake):
+    name, edit, _, _ = SEARCHED_MISTAKES[mistake]
+    folder = hand_out(tmp_path, name)
+    command = wrong_command(name, folder, edit)
+    output = run_pytest(folder, "-m", "zk_search", "--zk-program", command).stdout
+    assert " 1 failed, " in output, output
+    assert says(output, "search.replay"), output
+
+
+@pytest.mark.full(in_system=["lock-does-not-look-again"])
+@pytest.mark.parametrize("mistake", SEARCHED_MISTAKES)
+def test_one_fault_shows_a_mistake_with_its_rule(tmp_path, mistake):
+    name, edit, fault, rule = SEARCHED_MISTAKES[mistake]
+    folder = hand_out(tmp_path, name)
+    options = ("-m", "zk_search", "--zk-fault", fault)
+    command = wrong_command(name, folder, edit)
+    output = run_pytest(folder, *options, "--zk-program", command).stdout
+    assert output.partition(" FAILURES ")[2].splitlines()[2].startswith(rule), output
+
+
+def test_a_chinese_assignment_fails_in_chinese(tmp_path, monkeypatch):
+    monkeypatch.delenv("LABCTL_LANG", raising=False)
+    name = "distributed-lock"
+    folder = hand_out(tmp_path, name, "--lang", "zh")
+    command = wrong_command(name, folder, ('print("LEAVE")', "sys.exit('oops')"))
+    output = run_pytest(folder, "-k", "released_lock", "--zk-program", command).stdout
+    assert output.partition(" FAILURES ")[2].splitlines()[2:8] == [
+        "A 必须输出 LEAVE，因为它已读到一行输入。",
+        "A 已经结束，但没有输出“^LEAVE$”。",
+        "它最后输出的几行：",
+        "  ENTER",
+        "标准错误输出：",
+        "  oops",
+    ], output
 
 
 @pytest.mark.full(in_system=["takes-over-from-anybody", "acknowledges-first"])
 @pytest.mark.parametrize("mistake", MISTAKES)
 def test_a_typical_mistake_fails_with_its_reason(tmp_path, mistake):
-    name, (right, wrong), test, reason = MISTAKES[mistake]
-    folder, file = hand_out(tmp_path, name), ASSIGNMENTS[name][0]
-    source = (SOLUTIONS / file).read_text()
-    assert source.count(right) == 1
-    (folder / file).write_text(source.replace(right, wrong))
-    output = run_pytest(folder, "-k", test, "--zk-program", python_command(name)).stdout
+    name, edit, test, reason = MISTAKES[mistake]
+    folder = hand_out(tmp_path, name)
+    command = wrong_command(name, folder, edit)
+    output = run_pytest(folder, "-k", test, "--zk-program", command).stdout
     assert "1 failed" in output, output
     assert reason in " ".join(output.split()), output
+    report = output.partition(" FAILURES ")[2].partition(" short test summary ")[0]
+    assert re.match(r"[ABC] (must|acknowledged) ", report.splitlines()[2]), report
+    assert report.count("\n") < 45, report
     assert says(output.partition("ZooKeeper timeline")[2], "story.ProgramPrinted")
     assert Path(re.search(r"\S+run\.html", output)[0]).is_file()
 
 
 @pytest.mark.full(in_system=["leader-election-python"])
-@pytest.mark.parametrize(
-    "language", ["python", pytest.param("java", marks=pytest.mark.interop)]
-)
+@pytest.mark.parametrize("language", LANGUAGES)
 @pytest.mark.parametrize("name", ASSIGNMENTS)
 def test_a_starter_runs_and_fails_at_its_second_copy(tmp_path, name, language):
     folder = hand_out(tmp_path, name)
@@ -139,8 +278,29 @@ def test_a_starter_runs_and_fails_at_its_second_copy(tmp_path, name, language):
     if language == "java":
         command = java_command(name, folder, folder)
     output = run_pytest(folder, "-x", "--zk-program", command).stdout
-    assert re.search("B must print (WAITING FOR A|BACKUP)", output), output
+    assert re.search("B must print (WAITING|BACKUP)", output), output
     assert "ZooKeeper timeline" in output
+
+
+@pytest.mark.parametrize(
+    ("command", "code", "score"),
+    [(f"{shlex.quote(sys.executable)} -c 1/0", 0, 0), ("no-such-compiler", 9, None)],
+    ids=["crash", "toolchain"],
+)
+def test_only_the_programs_own_failure_scores_zero(tmp_path, command, code, score):
+    folder = hand_out(tmp_path, "leader-election")
+    options = ("--junitxml", "../results/Ana.xml", "--zk-program", command)
+    run_pytest(folder, "-k", "crashed_leader", *options)
+    result = Desk(tmp_path / "desk").run("grade --results ../results --json")
+    (row,) = json.loads(result.out)["submissions"]
+    assert (result.code, row["student"], row["score"]) == (code, "Ana", score)
+    if score is not None:
+        report = row["results"][0]["rationale"]
+        assert (row["exercise"], "ZeroDivisionError" in report) == (
+            "leader-election",
+            True,
+        )
+        assert not re.search(r"run\.html|labctl\.base", report)
 
 
 def test_the_commands_of_the_guide_and_the_readme(cli, tmp_path):

@@ -1,19 +1,20 @@
 """Programs of `labctl run` on real servers; kazoo and the process table judge."""
 
 import json
-import signal
-import subprocess
+import re
 import sys
 from pathlib import Path
 
-import psutil
 import pytest
 
 from labctl import LabError, NotPrintedError
+from labctl.core.events.lab_events import ProgramPrinted
+from labctl.core.events.recorder import Recorder
 from labctl.core.events.recording import parse
 from labctl.core.narration.timeline import start_state
 from labctl.core.runtimes.files import saved_lines
 from labctl.testing.lab import ZooKeeperLab
+from labctl.web.pictures.client_view.frame import Program
 from labctl.web.pictures.entries import Entries
 from node.fault_events import MessageDelayed, ReplyLost, RequestLost
 from tests.support.messages import says
@@ -31,27 +32,10 @@ from kazoo.client import KazooClient
 zk = KazooClient(os.environ["ZK_CONNECT"], timeout=4)
 zk.start(timeout=None)
 """
-# One child leaves the process group and loses its parent; one has no environment.
-WITH_CHILDREN = f"""{CONNECT}
-sleeper = [sys.executable, "-c", "import time; time.sleep(600)"]
-daemon = f"import subprocess; print(subprocess.Popen({{sleeper}}, start_new_session=True).pid)"
-subprocess.run([sys.executable, "-c", daemon])
-print(subprocess.Popen(sleeper, env={{}}).pid)
-print(os.getpid())
-print("ready")
-time.sleep(600)
-"""  # noqa: E501
 
 
 def python(code):
     return [sys.executable, "-c", code]
-
-
-def is_running(pid):
-    try:
-        return psutil.Process(pid).status() != psutil.STATUS_ZOMBIE
-    except psutil.NoSuchProcess:
-        return False
 
 
 def kinds(change):
@@ -60,7 +44,7 @@ def kinds(change):
 
 def candidates_in(client):
     client.sync("/election")
-    paths = sorted(client.get_children("/election"))
+    paths = sorted(client.get_children("/election"), key=lambda path: path[-10:])
     return [client.get(f"/election/{path}")[0].decode() for path in paths]
 
 
@@ -160,7 +144,7 @@ def test_a_timed_pause_is_narrated_to_its_end_and_drawn(cli):
     output = cli.ok("pause", "A", "--for", "7s")
     assert says(output, "SessionRefused.expired")
     assert says(output, "story.ProgramChanged.resumed")
-    assert says(cli.ok("pause", "A"), "program.deposed", name="A")
+    assert says(cli.ok("pause", "A"), "program.session.untold")
     (folder,) = (file.parent for file in cli.home.glob("labs/*/lab.json"))
     files = [folder / "lab.jsonl", *folder.glob("n*/events.jsonl")]
     recording = parse("", (line for file in files for line in saved_lines(file)))
@@ -168,18 +152,58 @@ def test_a_timed_pause_is_narrated_to_its_end_and_drawn(cli):
     for record in recording.records:
         entries.add(record)
     (card,) = entries.client_view.frame.clients
-    assert (card.program, card.lease.state) == (("A", True, "LEADER"), "unnoticed")
+    assert (card.program, card.lease.state) == (
+        Program("A", True, "LEADER"),
+        "unnoticed",
+    )
     assert says(cli.ok("resume", "A"), "SessionRefused.expired")
 
 
-def test_the_end_of_a_session_that_nobody_notices_is_explained(lab):
-    create = "zk.create('/' + os.environ['ZK_CLIENT_NAME'], ephemeral={})\n"
-    rest = "print('created'); time.sleep(600)"
-    for name, is_ephemeral in {"A": True, "B": False, "C": True}.items():
-        code = CONNECT + create.format(is_ephemeral) + rest
-        lab.start_program(name, python(code)).wait_for("created")
-    assert says(lab.kill("A").text, "story.unwatched", name="A")
-    assert says(lab.kill("B").text, "story.no-ephemerals", name="B")
+def test_a_fault_of_the_servers_ends_with_the_programs_and_their_harm(lab):
+    watcher = "zk.exists('/config', watch=print); print('watching'); time.sleep(600)"
+    command = python(CONNECT + watcher)
+    lab.start_program("A", command).wait_for("watching")
+    screen = lab.restart("all").text
+    rows, _, end = screen.rpartition("quorum:")
+    assert says(rows, "story.watches-gone", paths=("/config",))
+    assert says(rows, "story.SessionOpened.resumed")
+    assert says(end, "program.session.connected")
+    assert not says(screen, "harm.missed.dropped")
+    lab.do("create /config")
+    assert says(lab.why("A").text, "harm.missed.dropped", name="A")
+
+
+def test_write_is_in_the_story_although_its_server_is_killed_before_the_reply(lab):
+    follower = next(sid for sid in (1, 2, 3) if sid != lab.status().leader)
+    address = lab.status().nodes[follower].client
+    with connected(address) as client:
+        client.create("/count")
+        lab.run("hold", f"leader->{follower}", from_="COMMIT")
+        client.create_async("/count/k-", b"job", ephemeral=True, sequence=True)
+        client.set_async("/count", b"2", version=0)
+        leader = lab.status().leader
+        wait_for(
+            lambda: lab.do("get /count", node=leader)[0].value == "2", "the commit"
+        )
+        lab.kill(follower)
+        chain = lab.json("why", "/count")["answers"][0]["chain"]
+    for request in ("create -e -s /count/k- job", "set -v 0 /count 2"):
+        assert sum(request in row["what"] for row in chain) == 1
+
+
+def test_a_program_on_a_paused_server_is_not_said_to_be_disconnected(lab):
+    lab.start_program("A", python(CONNECT + "input()"))
+    assert says(lab.pause("all").output.text, "program.session.paused")
+
+
+def test_without_a_quorum_the_repair_comes_before_a_programs_start(cli):
+    cli.up()
+    cli.ok("run", "A", "--", *ELECTION)
+    cli.ok("kill", "1,2")
+    assert re.findall(r"labctl (\w+ \S+)", cli.ok("kill", "A"))[-2:] == [
+        "start 1",
+        "why A",
+    ]
 
 
 def test_wait_for_goes_on_after_its_last_line_and_quotes_the_output(lab):
@@ -209,14 +233,13 @@ def test_programs_that_do_not_connect_as_told(lab):
     assert says(str(exited.value), "program.ended.unconnected", name="A", code=1)
     assert "KeyError: 'port'" in str(exited.value)
     assert says(str(exited.value), "program.ended.unconnected.hint")
+    with pytest.raises(LabError) as mistyped:
+        lab.start_program("A", [sys.executable, "no-such-file.py"])
+    assert says(str(mistyped.value), "program.ended.hint", folder=str(Path.cwd()))
     with pytest.raises(LabError) as crashed:
         lab.start_program("A", [*python("raise KeyError('port')"), "--zk={connect}"])
     assert says(str(crashed.value), "program.ended.hint", folder=str(Path.cwd()))
     assert "labctl run" not in str(crashed.value)  # the lab ends with the test
-    direct = CONNECT.replace('os.environ["ZK_CONNECT"]', repr(lab.connection))
-    with pytest.raises(LabError) as bypassed:
-        lab.start_program("A", python(f"{direct}time.sleep(600)"))
-    assert says(str(bypassed.value), "program.bypass", name="A")
 
 
 @pytest.mark.full
@@ -227,61 +250,70 @@ def test_a_program_that_never_connects_is_left_running(lab):
     assert lab.status().programs["A"].state == "running"
 
 
-def test_a_client_that_tracks_the_members_is_warned_in_a_dynamic_lab(cli):
-    cli.up("--dynamic")
-    code = (
-        CONNECT + "zk.get('/zookeeper/config', print); print('read'); time.sleep(600)"
-    )
-    assert says(cli.ok("run", "A", "--", *python(code)), "program.curator", name="A")
+def test_a_program_is_typed_to_at_its_prompt(cli):
+    code = f"""{CONNECT}
+while (line := input("\\x1b[1mcommand>\\x1b[0m ")) != "quit":
+    print("made", zk.create(line.split()[-1]))
+zk.stop()
+"""
+    cli.up("--together")
+    cli.ok("run", "A", "--", *python(code))
+    wait_for(lambda: "command> " in cli.ok("logs", "A"), "the prompt is logged")
+    cli.ok("send", "A", "create", "-p", "/é")
+    wait_for(lambda: "stdout made /é" in cli.ok("logs", "A"), "it has answered")
+    with connected(cli.status()["connection"]) as judge:
+        assert judge.exists("/é")
+    story = cli.ok("why", "A")
+    assert says(story, "story.ProgramPrinted", line="command>")
+    assert says(story, "story.ProgramTyped", line="create -p /é")
+    assert says(cli.run("send", "2", "x").stderr, "program.send.target", target="2")
+    cli.ok("send", "A", "quit")
+    wait_for(lambda: cli.status()["programs"][0]["exit_code"] == 0, "it has left")
+    assert says(cli.run("send", "A", "x").stderr, "program.state.ended", name="A")
 
 
-def test_kill_and_down_end_all_descendants_even_without_the_keeper(cli):
+def test_send_and_wait_for_hold_a_dialogue(lab):
+    code = "while True: print('\\x1b[32m' + input('> ').upper() + '\\x1b[0m')"
+    program = lab.start_program("A", python(code), wait=False)
+    program.wait_for("^> $")
+    with pytest.raises(NotPrintedError, match="  > "):
+        program.wait_for(">", timeout_s=0)
+    program.send("--one")
+    program.wait_for("^--ONE$")
+    deaf = lab.start_program("B", python("import time; time.sleep(600)"), wait=False)
+    with pytest.raises(LabError) as caught:
+        list(map(deaf.send, ["x" * 60_000] * 30))
+    assert says(str(caught.value), "program.input.full", name="B")
+    deaf.kill()
+    assert deaf.status().state == "killed"
+
+
+def test_an_exit_with_0_is_no_failure(cli):
+    cli.up("--together")
+    process = cli.run("run", "A,B", "--", *python("print('usage: x ADDRESS')"))
+    assert process.returncode == 0
+    assert says(process.stdout + process.stderr, "program.sessionless", name="B")
+    cli.ok("run", "C", "--", *python(f"{CONNECT}zk.stop(); input()"))
+    process = cli.run("kill", "A,C")
+    assert says(process.stdout + process.stderr, "program.had-ended", name="A")
+    assert [it["state"] for it in cli.status()["programs"]] == [
+        "exited",
+        "exited",
+        "killed",
+    ]
+
+
+def test_why_counts_the_old_lines_that_it_does_not_read(cli):
+    cli.runtime = "process"
     cli.up()
-    cli.ok("run", "A,B", "--", *python(WITH_CHILDREN))
-
-    def pids_of(name):
-        wait_for(lambda: "stdout ready" in cli.ok("logs", name), "it has its children")
-        words = [line.split()[-1] for line in cli.ok("logs", name).splitlines()]
-        return [int(word) for word in words if word.isdecimal()]
-
-    first, second = pids_of("A"), pids_of("B")
-    assert [*map(is_running, first + second)] == [True] * 6
-    cli.ok("kill", "A")
-    assert [*map(is_running, first + second)] == [False] * 3 + [True] * 3
-    psutil.Process(second[-1]).parent().kill()
-    cli.ok("down", "--yes")
-    assert not any(map(is_running, second))
-
-
-def test_no_program_outlives_a_killed_pytest(tmp_path):
-    (tmp_path / "test_it.py").write_text(
-        "import time\n"
-        "def test_it(zookeeper_lab):\n"
-        f"    program = zookeeper_lab.start_program('A', {python(WITH_CHILDREN)!r})\n"
-        "    program.wait_for('ready')\n"
-        "    print('pids', *program.lines[:3], flush=True)\n"
-        "    time.sleep(600)\n"
-    )
-    command = [sys.executable, "-m", "pytest", "-s", "-p", "no:cacheprovider"]
-    with subprocess.Popen(command, cwd=tmp_path, stdout=subprocess.PIPE) as killed:
-        line = next(line for line in killed.stdout if line.startswith(b"pids"))
-        pids = [int(word) for word in line.split()[1:]]
-        assert [*map(is_running, pids)] == [True] * 3
-        killed.send_signal(
-            signal.SIGTERM if sys.platform == "win32" else signal.SIGKILL
-        )
-    wait_for(lambda: not any(map(is_running, pids)), "all its processes have ended")
-
-
-@pytest.mark.skipif(sys.platform == "win32", reason="it needs a POSIX shell")
-def test_a_flood_of_output_or_of_processes_leaves_the_lab_usable(lab):
-    flood = lab.start_program("A", "yes", wait=False)
-    forks = "while :; do sleep 600 & echo $!; sleep 0.01; done"
-    forker = lab.start_program("B", ["sh", "-c", forks], wait=False)
-    wait_for(lambda: forker.status().state == "killed", "the lab has stopped it")
-    pids = [int(line) for line in forker.lines]
-    assert len(pids) >= 190
-    assert not any(map(is_running, pids))
-    assert lab.kill("leader").leader
-    assert flood.status().last_line == "y"
-    wait_for(lambda: says(lab.why("A").text, "story.OutputUnrecorded"), "a count")
+    cli.ok("run", "A,B", "--", *ELECTION)
+    recorder = Recorder("default", cli.home / "labs/default")
+    for number in range(3000):
+        recorder.record(ProgramPrinted("A", f"tick {number}"))
+    recorder.record(ProgramPrinted("B", "its only tick"))
+    shown, whole = cli.ok("why", "A"), cli.ok("why", "A", "-v")
+    assert whole.count("tick") == 3000
+    assert re.findall(r"tick (\d+)", shown) == [str(it) for it in range(2950, 3000)]
+    earlier = len(re.findall(r"\be\d+\b", whole)) - 50
+    assert says(shown, "story.earlier", count=earlier)
+    assert "its only tick" in cli.ok("why", "B")

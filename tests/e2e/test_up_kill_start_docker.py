@@ -1,6 +1,8 @@
 """The lifecycle of a lab in containers: up, kill, start, pause and down."""
 
+import re
 from contextlib import closing
+from itertools import groupby
 from pathlib import Path
 from typing import Any
 
@@ -138,6 +140,12 @@ def interrupt(*_):
     raise KeyboardInterrupt
 
 
+def waits_on(terminal):
+    """A long wait is shown again and again, with its seconds."""
+    lines = (re.sub(r" \d+ s$", "", line) for line in terminal.overwritten())
+    return [line for line, _ in groupby(lines)]
+
+
 @pytest.mark.slow
 def test_terminal_says_what_the_engine_does_before_and_after_ctrl_c(cli, monkeypatch):
     monkeypatch.setenv("LABCTL_HOME", str(cli.home))
@@ -147,8 +155,7 @@ def test_terminal_says_what_the_engine_does_before_and_after_ctrl_c(cli, monkeyp
     spec = LabSpec(3, 0, "docker", cli.base_port)
     with pytest.raises(KeyboardInterrupt):
         up(cli.environment["LABCTL_LAB"], spec, console, together=False, sure=True)
-    shown = terminal.overwritten()[-6:]
-    assert shown == [
+    assert waits_on(terminal)[-6:] == [
         wording("up.preparing"),
         "",
         wording("start.waiting", nodes="n1"),
@@ -169,7 +176,7 @@ def test_interrupted_down_says_so_and_can_be_repeated(cli, monkeypatch, capsys):
     terminal = FakeTerminal()
     with pytest.raises(KeyboardInterrupt):
         down(cli.environment["LABCTL_LAB"], Console("en", out=terminal), sure=True)
-    assert terminal.overwritten() == [wording("down.waiting"), ""]
+    assert waits_on(terminal) == [wording("down.waiting"), ""]
     assert says(capsys.readouterr().err, "down.interrupted")
     assert f"{wording('label.removed')}  quorumlab-" in cli.ok("down", "--yes", "-v")
     assert not any(lab_resources(cli).values())

@@ -334,6 +334,17 @@ DATA_CASES = (
         files={sorted(LOGS)[-2]: None, LAST_SNAPSHOT: None},
     ),
     RefusalCase(
+        "the log's folder is gone",
+        "日志所在的目录不见了",
+        LOSSY_START_OUTCOME,
+        (3, "and that is gone"),
+        {"dataLogDir": "{folder}/log"},
+        {
+            **dict.fromkeys(LOGS),
+            f"{VERSION_DIR}/quorumlab.dataLogDir": b"/unmounted/version-2",
+        },
+    ),
+    RefusalCase(
         "the newest snapshot is incomplete: an older one is used",
         "最新快照只写了一部分：改用更旧的",
         *(INTACT_START_OUTCOME, INTACT_START_OUTCOME),

@@ -12,7 +12,7 @@ from node.config_keys import (
     IGNORED,
     JVM_ONLY,
     KEYS,
-    SUPPORT_LEVELS,
+    OBEYED,
     ConfigKey,
     find_key,
     nearest_key,
@@ -198,7 +198,7 @@ def test_every_key_has_a_meaning_in_both_languages():
     messages = {name for name in CATALOG if name.startswith("set.")} - {"set.myid"}
     assert messages == {meaning_of(name).key for name in KEYS}
     assert {
-        f"key.{support_level}" for support_level in SUPPORT_LEVELS
+        f"key.{support_level}" for support_level in (OBEYED, IGNORED, JVM_ONLY)
     } <= CATALOG.keys()
 
 

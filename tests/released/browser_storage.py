@@ -12,6 +12,7 @@ from tempfile import TemporaryDirectory
 from labctl.cli.commands import load
 from labctl.core.execution.sandbox import Sandbox
 from tests.browser.levels import solve_level
+from tests.browser.tabs import finish
 from tools.harness.browser.site import Reader, open_reader, serve_site
 
 _STORAGE_JS = """import('quorumlab/site/saved-labs.js').then(async (storage) =>
@@ -19,7 +20,7 @@ _STORAGE_JS = """import('quorumlab/site/saved-labs.js').then(async (storage) =>
 
 
 def _use_site(reader: Reader, url: str) -> None:
-    """Answer a story, solve a level, pass a code check, and begin an exercise."""
+    """Answer a story, solve a level, pass a code check, and work on two exercises."""
     reader.visit(f"{url}#story=1")
     reader.click(".choice", 1)
     reader.click("#last")
@@ -29,19 +30,26 @@ def _use_site(reader: Reader, url: str) -> None:
 
     reader.visit(f"{url}#code=counter")
     reader.click("#code-exercise summary")
-    reader.fill("#code-student", "Ann")
+    reader.fill("#code-student", "Anm")
     reader.click("#code-start")
     reader.click("#code-hint")
     recipe = Path("tests/data/recipes/right/counter-list.txt")
     reader.paste("#source", recipe.read_text(encoding="utf-8"))
     reader.click("#code-check")
 
+    reader.visit(f"{url}#exercise=start-order")
+    finish(reader)  # with the name from the Code screen
+    reader.click(".student")
+    reader.paste("#student-name", "Ann")  # the name chooses the next variant
+    reader.click("#student-save")
+
     reader.visit(f"{url}#exercise=kill-leader")
-    reader.click("#ex-begin")  # with the name from the Code screen
+    reader.click("#ex-begin")
     for line in ("ex predict 5", "down --yes", "up --nodes 5", 'do "create /fig 1"'):
         reader.type(line)
     reader.type("kill leader")
     reader.type("ex check")
+    assert reader.code == 0, reader.output
 
 
 def main(target: Path) -> None:

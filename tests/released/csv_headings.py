@@ -35,6 +35,11 @@ COMMANDS = (
 )
 
 
+def exit_code_of(args: tuple[str, ...]) -> int:
+    """Return a command's code: `grade` warns that Moodle's export has no maximum."""
+    return 9 if any(arg.endswith("moodle.csv") for arg in args) else 0
+
+
 def headings_of(run: RunCommand, home: Path) -> dict[str, str]:
     """Run the commands; return each file's first row."""
     for name, content in ROSTERS.items():
@@ -58,6 +63,13 @@ def record_headings(commit: str) -> None:
     """Store the headings that the commit's own code writes for its stored data."""
     with TemporaryDirectory() as folder:
         home = unpack_lab(commit, Path(folder))
-        headings = headings_of(OldCli(commit, home).ok, home)
+        cli = OldCli(commit, home)
+
+        def run(*args: str) -> str:
+            process = cli.run(*args)
+            assert process.returncode == exit_code_of(args), process
+            return process.stdout
+
+        headings = headings_of(run, home)
     content = "".join(f"{command}: {row}\n" for command, row in headings.items())
     (HERE / commit / "headings.txt").write_text(content, encoding="utf-8")

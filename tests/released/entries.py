@@ -10,12 +10,14 @@ from tests.support.archives import extract
 HERE = Path(__file__).parent
 
 
-def unpack_lab(entry: str, home: Path, first_port: int = 0) -> Path:
+def unpack_lab(
+    entry: str, home: Path, first_port: int = 0, archive_name: str = "home.tar.gz"
+) -> Path:
     """Unpack a release's LABCTL_HOME; pass `first_port` if its servers will run.
 
     Only the directory paths and port numbers in its files are rewritten.
     """
-    with tarfile.open(HERE / entry / "home.tar.gz") as archive:
+    with tarfile.open(HERE / entry / archive_name) as archive:
         extract(archive, home)
     lab_json = json.loads((home / "labs" / "default" / "lab.json").read_text())
     original_home = lab_json["nodes"][0]["data_dir"].partition("/labs/")[0]

@@ -14,6 +14,7 @@ from tests.released.documents import COMMANDS_AFTER_DOWN, LIVE_COMMANDS, fields
 from tests.released.json_types import record_types
 from tests.released.manual import documented
 from tests.released.old_labs import DIFFERING, make_lab
+from tests.released.programs import record_programs
 from tests.released.trees import OldCli
 from tools.harness.kazoos import connected
 
@@ -62,6 +63,8 @@ def make_entry(commit: str) -> Path:
             _record_classwork(cli, entry)
             script = HERE / "browser_storage.py"
             _run_python(cli, str(script), str(entry / "storage.json.gz"))
+        if (cli.tree / "tests/data/programs").exists():
+            _record_programs(cli, entry)
         shutil.rmtree(home / "failed", ignore_errors=True)
         _pack(home, entry / "home.tar.gz")
     finally:
@@ -148,6 +151,18 @@ def _record_classwork(cli: OldCli, entry: Path) -> None:
     try:
         record_classwork(OldCli(entry.name, home), entry / "grades.json")
         _pack(home, entry / "classwork.tar.gz")
+    finally:
+        shutil.rmtree(home)
+
+
+def _record_programs(cli: OldCli, entry: Path) -> None:
+    """Leave a lab with programs, and a recording of one, in a home of their own."""
+    home = cli.home.with_name(f"{cli.home.name}-programs")
+    home.mkdir()
+    try:
+        port = _base_port(entry.name)
+        record_programs(OldCli(entry.name, home), port, entry / "programs.json")
+        _pack(home, entry / "programs.tar.gz")
     finally:
         shutil.rmtree(home)
 

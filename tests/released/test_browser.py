@@ -8,7 +8,6 @@ and the first step of the exercise "The leader dies", with 6 of 12 points earned
 import gzip
 import json
 from contextlib import closing
-from operator import itemgetter
 
 import pytest
 
@@ -26,9 +25,15 @@ STORAGE = {
     entry: json.loads(gzip.decompress((HERE / entry / "storage.json.gz").read_bytes()))
     for entry in entries_with("storage.json.gz")
 }
+
+
+def saved_at(lab):
+    return lab.get("savedAt", lab["id"])  # up to 0.9.0, the id was the time
+
+
 SAVED_LABS = {
     "7d925a5f": json.loads(STORED_RECORD_JSON),
-    **{entry: max(s["labs"], key=itemgetter("id")) for entry, s in STORAGE.items()},
+    **{entry: max(s["labs"], key=saved_at) for entry, s in STORAGE.items()},
 }
 
 
@@ -56,6 +61,7 @@ def ask(tab, target, **request):
         ("b47ec624", 2, 6),
         ("042d60e20", 2, 6),
         ("eb7b50e3a", 2, 6),
+        ("afb028c83", 2, 6),
     ],
 )
 def test_a_saved_attempt_keeps_its_score_and_can_be_finished(
@@ -92,7 +98,7 @@ def test_saved_code_exercise_keeps_its_score(tab, entry):
     assert (step["score"], step["most"], len(step["hints"])) == (2.5, 15, 1)
 
 
-@pytest.mark.system(in_quick=["eb7b50e3a"])
+@pytest.mark.system(in_quick=["afb028c83"])
 @pytest.mark.parametrize("entry", STORAGE)
 def test_saved_lab_that_runs_differently_is_restarted_and_gives_no_link(tab, entry):
     lab = SAVED_LABS[entry]

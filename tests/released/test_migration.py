@@ -91,7 +91,7 @@ def test_lab_of_every_release_can_be_restarted(desk, entry):
 
 
 @pytest.mark.full
-@pytest.mark.parametrize("commit", ["b47ec624", "042d60e20", "eb7b50e3a"])
+@pytest.mark.parametrize("commit", ["042d60e20", "eb7b50e3a", "afb028c83"])
 @pytest.mark.parametrize("seed", [*range(2), *fresh_seeds(48)])
 def test_random_lab_keeps_its_data(desk, commit, seed):
     make_lab(commit, desk.home, random_steps(seed))

@@ -26,8 +26,7 @@ def test_stored_lab_is_removed(unpack, entry, has_description, tmp_path):
     assert files_in(folder.parent) == planted
 
 
-@pytest.mark.full(in_system=["*-eb7b50e3a", "process-3c1348b"])
-@pytest.mark.long(in_full=["process-*"])
+@pytest.mark.long(in_full=["process-*", "*-afb028c83"])
 @pytest.mark.parametrize("commit", RELEASED_COMMITS)
 @pytest.mark.parametrize(
     "runtime", ["process", pytest.param("docker", marks=pytest.mark.docker)]

@@ -36,7 +36,7 @@ def test_simulated_lab_from_a_release_keeps_its_state_data_and_history(entry, tm
     assert "/fig = 无花果" in cli.ok("do", "get /fig")
 
 
-@pytest.mark.system(in_quick=["eb7b50e3a"])
+@pytest.mark.system(in_quick=["afb028c83"])
 @pytest.mark.parametrize("entry", ENTRIES)
 def test_shared_link_from_a_release_reproduces_the_same_lab_state(entry, tmp_path):
     link = (HERE / entry / "link.txt").read_text(encoding="utf-8").strip()

@@ -24,7 +24,7 @@ def launcher_of(commit: str) -> Callable[[Path], list[str]]:
     return lambda config: program(commit, "node", str(config))
 
 
-@pytest.mark.full(in_system=["3"])
+@pytest.mark.full
 @pytest.mark.parametrize("size", ENSEMBLE_SIZES)
 def test_rolling_upgrade_loses_no_acknowledged_write(size: int, tmp_path: Path) -> None:
     commit = RELEASED_COMMITS[-1]

@@ -1,4 +1,4 @@
-"""What the last release has left among the user's own files is still recognized."""
+"""What a release has left among the user's own files is still recognized."""
 
 import pytest
 
@@ -10,10 +10,13 @@ from tests.support.messages import says
 
 pytestmark = pytest.mark.slow
 
+V0_9 = "eb7b50e3a"  # the last to run `up --config` in the user's own data folders
 
-def test_its_reports_can_be_written_again(tmp_path):
+
+@pytest.mark.parametrize("commit", [V0_9, RELEASED_COMMITS[-1]])
+def test_its_reports_can_be_written_again(commit, tmp_path):
     desk = Desk(tmp_path / "desk")
-    old = OldCli(RELEASED_COMMITS[-1], tmp_path / "home")
+    old = OldCli(commit, tmp_path / "home")
     old.ok("ex", "start", "first-quorum", "--student", "Ada")
     old.ok("ex", "submit", "-o", str(desk.folder / "w.sub.gz"))
     for name in ("class.html", "grades.txt", "grades.csv", "grades.md", "feedback/"):
@@ -35,7 +38,7 @@ def test_its_lab_stays_in_the_users_data_folders(cli, tmp_path):
             f"admin.serverPort={port + 30 + sid}",
         ]
         (tmp_path / f"zoo{sid}.cfg").write_text("\n".join([*lines, *members]))
-    old = OldCli(RELEASED_COMMITS[-1], cli.home)
+    old = OldCli(V0_9, cli.home)
     old.environment = {**cli.environment, **old.environment}
     old.ok("up", "--runtime", "process", "--config", f"{tmp_path}/zoo?.cfg")
     cli.ok("remove", "4")

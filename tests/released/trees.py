@@ -30,6 +30,7 @@ RELEASED_COMMITS = (
     "b47ec624",
     "042d60e20",
     "eb7b50e3a",
+    "afb028c83",
 )
 # No release runs on the newest Typer, so `make` installs an older one for them.
 # A release that needs another version has it in a subfolder, named by its commit.

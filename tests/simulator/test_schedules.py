@@ -103,6 +103,7 @@ def test_cleaner_deletes_only_expired_nodes() -> None:
 
 
 @pytest.mark.sim
+@pytest.mark.smoke
 def test_seed_is_deterministic_with_or_without_a_listener() -> None:
     records: list[Record] = []
     seen: list[tuple[int, str, tuple[int, ...]]] = []

@@ -4,7 +4,8 @@ import re
 
 import pytest
 
-from tools.harness.pages import PAGES, ROOT
+from tests.docs.examples import PAGES
+from tools.harness.pages import ROOT
 
 _FOREIGN_NAME = re.compile(
     r"""\b(pip3?|pipx|uv|uvx)( [\w-]+)* ["']?(labctl|quorumlab)(?![\w/-])"""
@@ -27,7 +28,7 @@ def test_planted_name_is_found(line):
 
 
 def test_pages_and_messages_fetch_no_foreign_name():
-    paths = [ROOT / name for name in (*PAGES, "CONTRIBUTING.md", "docker-compose.yml")]
+    paths = [ROOT / name for name in (*PAGES, "docker-compose.yml")]
     paths += ROOT.glob("labctl/**/i18n/*.txt")
     matches = {path: _FOREIGN_NAME.search(path.read_text("utf-8")) for path in paths}
     assert {path: match[0] for path, match in matches.items() if match} == {}

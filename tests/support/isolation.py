@@ -1,4 +1,4 @@
-"""A pytest plugin that hides the user's own set-up from the quick tests."""
+"""A pytest plugin that hides the user's own set-up from tests that need no tools."""
 
 import os
 import sys
@@ -7,7 +7,7 @@ from tempfile import TemporaryDirectory
 import pytest
 
 from node.system.resources import raise_file_limit
-from tests.tiers import tier
+from tests.tiers import is_plain, tier
 
 _HOME = pytest.StashKey[str]()
 
@@ -23,7 +23,7 @@ def pytest_configure(config):
 def pytest_runtest_protocol(item):
     """Unlike a fixture, this also covers the set-up of a module's fixtures."""
     with pytest.MonkeyPatch.context() as patch:
-        if tier(item) == "quick":
+        if is_plain(item) or tier(item) == "quick":
             _isolate(patch, item.config.stash[_HOME])
         return (yield)
 

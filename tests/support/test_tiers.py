@@ -7,7 +7,9 @@ import subprocess
 import sys
 
 import pytest
+import yaml
 
+from tests.tiers import SYSTEM_MARKERS
 from tools.harness.pages import ROOT
 
 pytestmark = pytest.mark.slow
@@ -139,6 +141,33 @@ def test_shards_hold_each_test_once(tmp_path):
     first, second = (names(collect(tmp_path, "--shard", f"{n}/2")) for n in (1, 2))
     assert sorted(first + second) == sorted(ALL)
     assert len(first) == len(second)
+
+
+def test_markers_choose_the_part(tmp_path):
+    def part(name):
+        return names(collect(tmp_path, "--tier", "system", "--part", name))
+
+    assert part("java") == ["java"]
+    assert part("python") == ["page[zh]", "search[a1]"]
+
+
+def pytest_options(make_args):
+    environment = {"PATH": os.environ["PATH"]}  # without the variables of our own make
+    command = ["make", "--dry-run", *make_args.split()]
+    plan = subprocess.check_output(command, cwd=ROOT, env=environment, text=True)
+    (options,) = re.findall(r"--dist worksteal (.*)", plan)
+    return options.split()
+
+
+def test_jobs_of_the_workflow_run_each_test_once(tmp_path):
+    suite = SUITE
+    for marker in sorted(SYSTEM_MARKERS):
+        suite += f"@mark.slow\n@mark.{marker}\ndef test_{marker}(): ...\n"
+    workflow = yaml.safe_load((ROOT / ".github/workflows/tests.yml").read_bytes())
+    selected = []
+    for job in workflow["jobs"]["part"]["strategy"]["matrix"]["args"]:
+        selected += names(collect(tmp_path, *pytest_options(job), suite=suite))
+    assert sorted(selected) == sorted([*QUICK, *SYSTEM, *SYSTEM_MARKERS])
 
 
 @pytest.mark.parametrize("shard", ["3", "0/2", "3/2"])

@@ -1,4 +1,4 @@
-"""What `make up` says when it cannot install."""
+"""Where `make up` installs from, and what it says when it cannot."""
 
 import os
 import select
@@ -12,6 +12,7 @@ import psutil
 import pytest
 
 from tools.harness.pages import ROOT
+from tools.make import install
 
 COMMAND = [sys.executable, str(ROOT / "tools/make/install.py")]
 
@@ -36,6 +37,26 @@ def test_unusable_venv_is_named_and_the_advice_keeps_its_files(is_installed, tmp
     subprocess.run(line.rpartition(": ")[2].split(), cwd=tmp_path, check=True)
     assert not (tmp_path / ".venv").exists()
     assert (tmp_path / ".venv.old.old/mine").exists()
+
+
+@pytest.mark.slow
+def test_uv_gets_the_mirror_that_pip_would_use(tmp_path, monkeypatch):
+    config = tmp_path / "pip.conf"
+    config.write_text(
+        "[global]\nindex-url = file:///global\nfind-links =\n  /one\n  /two\n"
+        "[install]\nindex-url = file:///install?a=b\n"
+        "[download]\nindex-url = file:///download\n"
+    )
+    monkeypatch.setenv("PIP_CONFIG_FILE", str(config))
+    for name in ("PIP_INDEX_URL", "PIP_FIND_LINKS"):
+        monkeypatch.delenv(name, raising=False)
+    pip = [sys.executable, "-m", "pip"]
+    variables = install.uv_variables(install.pip_settings(pip))
+    assert variables["UV_DEFAULT_INDEX"] == "file:///install?a=b"
+    assert variables["UV_FIND_LINKS"] == "/one,/two"
+    monkeypatch.setenv("PIP_INDEX_URL", "file:///variable")
+    variables = install.uv_variables(install.pip_settings(pip))
+    assert variables["UV_DEFAULT_INDEX"] == "file:///variable"
 
 
 @pytest.mark.full

@@ -12,11 +12,13 @@ import sys
 from contextlib import ExitStack
 from pathlib import Path
 
+import psutil
 import pytest
 
 from labctl.base.system.lock import locked
 from labctl.base.system.processes.local import is_alive
-from labctl.base.system.processes.table import is_paused
+from labctl.base.system.processes.table import is_paused, kill
+from labctl.base.system.program_files import read_program
 from labctl.classroom.grader.limits import CpuLimitExceeded, cpu_limit
 from labctl.core.clients.background import running
 from labctl.testing.lab import ZooKeeperLab
@@ -103,6 +105,66 @@ def test_fixture_pauses_and_kills_a_program_with_its_child(zookeeper_lab):
         program.kill()
     assert not any(map(is_alive, pids))
     assert zookeeper_lab.do("sync /", "get /mine")[1].result == "NO_NODE"
+
+
+LAUNCHED = """
+import os, subprocess, sys, time
+if sys.argv[1] == "orphan":
+    sleeper = subprocess.Popen([sys.executable, "-c", "import time; time.sleep(600)"])
+    sys.exit(print("orphan", sleeper.pid))
+subprocess.run([sys.executable, __file__, "orphan"])
+print("arguments", *sys.argv[1:], sep="|")
+print(input("name: "), os.getpid())
+time.sleep(600)
+"""
+
+
+@pytest.mark.full(in_system=["program"])
+@pytest.mark.parametrize("victim", ["program", "keeper"])
+def test_fixture_runs_a_launcher_script_and_ends_all_it_starts(
+    zookeeper_lab, tmp_path, monkeypatch, victim
+):
+    lab = zookeeper_lab
+    folder = tmp_path / "my work"
+    folder.mkdir()
+    monkeypatch.chdir(folder)
+    monkeypatch.setenv("LAUNCHED_PYTHON", sys.executable)
+    Path("launched.py").write_text(LAUNCHED)
+    Path("run.bat").write_text('@"%LAUNCHED_PYTHON%" launched.py %1 %2')
+    Path("run.sh").write_text('until "$LAUNCHED_PYTHON" launched.py "$@"; do :; done')
+    launcher = ["run.bat"] if sys.platform == "win32" else ["sh", "run.sh"]
+    program = lab.start_program("A", [*launcher, "{connect}", "a & b"], wait=False)
+    orphan = program.wait_for(r"orphan (\d+)", 300)[1]
+    program.wait_for(r"^arguments\|[\d.:]+,[\d.:]+,[\d.:]+\|a & b$", 300)
+    program.wait_for("name: ", 300)
+    program.send("小明")
+    pid = program.wait_for(r"^小明 (\d+)$", 300)[1]
+    pids = [int(pid), int(orphan)]
+    assert all(map(is_alive, pids))
+    if victim == "program":
+        program.kill(wait=False)
+        assert not any(map(is_alive, pids))
+    else:
+        kill(read_program(lab._request("location"), "A").keeper_pid)
+        wait_for(lambda: not any(map(is_alive, pids)), "its processes have ended")
+    wait_for(lambda: program.status().state == "killed", "it is listed as killed")
+
+
+def test_fixture_names_a_program_with_a_fixed_address(zookeeper_lab):
+    with socket.create_server(("127.0.0.1", 0)):
+        if not psutil.Process().net_connections("tcp"):
+            pytest.skip("wine does not say whose a socket is")
+    code = f"""if True:
+        from kazoo.client import KazooClient
+        client = KazooClient("{zookeeper_lab.connection}", timeout=30)
+        client.start(timeout=None)
+        print(hex(client.client_id[0]))
+        input()
+    """
+    program = zookeeper_lab.start_program("A", [sys.executable, "-c", code], wait=False)
+    session = program.wait_for("^0x.*", 300)[0]
+    (row,) = zookeeper_lab.json("sessions")["sessions"]
+    assert (row["session"], row["client"]) == (session, "A")
 
 
 def test_server_accepts_more_clients_than_the_select_fd_limit():

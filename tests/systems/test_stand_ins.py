@@ -23,8 +23,7 @@ def make_windows(args, **variables):
 
 
 @under_wine
-@pytest.mark.full(in_system=["short"])
-@pytest.mark.long
+@pytest.mark.long(in_full=["short"])
 @pytest.mark.parametrize("args", ["--short", ""], ids=["short", "whole"])
 def test_lab_works_on_cpython_for_windows(args):
     assert " passed" in make_windows(args)

@@ -2,6 +2,7 @@
 
 `python -m venv` and pip spend much of their time compiling modules that the lab never
 imports. So nothing is compiled here, and pip is installed together with the project.
+pip is also so slow to read an index that it is quicker to let it fetch only uv.
 
 On Windows, the Python of .venv runs this, so it must load in one that is too old.
 """
@@ -16,6 +17,7 @@ import sys
 import sysconfig
 import time
 import venv
+from ast import literal_eval
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
@@ -26,6 +28,18 @@ GUIDE = "docs/start/install.md"
 PROGRESS_INTERVAL_S = 5
 SLOW_S = 30
 BEGAN_S = time.monotonic()
+# As variables, these also reach the pip that installs the build tools.
+PIP_VARIABLES = {"PIP_COMPILE": "0", "PIP_DISABLE_PIP_VERSION_CHECK": "1"}
+# For each setting of pip: uv's variable, and what separates its values.
+UV_VARIABLES = {
+    "index-url": ("UV_DEFAULT_INDEX", " "),
+    "extra-index-url": ("UV_EXTRA_INDEX_URL", " "),
+    "find-links": ("UV_FIND_LINKS", ","),
+    "constraint": ("UV_CONSTRAINT", " "),
+    "trusted-host": ("UV_INSECURE_HOST", " "),
+    "cert": ("SSL_CERT_FILE", " "),
+    "proxy": ("ALL_PROXY", " "),
+}
 
 
 def report(line: str) -> None:
@@ -85,30 +99,62 @@ def bundled_pip() -> Path:
     return max(wheel for folder in folders for wheel in folder.glob("pip-*.whl"))
 
 
-def install_with_uv(packages: list[str]) -> bool:
-    """Return False if uv is missing or fails; it does not know pip's mirror."""
-    uv = shutil.which("uv")
-    if uv is None:
-        return False
+def unpack_pip(folder: str) -> list[str]:
+    """Return the command of the bundled pip, which acts on .venv."""
+    shutil.unpack_archive(bundled_pip(), folder, "zip")
+    return [str(PYTHON), str(Path(folder, "pip", "__pip-runner__.py"))]
+
+
+def fetch_uv(pip: list[str], folder: str) -> str | None:
+    """Download uv into this folder; return its path, or None if that fails."""
+    options = ["--quiet", "--retries=0", "--only-binary=:all:", "--target", folder]
+    run([*pip, "install", *options, "uv"], PIP_VARIABLES, quiet=True)
+    return shutil.which("uv", path=Path(folder, "bin"))
+
+
+def pip_settings(pip: list[str]) -> dict[str, str]:
+    """Return what pip's files and variables set for `pip install`."""
+    command = [*pip, "config", "list"]  # if this fails, `pip install` will say why
+    listing = subprocess.run(command, capture_output=True, text=True, check=False)
+    return {
+        name.removeprefix(section): literal_eval(value)
+        for section in ("global.", "install.", ":env:.")  # the last one wins
+        for name, _, value in (
+            line.partition("=") for line in listing.stdout.splitlines()
+        )
+        if name.startswith(section)
+    }
+
+
+def uv_variables(settings: dict[str, str]) -> dict[str, str]:
+    """Return the variables that make uv look for packages where pip would."""
+    variables = {"UV_INDEX_STRATEGY": "unsafe-best-match", "UV_NO_CACHE": "1"}
+    for name, (variable, separator) in UV_VARIABLES.items():
+        if settings.get(name):
+            variables[variable] = separator.join(settings[name].split())
+    return variables
+
+
+def install_with_uv(uv: str, packages: list[str], variables: dict[str, str]) -> bool:
+    """Return False if uv fails."""
     command = [uv, "pip", "install", "--quiet", "--python", str(PYTHON), *packages]
     options = {"UV_HTTP_TIMEOUT": "10", "UV_HTTP_RETRIES": "0"}  # pip is more patient
-    return run(command, options, quiet=True) == 0
-
-
-def install_with_pip(packages: list[str]) -> int:
-    """Run the bundled pip in .venv, and return its exit code."""
-    # As variables, these also reach the pip that installs the build tools.
-    options = {"PIP_COMPILE": "0", "PIP_DISABLE_PIP_VERSION_CHECK": "1"}
-    with TemporaryDirectory() as folder:
-        shutil.unpack_archive(bundled_pip(), folder, "zip")
-        runner = Path(folder, "pip", "__pip-runner__.py")
-        command = [str(PYTHON), str(runner), "install", "--quiet", *packages]
-        return run(command, options)
+    return run(command, options | variables, quiet=True) == 0
 
 
 def install(packages: list[str]) -> int:
     """Install with uv, or else with pip; return the exit code."""
-    return 0 if install_with_uv(packages) else install_with_pip(packages)
+    own_uv = shutil.which("uv")
+    if own_uv and install_with_uv(own_uv, packages, {}):
+        return 0
+    with TemporaryDirectory() as folder:
+        pip = unpack_pip(folder)
+        settings = pip_settings(pip)
+        is_offline = "--no-index" in packages or "no-index" in settings
+        uv = None if own_uv or is_offline else fetch_uv(pip, folder)
+        if uv and install_with_uv(uv, packages, uv_variables(settings)):
+            return 0
+        return run([*pip, "install", "--quiet", *packages], PIP_VARIABLES)
 
 
 def main(extras: str = "") -> int:

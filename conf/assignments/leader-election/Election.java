@@ -1,6 +1,6 @@
 // A candidate in a leader election; README.md has the task.
 //
-//   javac Election.java
+//   javac -sourcepath . Election.java
 //   labctl run A,B,C -- java Election "{connect}" "{name}"
 
 import java.util.concurrent.BlockingQueue;
@@ -18,11 +18,7 @@ public class Election {
         // Watch events arrive here, and so does KeeperState.Expired.
         BlockingQueue<WatchedEvent> news = new LinkedBlockingQueue<>();
         ZooKeeper zk = new ZooKeeper(connect, 4000, news::add);
-        try {
-            zk.create("/election", new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
-        } catch (KeeperException.NodeExistsException e) {
-            // Another candidate came first.
-        }
+        ensurePath(zk, "/election");
 
         // Your code: join the line, with zk.create(...).
 
@@ -31,6 +27,20 @@ public class Election {
             // Your code: find your place, watch with watch = true, and print your role.
             System.out.println("LEADER");
             news.take();
+        }
+    }
+
+    /** Creates a persistent znode, unless it exists. */
+    static void ensurePath(ZooKeeper zk, String path) throws Exception {
+        while (true) {
+            try {
+                zk.create(path, new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+                return;
+            } catch (KeeperException.NodeExistsException e) {
+                return;
+            } catch (KeeperException.ConnectionLossException e) {
+                // This create is safe to repeat.
+            }
         }
     }
 }

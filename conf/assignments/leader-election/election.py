@@ -17,7 +17,7 @@ news = queue.SimpleQueue()
 zk = KazooClient(hosts=connect, timeout=4)
 zk.start()
 zk.add_listener(news.put)  # gets KazooState.LOST when the session has expired
-zk.ensure_path("/election")
+zk.retry(zk.ensure_path, "/election")  # repeats the call until it gets a reply
 
 # Your code: join the line, with zk.create(…).
 

@@ -1,6 +1,6 @@
 // A replica of a primary-backup store; README.md has the task.
 //
-//   javac Store.java
+//   javac -sourcepath . Store.java
 //   labctl run A,B -- java Store "{connect}"
 
 import java.io.BufferedReader;
@@ -37,11 +37,7 @@ public class Store {
         // Watch events arrive here, and so does KeeperState.Expired.
         BlockingQueue<WatchedEvent> news = new LinkedBlockingQueue<>();
         zk = new ZooKeeper(args[0], 4000, news::add);
-        try {
-            zk.create("/store", new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
-        } catch (KeeperException.NodeExistsException e) {
-            // Another replica came first.
-        }
+        ensurePath(zk, "/store");
 
         // Your code: join /store, with zk.create(...).
 
@@ -50,6 +46,20 @@ public class Store {
             // Your code: find your role, watch with watch = true, and print the role.
             System.out.println("PRIMARY");
             news.take();
+        }
+    }
+
+    /** Creates a persistent znode, unless it exists. */
+    static void ensurePath(ZooKeeper zk, String path) throws Exception {
+        while (true) {
+            try {
+                zk.create(path, new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+                return;
+            } catch (KeeperException.NodeExistsException e) {
+                return;
+            } catch (KeeperException.ConnectionLossException e) {
+                // This create is safe to repeat.
+            }
         }
     }
 

@@ -52,7 +52,7 @@ news = queue.SimpleQueue()  # from watches, and from the session's listener
 zk = KazooClient(hosts=sys.argv[1], timeout=4)
 zk.start()
 zk.add_listener(news.put)
-zk.ensure_path("/store")
+zk.retry(zk.ensure_path, "/store")  # repeats the call until it gets a reply
 
 # Your code: join /store, with zk.create(…).
 

@@ -75,6 +75,7 @@ class Console(Printer):
         self._has_progress = False  # the cursor stands on a line of progress
         self._remarks: list[Text] = []
         self.origin_ms = 0.0  # t+0 of the narration
+        self._names_cells = 0  # of the rows; see `fit_rows`
         self.release: Release | None = None  # whose log lines accompany the narration
         self.prefers_summary = False  # no option asked for an amount of detail
         self.narrate_pending: Callable[[], None] = lambda: None  # before a pdb prompt
@@ -148,24 +149,26 @@ class Console(Printer):
                 self._write([spaces(_DETAIL_INDENT) + self._row(Styled(row, NOTE))])
             self.java(line)
 
+    def fit_rows(self, lab_size: int, clients: Iterable[str] = ()) -> None:
+        """Make the rows' column of names wide enough for a lab, and these clients."""
+        # The leader seldom shares a row with the others.
+        servers = len("n1 ") * min(max(lab_size - 1, 2), _ROW_SERVERS_MAX) + 1
+        widths = (len(_client_label(name, "n1")) + 2 for name in clients)
+        self._names_cells = max(self._names_cells, servers, *widths)
+
     def narrate_row(self, line: Line, nodes: Sequence[int], lab_size: int) -> None:
         """Print a row of the summary: what these servers of the lab did, and why."""
-        if self.is_mute:
-            return
-        names = self._row(" ".join(f"n{sid}" for sid in nodes))
-        # The leader seldom shares a row with the others.
-        names_cells = len("n1 ") * min(max(lab_size - 1, 2), _ROW_SERVERS_MAX) + 1
-        head = self._time_column(line) + pad(names, names_cells, gap=1)
-        what, why = self._row(line.what), self._row(line.why or "")
-        self._write(beside(head, what, why, _ROW_EVENT_CELLS, self._width))
+        self.fit_rows(lab_size)
+        self._print_row(line, " ".join(f"n{sid}" for sid in nodes))
 
-    def narrate_client(self, line: Line, client_cells: int) -> None:
+    def narrate_client(self, line: Line) -> None:
         """Print a row of a client's story: who, on which server, and what."""
+        self._print_row(line, _client_label(line.client, line.who))
+
+    def _print_row(self, line: Line, names: str) -> None:
         if self.is_mute:
             return
-        client = pad(self._row(line.selector), client_cells + 2, gap=1)
-        server = pad(self._row(Styled(line.who, NOTE)), len("n1  "), gap=1)
-        head = self._time_column(line) + client + server
+        head = self._time_column(line) + pad(self._row(names), self._names_cells, gap=1)
         what, why = self._row(line.what), self._row(line.why or "")
         self._write(beside(head, what, why, _ROW_EVENT_CELLS, self._width))
 
@@ -305,3 +308,9 @@ class Console(Printer):
         if not (line := sys.stdin.readline()):
             raise KeyboardInterrupt
         return line.strip()
+
+
+def _client_label(client: str, server: str) -> str:
+    """Return `A@n1`; a bare number would read as a server's."""
+    name = f"client:{client}" if client.isdecimal() else client
+    return "@".join(filter(None, (name, server)))

@@ -1,5 +1,7 @@
 """Decodes the files that people save: rosters, exercises, lab files, code and logs."""
 
+import codecs
+import json
 from collections.abc import Sequence
 
 _UNICODE = ("ascii", "utf-8", "utf-8-sig", "utf-16", "utf-16-le", "utf-16-be")
@@ -33,10 +35,25 @@ def decode_text(data: bytes) -> str:
     return _text(data, encoding_of(data))
 
 
+def unicode_form(start: bytes) -> str:
+    """Return the form of Unicode that a text's first bytes show; by default, UTF-8."""
+    return json.detect_encoding(start)  # YAML has the same rule as JSON
+
+
+def decode_unicode(data: bytes, *, is_whole: bool) -> str:
+    """Like `decode_text`, but guess nothing: UnicodeDecodeError for a code page."""
+    decoder = codecs.getincrementaldecoder(unicode_form(data))()
+    return _with_lf(decoder.decode(data, final=is_whole))
+
+
 def decode_code(data: bytes) -> str:
     """Decode a student's program, of which only a few comments are not ASCII."""
     return _text(data, encoding_of(data, CHINESE_ONLY, "cp1252"))
 
 
 def _text(data: bytes, encoding: str) -> str:
-    return data.decode(encoding, "replace").replace("\r\n", "\n").replace("\r", "\n")
+    return _with_lf(data.decode(encoding, "replace"))
+
+
+def _with_lf(text: str) -> str:
+    return text.replace("\r\n", "\n").replace("\r", "\n")

@@ -12,8 +12,8 @@ import fastjsonschema
 from fastjsonschema import JsonSchemaValueException, JsonSchemaValuesException
 
 from labctl.base.errors import USAGE, InvalidFile, LabError
+from labctl.base.i18n.decoding import decode_unicode
 from labctl.base.i18n.text import CATALOG, Text
-from labctl.base.system.inputs import read_text
 from labctl.base.system.yaml_lines import BYTES_MAX, Lines, YamlError, read
 
 Field = tuple[str, ...]
@@ -54,14 +54,17 @@ class CheckedYaml:
         self.lines: Lines = {}
         self.errors: list[LabError] = []
         try:
-            self.text = text = text or read_text(path, _READ_BYTES)
+            self.text = text = text or _read_start(path)
             self.data, self.lines = read(text)
         except YamlError as error:
             reason = Text("ex.yaml", {"why": error.why})
             lookalike = self._lookalike(text, range(error.line - 2, error.line + 1))
             raise lookalike or self._error_at(error.line, "", reason) from None
-        except (OSError, UnicodeDecodeError) as error:
-            reason = Text("ex.yaml", {"why": getattr(error, "strerror", None) or error})
+        except UnicodeDecodeError as error:
+            line = error.object.count(b"\n", 0, error.start) + 1
+            raise self._error_at(line, "", Text("ex.not-unicode")) from None
+        except OSError as error:
+            reason = Text("ex.yaml", {"why": error.strerror or error})
             raise self._error_at(1, "", reason) from None
         try:
             _compile_schema(schema)(self.data)
@@ -99,6 +102,12 @@ class CheckedYaml:
         params: dict[str, object] = {"file": self.path, "line": line, "why": why}
         params["field"] = f" {field}:" if field else ""
         return InvalidFile(Text("ex.file", params), self.hint, USAGE)
+
+
+def _read_start(path: Path) -> str:
+    with path.open("rb") as file:
+        data = file.read(_READ_BYTES)
+    return decode_unicode(data, is_whole=len(data) < _READ_BYTES)
 
 
 @cache

@@ -101,6 +101,17 @@ def lab_names() -> list[str]:
     return sorted(filter(_LAB_NAME_PATTERN.fullmatch, names))
 
 
+def use_temporary_home(folder: str) -> None:
+    """Keep this process's labs apart from the user's, as for a test."""
+    os.environ.update(QUORUMLAB_USER_HOME=str(home()), LABCTL_HOME=folder)
+
+
+def user_lab_folders() -> list[Path]:
+    """Return the folders of the labs that the user's own commands would see."""
+    root = Path(os.environ.get("QUORUMLAB_USER_HOME") or home())
+    return sorted(path.parent for path in root.glob("labs/*/lab.json"))
+
+
 @contextmanager
 def environment(**values: str) -> Iterator[None]:
     """Set environment variables temporarily."""

@@ -47,7 +47,7 @@ LAB = Layout(
         r"stepping|tracing|watches|wire",
         _CLIENT,
         _HISTORY,
-        r"programs/[A-Za-z0-9]+\.(json|\d+\.log)",
+        r"programs/[A-Za-z0-9]+\.(json|pids|\d+\.log)",
         r"sim/(script\.json|still\.json|key|busy|\d+\.(snapshot|zip)|backup/\d+)",
         rf"{_NODE}/zoo\.cfg(\.bak|\.container|\.dynamic\.(next|[0-9a-f]+))?(\.tmp)?",
         rf"{_NODE}/(node\.log|stderr\.log|events\.jsonl|(run|seen|started)\.json)",

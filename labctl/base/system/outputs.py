@@ -27,6 +27,10 @@ _STATE_GLOBS = (
 )
 _SUBMISSION_START = re.compile(rb'(\xef\xbb\xbf)?\{\s*"submission"\s*:\s*\d')
 _GRADEBOOK_HEADINGS = r"\A\ufeff.*(Total,[^,]*Remarks|总分,[^,]*评分备注)"
+_GRADEBOOK_PATTERNS = {
+    "gradebook": rf"{_GRADEBOOK_HEADINGS}\n",
+    "gradebook with Moodle's time": rf"{_GRADEBOOK_HEADINGS},.*\n(.*,\d{{10}}\n|\Z)",
+}
 # A pattern for the beginning of each kind of output, as any release writes it.
 _OUTPUT_PATTERNS = {
     "page": r"content=\"default-src 'none'; script-src 'unsafe-inline' data:",
@@ -44,8 +48,7 @@ _OUTPUT_PATTERNS = {
     "junit": r"<testsuites>\s+<testsuite name=",
     "markdown": r"\A\|.*\n(\| --- ){5}\|\n",
     "nbgrader": r"(?m:^[\d.]+/[\d.]+ \S+/\S+: )",
-    "gradebook": rf"{_GRADEBOOK_HEADINGS}\n",
-    "gradebook with Moodle's time": rf"{_GRADEBOOK_HEADINGS},.*\n(.*,\d{{10}}\n|\Z)",
+    **_GRADEBOOK_PATTERNS,
 }
 HEAD_BYTES = 4096
 GZIP_MAGIC = b"\x1f\x8b"
@@ -59,7 +62,7 @@ def refuse_overwrite(output: Path | None, inputs: Iterable[Path] = ()) -> None:
     if holds_submission(output):
         hint = "output.is-input.hint"
         raise LabError.of("output.is-submission", USAGE, hint, output=output)
-    if has_content(output) and not _is_earlier_output(output):
+    if has_content(output) and not _begins_like(output, _OUTPUT_PATTERNS.values()):
         raise LabError.of("output.is-foreign", CONFLICT, output=output)
 
 
@@ -69,10 +72,15 @@ def has_content(output: Path) -> bool:
     return not is_stream(output) and target.is_file() and target.stat().st_size > 0
 
 
-def _is_earlier_output(path: Path) -> bool:
+def is_gradebook(path: Path) -> bool:
+    """Return whether `grade --roster` has written this file."""
+    return _begins_like(path, _GRADEBOOK_PATTERNS.values())
+
+
+def _begins_like(path: Path, patterns: Iterable[str]) -> bool:
     with Path(os.path.realpath(path)).open(encoding="utf-8", errors="replace") as file:
         head = file.read(HEAD_BYTES)
-    return any(re.search(pattern, head) for pattern in _OUTPUT_PATTERNS.values())
+    return any(re.search(pattern, head) for pattern in patterns)
 
 
 def refuse_overwriting_input(output: Path | None, inputs: Iterable[Path]) -> None:

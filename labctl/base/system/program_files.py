@@ -1,13 +1,15 @@
-"""`programs/NAME.json` in a lab's folder: how a program runs, and who keeps it.
+"""A program's files in a lab's folder.
 
-Only commands write this file. The keeper ends the program once the file is gone.
+`programs/NAME.json` says how it runs, and who keeps it. Only commands write this file,
+and the keeper ends the program once it is gone. `programs/NAME.pids` is the keeper's
+list of its processes, for whoever finds the keeper dead; it goes when they have ended.
 """
 
 import json
 from contextlib import suppress
 from functools import partial
 from pathlib import Path
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from labctl.base.system.atomic import write_atomically
 from labctl.base.system.processes.local import is_alive
@@ -23,11 +25,10 @@ class ProgramFile(NamedTuple):
     name: str
     command: list[str]  # with its placeholders
     cwd: str
-    marker: str = ""  # of its processes; see `processes/family.py`
     keeper_pid: int = 0  # 0: it has yet to be started
     keeper_started: str = ""
-    is_killed: bool = False  # by a command, which has recorded that
-    resume_at_ms: float = 0.0  # the end of a timed pause
+    keeper_port: int = 0  # for the requests of commands
+    token: str = ""  # the secret of this run, which they must know
 
     @property
     def is_kept(self) -> bool:
@@ -43,8 +44,9 @@ def program_names(lab_folder: Path) -> list[str]:
 def read_program(lab_folder: Path, name: str) -> ProgramFile | None:
     """Return a program's file; None if it is missing or damaged."""
     with suppress(FileNotFoundError, ValueError, TypeError):
-        read = partial(read_file, lab_folder / FOLDER, f"{name}.json")
-        return ProgramFile(**json.loads(retry_while_in_use(read)))
+        stored = dict(_read_json(lab_folder, f"{name}.json"))
+        fields = stored.keys() & ProgramFile._fields  # other releases have others
+        return ProgramFile(**{field: stored[field] for field in fields})
     return None
 
 
@@ -59,3 +61,25 @@ def write_program(lab_folder: Path, program: ProgramFile) -> None:
     (lab_folder / FOLDER).mkdir(exist_ok=True)
     path = lab_folder / FOLDER / f"{program.name}.json"
     write_atomically(path, json.dumps(program._asdict()).encode())
+
+
+def read_pids(lab_folder: Path, name: str) -> list[tuple[int, str]]:
+    """Return the id and start time of each process that a program last had."""
+    with suppress(FileNotFoundError, ValueError, TypeError):
+        stored = _read_json(lab_folder, f"{name}.pids")
+        return [(int(pid), str(started)) for pid, started in stored]
+    return []
+
+
+def write_pids(lab_folder: Path, name: str, processes: list[tuple[int, str]]) -> None:
+    """Store the list of a program's processes, or delete it if it is empty."""
+    path = lab_folder / FOLDER / f"{name}.pids"
+    with suppress(OSError):  # on a full disk, the program goes on
+        if processes:
+            write_atomically(path, json.dumps(processes).encode())
+        else:
+            retry_while_in_use(path.unlink)
+
+
+def _read_json(lab_folder: Path, file: str) -> Any:
+    return json.loads(retry_while_in_use(partial(read_file, lab_folder / FOLDER, file)))

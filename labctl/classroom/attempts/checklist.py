@@ -169,16 +169,22 @@ def described(ids: Sequence[str], evidence: Mapping[str, Evidence]) -> list[Evid
 def _describe_event(cluster: ClusterState, record: Record, console: Console) -> str:
     from labctl.core.narration.narrator.narrate import narrate
 
-    event = record.event
-    if isinstance(event, LogChange):
-        return console.text(_describe_log_change(event))
-    if isinstance(event, LogRead | RunJudged):
-        return console.text(Text(f"ex.event.{type(event).__name__}", event._asdict()))
+    if finding := describe_finding(record.event):
+        return console.text(finding)
     line = narrate(cluster, record)
     if line is None:
         return ""
     prefix = f"{line.who} " if line.who else ""
     return prefix + console.text(_append_reason(line.what, line.why))
+
+
+def describe_finding(event: object) -> Text | None:
+    """Describe what `ex reveal` has found; None for any other event."""
+    if isinstance(event, LogChange):
+        return _describe_log_change(event)
+    if isinstance(event, LogRead | RunJudged):
+        return Text(f"ex.event.{type(event).__name__}", event._asdict())
+    return None
 
 
 def _append_reason(what: Text, why: Text | None) -> Text:

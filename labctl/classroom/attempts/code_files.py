@@ -107,15 +107,18 @@ def _unpack(encoded: str) -> CheckedFile:
     return CheckedFile(source, answers, printable_report(document.get("report")))
 
 
+def _printable(line: str) -> str:
+    if line.isprintable():
+        return line
+    return "".join(char if char.isprintable() else " " for char in line)
+
+
 def printable_report(report: object) -> dict[str, str]:
     """Return an untrusted report as printable text of limited length."""
     if not isinstance(report, dict):
         return {}
     return {
-        lang: "".join(
-            char if char.isprintable() or char == "\n" else " "
-            for char in report[lang][:_REPORT_LENGTH_MAX]
-        )
+        lang: "\n".join(map(_printable, report[lang][:_REPORT_LENGTH_MAX].split("\n")))
         for lang in LANGUAGES
         if isinstance(report.get(lang), str)
     }

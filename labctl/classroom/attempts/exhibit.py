@@ -192,7 +192,7 @@ def _show_parts(parts: Sequence[RunPart], console: Console) -> None:
         for cluster, record, _ in islice(states, len(part.records)):
             event = record.event
             if isinstance(event, ClientDid):
-                succeeded = event.result.startswith("ok")
+                succeeded = event.outcome.is_ok
                 params: dict[str, object] = {"node": event.node, "op": event.op}
                 params["path"] = event.path
                 params["answer"] = event.value if succeeded else event.result

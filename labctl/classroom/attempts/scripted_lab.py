@@ -24,6 +24,7 @@ from labctl.base.errors import (
     LabError,
     UnknownCommand,
 )
+from labctl.base.i18n.text import Text
 from labctl.base.shipped import our_environment, python
 from labctl.base.system import clock, parallel
 from labctl.base.system.folder_copy import FolderCopy
@@ -107,10 +108,11 @@ class ScriptedLab(AbstractContextManager["ScriptedLab"]):
         note = Record(f"{LAB}.ex.{seq}", lab, LAB, "ex", seq, at_ms, (), "", event)
         self.notes.append(note)
 
-    def perform(self, line: str) -> None:
+    def perform(self, line: str) -> Text | None:
         """Run a command of a solution; LabError if the lab refuses it.
 
         A request without a response is not an error: an exercise may be about that.
+        The reason of such a failure is returned.
         """
         try:
             program, *args = shlex.split(line)
@@ -130,6 +132,7 @@ class ScriptedLab(AbstractContextManager["ScriptedLab"]):
         )
         if result.code not in _EXPECTED_EXIT_CODES and not got_no_reply:
             raise _refusal_error(args, result)
+        return result.error.message if result.error else None
 
     def try_run(self, args: Sequence[str], stdin: str | None = None) -> Captured:
         """Run a command that may fail; LabError only if it is invalid.

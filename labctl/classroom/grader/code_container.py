@@ -6,7 +6,7 @@ may be on another machine or lack our files.
 
 import os
 from collections.abc import Iterator, Mapping
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 
 from docker import DockerClient
 from docker.models.containers import Container
@@ -21,6 +21,7 @@ from labctl.classroom.grader.code_process import (
     RESULT_FILE,
     SOURCE_FILE,
     WORKER,
+    CheckKilled,
     CheckResult,
 )
 from labctl.core.runtimes.docker.build_context import pack, unpack
@@ -31,6 +32,7 @@ _SCRATCH = "/tmp"  # noqa: S108  (in the container)
 _NOBODY = "65534:65534"
 _MEMORY = "2g"  # for all processes and the scratch folder together
 _PROCESSES_MAX = 100
+_BY_SIGNAL = 128  # an exit code is this plus the signal's number
 _CHECK = (
     f"cp {_FOLDER}/{SOURCE_FILE} . && python3 -m {WORKER} $0 >/dev/null 2>&1;"
     f" cat {RESULT_FILE}"
@@ -72,12 +74,15 @@ class CheckContainers:
         """Return what the check prints; None if it does not end in time."""
         files = self._files | {SOURCE_FILE: source.encode()}
         with self._started(_CHECK, track, _NOBODY, files) as container:
-            try:
+            with suppress(LabError):
                 call(container.wait, timeout=code_process.TIME_LIMIT_S)
-            except LabError:
-                call(container.reload)  # fails too, unless it was only the timeout
-                if container.status == "running":
-                    return None
+            call(container.reload)  # fails too, unless it was only the timeout
+            if container.status == "running":
+                return None
+            # Nothing in a container can signal its first process.
+            state = container.attrs["State"]
+            if state["ExitCode"] > _BY_SIGNAL and not state["OOMKilled"]:
+                raise CheckKilled
             return bytes(call(container.logs, stderr=False))
 
     @contextmanager

@@ -1,6 +1,5 @@
 """`grade --run-code`: runs students' files in containers wherever an engine answers."""
 
-import sys
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
 from functools import lru_cache
@@ -18,7 +17,7 @@ _cached = lru_cache(maxsize=len(TRACKS))  # grading a Python file needs its resu
 
 @contextmanager
 def code_runner(console: Console, *, sure: bool) -> Iterator[RunCheck]:
-    """Yield the function that checks a file. Without an engine, ask at a terminal."""
+    """Yield the function that checks a file. Without an engine, it needs consent."""
     # The SDK is slow to import.
     from labctl.classroom.grader.code_container import CheckContainers, EngineFailed
     from labctl.core.runtimes.docker import engine, image
@@ -47,8 +46,7 @@ def code_runner(console: Console, *, sure: bool) -> Iterator[RunCheck]:
 
 def _confirm_without_container(console: Console, *, sure: bool) -> None:
     console.warning(Text("grade.code.no-engine"))
-    # With its output redirected, a terminal cannot be asked, and that is no consent.
-    if sys.stdin.isatty() and not (sure or console.confirm(Text("grade.code.sure"))):
+    if not (sure or console.confirm(Text("grade.code.sure"))):
         raise LabError.of("grade.code.declined", USAGE)
 
 

@@ -152,7 +152,7 @@ def _client_command(operation: ClientDid) -> str:
     name = "ls" if operation.op == "children" else operation.op
     if operation.op not in ("create", "set"):
         return f"{name} {_quoted(operation.path)}"
-    version = f" {_WRONG_VERSION}" if operation.result == "BAD_VERSION" else ""
+    version = f" {_WRONG_VERSION}" if operation.outcome.error == "BAD_VERSION" else ""
     return f"{name} {_quoted(operation.path)} {_quoted(operation.value)}{version}"
 
 

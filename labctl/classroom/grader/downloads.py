@@ -9,7 +9,7 @@ import os
 import re
 import zipfile
 import zlib
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import AbstractContextManager, ExitStack, suppress
 from functools import partial
 from pathlib import Path, PurePosixPath
@@ -30,6 +30,7 @@ from labctl.diagnosis.archives.members import BOUNDED_ZIP_METHODS
 
 FILES_MAX = 2000  # submissions
 ENTRIES_MAX = 50_000  # files of any kind
+RESULT_SUFFIX = ".xml"
 _DEPTH_MAX = 2  # a student's archive inside the download
 _INNER_BYTES_MAX = 64 << 20  # of all inner archives together
 _UTF8_NAME_FLAG = 0x800  # a flag of a zip entry
@@ -73,11 +74,25 @@ class Skipped(NamedTuple):
     name: str
     why: Text
     is_hidden: bool = False
+    is_work: bool = False  # code, for which its student may be due a score
 
 
 def file_on_disk(name: str, path: Path) -> SubmissionFile:
     """Return a submission file that is not inside an archive."""
     return SubmissionFile(name, str(path), partial(read_file, path))
+
+
+def result_files(folder: Path) -> list[SubmissionFile]:
+    """Return the JUnit files in a folder and its subfolders."""
+    paths = [
+        path for path in sorted(folder.rglob(f"*{RESULT_SUFFIX}")) if path.is_file()
+    ]
+    names = {path: path.relative_to(folder) for path in paths}
+    return [
+        file_on_disk(_printable_name(name.as_posix()), path)
+        for path, name in names.items()
+        if not any(map(_is_hidden, name.parts))
+    ]
 
 
 def has_python_name(name: str) -> bool:
@@ -109,13 +124,22 @@ def possible_uploaders(name: str) -> list[Uploader]:
 class Downloads(AbstractContextManager["Downloads"]):
     """The downloaded files under some paths; a context manager that closes archives."""
 
-    def __init__(self, paths: Sequence[Path], *, run_code: bool = False) -> None:
+    def __init__(
+        self,
+        paths: Sequence[Path],
+        *,
+        run_code: bool = False,
+        results: Collection[str] = (),
+    ) -> None:
+        """`results` are the names of the teacher's JUnit files."""
         self.found: list[SubmissionFile] = []
         self.python_files: list[SubmissionFile] = []  # only with `run_code`
+        self.tested: dict[str, list[SubmissionFile]] = {}  # by their result's name
         self.skipped: list[Skipped] = []
         self.sources: list[Path] = []  # the files that are read, on disk
         self._run_code = run_code
-        self._named: set[str] = set()  # the Python files among `paths`
+        self._results = set(results)
+        self._named: set[str] = set()  # the Python and JUnit files among `paths`
         self._paths_label = ", ".join(map(str, paths))
         self._inner_bytes = 0
         self._opened: dict[tuple[Path | IO[bytes], int], zipfile.ZipFile] = {}
@@ -134,12 +158,19 @@ class Downloads(AbstractContextManager["Downloads"]):
         """Close the archives."""
         self._archives.close()
 
-    def reject(self, file: SubmissionFile, refusal: Refused) -> None:
-        """Skip a Python file; one that was asked for by name is refused instead."""
+    @property
+    def visible_skipped(self) -> list[Skipped]:
+        """The skipped files that somebody has put there on purpose."""
+        return [file for file in self.skipped if not file.is_hidden]
+
+    def reject(
+        self, file: SubmissionFile, refusal: Refused, *, is_work: bool = True
+    ) -> None:
+        """Skip a file; one that was asked for by name is refused instead."""
         if file.name in self._named:
             self.found.append(file._replace(read=partial(_raise, refusal)))
         else:
-            self._skip(file.name, refusal.why)
+            self._skip(file.name, refusal.why, is_work=is_work)
 
     def _add_path(self, path: Path, *, is_only_path: bool) -> None:
         name = path.name if is_only_path else path.as_posix()
@@ -149,16 +180,37 @@ class Downloads(AbstractContextManager["Downloads"]):
             self._add_folder(path, "" if is_only_path else f"{name}/")
         elif _is_archive(path):
             self._add_archive(path, name, "" if is_only_path else f"{name}/", 1)
-        elif has_python_name(name) and not is_submission_file(path):
+        elif self._is_other_work(name) and not is_submission_file(path):
             self._named.add(name)
             self.sources.append(path)
-            self._add_python_file(file_on_disk(name, path))
+            self._add_other(file_on_disk(name, path))
         else:
             self._add_file(name, path)
 
-    def _add_python_file(self, file: SubmissionFile) -> None:
-        if self._run_code:
+    def _is_other_work(self, name: str) -> bool:
+        is_xml = name.lower().endswith(RESULT_SUFFIX)
+        return is_xml or has_python_name(name) or bool(self._result_of(name))
+
+    def _result_of(self, name: str) -> str:
+        """Return the teacher's result for a file or for a folder around it, or ""."""
+        path = PurePosixPath(name)
+        names = (f"{upload}{RESULT_SUFFIX}" for upload in (path, *path.parents))
+        return next((result for result in names if result in self._results), "")
+
+    def _add_other(self, file: SubmissionFile) -> None:
+        """Add a file that is neither a submission nor an archive."""
+        if _is_junit(file):
+            self.reject(file, Refused("junit"), is_work=False)
+        elif result := self._result_of(file.name):
+            self.tested.setdefault(result, []).append(file)
+        elif not has_python_name(file.name):
+            self._skip(
+                file.name, Text("skip.untested" if self._results else "skip.name")
+            )
+        elif self._run_code:
             self.python_files.append(file)
+        elif self._results:
+            self._skip(file.name, Text("skip.untested"), is_work=True)
         else:
             self.reject(file, Refused("python"))
 
@@ -185,11 +237,10 @@ class Downloads(AbstractContextManager["Downloads"]):
                 self._add_folder(path, f"{name}/")
             elif _is_archive(path):
                 self._add_archive(path, name, f"{name}/", 1)
-            elif has_python_name(name):
-                self.sources.append(path)
-                self._add_python_file(file_on_disk(name, path))
             else:
-                self._skip(name, Text("skip.name"))
+                if has_python_name(name):
+                    self.sources.append(path)
+                self._add_other(file_on_disk(name, path))
 
     def _add_archive(
         self, source: Path | IO[bytes], name: str, prefix: str, depth: int
@@ -215,10 +266,8 @@ class Downloads(AbstractContextManager["Downloads"]):
                 self.found.append(SubmissionFile(display_name, display_name, read))
             elif inner.lower().endswith(".zip"):
                 self._add_inner_archive(read, display_name, depth)
-            elif has_python_name(inner):
-                self._add_python_file(SubmissionFile(display_name, display_name, read))
             else:
-                self._skip(display_name, Text("skip.name"))
+                self._add_other(SubmissionFile(display_name, display_name, read))
 
     def _open(self, source: Path | IO[bytes]) -> zipfile.ZipFile:
         """Open an archive once in each process: forks would share its read position."""
@@ -250,8 +299,10 @@ class Downloads(AbstractContextManager["Downloads"]):
         self._inner_bytes += len(content)
         self._add_archive(io.BytesIO(content), name, f"{name}/", depth + 1)
 
-    def _skip(self, name: str, why: Text, *, is_hidden: bool = False) -> None:
-        self.skipped.append(Skipped(name, why, is_hidden))
+    def _skip(
+        self, name: str, why: Text, *, is_hidden: bool = False, is_work: bool = False
+    ) -> None:
+        self.skipped.append(Skipped(name, why, is_hidden, is_work))
         if len(self.skipped) > ENTRIES_MAX:
             raise LabError.of(
                 "grade.crowded", USAGE, path=self._paths_label, limit=ENTRIES_MAX
@@ -267,6 +318,13 @@ def _is_submission(archive: zipfile.ZipFile, member: zipfile.ZipInfo) -> bool:
     if member.compress_type in BOUNDED_ZIP_METHODS:
         with suppress(*_READ_ERRORS, *_UNSUPPORTED), archive.open(member) as file:
             return starts_submission(file.read(HEAD_BYTES))
+    return False
+
+
+def _is_junit(file: SubmissionFile) -> bool:
+    with suppress(Refused):
+        if file.name.lower().endswith(RESULT_SUFFIX):
+            return b"<testsuite" in file.read()[:HEAD_BYTES]
     return False
 
 

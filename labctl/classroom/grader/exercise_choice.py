@@ -43,10 +43,16 @@ class Declined(Refused):
         self.copy = copy
 
 
-def choose_exercise(submission: Submission, *, regrade: bool) -> Choice:
-    """Return the student's version; with `regrade`, the newest with the same task."""
+def choose_exercise(
+    submission: Submission, *, regrade: bool, file: Path | None = None
+) -> Choice:
+    """Return the student's version; with `regrade`, the newest with the same task.
+
+    `file` takes the place of the library's exercise with the same id.
+    """
+    is_of_file = file is not None and file.stem == submission.exercise
     begun = Begun(
-        submission.exercise,
+        str(file) if is_of_file else submission.exercise,
         submission.variant,
         submission.origin,
         submission.seed,

@@ -85,10 +85,9 @@ def _disagreements(cluster: ClusterState) -> Hashable:
 def _saved_writes(records: Sequence[Record], cluster: ClusterState) -> Hashable:
     """Return the sets of servers that hold some acknowledged write."""
     zxids = [
-        int(record.event.result.removeprefix("ok "), 16)
+        record.event.outcome.zxid
         for record in records
-        if isinstance(record.event, ClientDid)
-        and record.event.result.startswith("ok 0x")
+        if isinstance(record.event, ClientDid) and record.event.outcome.is_ok
     ]
     return frozenset(
         frozenset(p.sid for p in cluster.peers.values() if has_zxid(p.log, zxid))

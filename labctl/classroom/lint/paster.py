@@ -1,9 +1,9 @@
 """Plays a student who pastes the listed commands and gets every prediction wrong."""
 
 from collections.abc import Sequence
-from contextlib import suppress
 
 from labctl.base.errors import LabError
+from labctl.base.i18n.text import Text
 from labctl.classroom.attempts.scripted_lab import ScriptedLab
 from labctl.classroom.exercises.exercise import Exercise
 from labctl.classroom.exercises.scale import on_current_scale
@@ -16,9 +16,11 @@ from node.events import Record
 class _ForgivingLab(ScriptedLab):
     """A lab whose user carries on after an error."""
 
-    def perform(self, line: str) -> None:
-        with suppress(LabError):
-            super().perform(line)
+    def perform(self, line: str) -> Text | None:
+        try:
+            return super().perform(line)
+        except LabError as error:
+            return error.message
 
 
 def paster_marks(exercise: Exercise, seed: int, solved: Sequence[Record]) -> Marks:

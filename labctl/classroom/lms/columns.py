@@ -24,6 +24,7 @@ _NUMBER = re.compile(r"-?[0-9]+(\.[0-9]+)?")
 _DECIMAL_COMMA = re.compile(r"-?[0-9.]+,[0-9]{1,2}")
 _THOUSANDS_COMMA = re.compile(r"-?[0-9]{1,3}(,[0-9]{3})+(\.[0-9]+)?")
 _TIME = re.compile(r"[12][0-9]{9}")  # in seconds since 1970
+_DOWNLOADED = re.compile(r"download|下载", re.IGNORECASE)
 _WORKSHEET_GRADE = ("grade", "成绩")
 _WORKSHEET_MAXIMUM = ("maximumgrade", "最高分", "最高成绩")
 _WORKSHEET_CHANGEABLE = re.compile(r"gradecanbechanged|可.*[改变]")
@@ -191,12 +192,22 @@ def export_time_position(roster: Roster) -> int | None:
     """Return where Moodle's column "Last downloaded from this course" is, if anywhere.
 
     With it, Moodle refuses to replace a grade that was given after the export. It is
-    the last one, and its heading is in the teacher's language.
+    the last one unless the teacher has added others, and its heading is in the
+    teacher's language.
     """
-    position = max(i for i, heading in enumerate(roster.header) if heading.strip())
-    is_identity = roster.header[position].strip() in roster.headings.values()
-    cells = (_cell(student.row, position) for student in roster.students)
-    return position if not is_identity and all(map(_TIME.fullmatch, cells)) else None
+    positions = [
+        position
+        for position, heading in enumerate(roster.header)
+        if heading.strip() not in ("", *roster.headings.values())
+        and all(_TIME.fullmatch(_cell(x.row, position)) for x in roster.students)
+    ]
+    named = [x for x in positions if _DOWNLOADED.search(roster.header[x])]
+    # Moodle stamps the rows as it writes them, whereas ten-digit ids all differ.
+    return min(
+        reversed(named or positions),
+        key=lambda position: len({_cell(x.row, position) for x in roster.students}),
+        default=None,
+    )
 
 
 def _cell(row: Sequence[str], position: int) -> str:

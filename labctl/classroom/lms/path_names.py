@@ -1,4 +1,4 @@
-"""Finds a student's name in the path of a Python file."""
+"""Finds a student's name in the path of a Python file or a test result."""
 
 import re
 from collections import Counter
@@ -12,8 +12,13 @@ from labctl.classroom.lms.identify import RosterIndex
 from labctl.classroom.lms.roster import Roster, plain
 from node.usercode.runner import printable
 
-_SUFFIX = re.compile(r"(\.zip|( ?\(\d+\))?\.py(\.txt)?)$", re.IGNORECASE)  # "a (1).py"
-_NOBODY = r"solution|submission|homework|final|src|code|^main$|hw ?\d?|v\d|作业\d?"
+_SUFFIX = re.compile(
+    r"(\.zip|( ?\(\d+\))?\.(py(\.txt)?|java))?(\.xml)?$", re.IGNORECASE
+)  # "a (1).py", or its test result
+_NOBODY = (
+    r"solution|submission|homework|final|src|code|^main$|hw ?\d?|v\d|作业\d?"
+    r"|results?|junit|report"
+)
 _ORDINAL = re.compile(r"(?<!\d)\d{1,4}(?!\d)")  # a class's "week 2" is nobody's id
 
 
@@ -79,7 +84,8 @@ class PathNames:
 def _names_in(path: str, track: str) -> Iterator[Name]:
     """Yield the parts that say more than what the file is: "ada" for ada_lock_v2.py."""
     parts = PurePosixPath(path).parts
-    filler = "|".join([_NOBODY, track.replace("-", ""), *track.split("-")])
+    track_words = (track.replace("-", ""), *track.split("-"))
+    filler = "|".join([_NOBODY, *(re.escape(word) for word in track_words if word)])
     for depth, part in enumerate(parts):
         stem = printable(_SUFFIX.sub("", part))
         spaced = re.sub(r"[_-]", " ", stem)

@@ -68,6 +68,7 @@ class Roster(NamedTuple):
     header: Sequence[str] = ()  # all headings
     maxima: Sequence[str] = ()  # Canvas's "Points Possible" row
     encoding: str = "utf-8"
+    path: Path = Path()
 
     @property
     def from_canvas(self) -> bool:
@@ -114,7 +115,7 @@ def read_roster(path: Path) -> Roster:
     if not students:
         raise LabError.of("roster.empty", USAGE, path=path)
     known = {kind: headings[index].strip() for kind, index in columns.items()}
-    return Roster(known, students, headings, maxima, encoding_of(content))
+    return Roster(known, students, headings, maxima, encoding_of(content), path)
 
 
 def _read_bytes(path: Path) -> bytes:

@@ -25,7 +25,7 @@ def with_names_split(graded: Sequence[Graded], roster: Roster | None) -> list[Gr
     index = RosterIndex(roster or Roster({}, []))
     results = []
     for result in graded:
-        fields = (result.student, *result.partners, *_named_in_upload(result, index))
+        fields = _named_in_upload(result, index) or (result.student, *result.partners)
         student, *partners = (name for x in fields for name in split_names(x, index))
         split = result._replace(student=student, partners=tuple(partners))
         results.append(result if result.rival_names else split)
@@ -33,13 +33,16 @@ def with_names_split(graded: Sequence[Graded], roster: Roster | None) -> list[Gr
 
 
 def _named_in_upload(result: Graded, index: RosterIndex) -> list[str]:
-    """Return the other students whom an uploaded Python file has in its name."""
+    """Return the uploader and the others, if a source file's name has any others."""
     uploader = index.uploader_of(result.file)
-    if not (result.python_files and uploader):
+    is_source = result.python_files or result.is_test_result
+    if not (is_source and uploader):
         return []
     owners = index.candidates(uploader, result.student)
     named = index.name_mentions(PurePosixPath(result.file).stem)
-    return [x[0].name for x in named if not any(owner in x for owner in owners)]
+    others = [x[0].name for x in named if not any(owner in x for owner in owners)]
+    uploaders_name = owners[0].name if len(owners) == 1 else result.student
+    return [uploaders_name, *others] if others else []
 
 
 def team_of(result: Graded, owner: Student | None, index: RosterIndex) -> Team:

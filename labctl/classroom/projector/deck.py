@@ -16,6 +16,7 @@ def deck(
     documents = []
     for slide in slides:
         document = slide._asdict()
+        document["evidence"] = [row._asdict() for row in slide.evidence]
         if shot := slide.shot:
             recordings[id(shot.recording)] = shot.recording
             number = list(recordings).index(id(shot.recording))

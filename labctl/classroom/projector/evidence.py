@@ -1,123 +1,192 @@
-"""Rests an answer's picture on the event that decides it, with its evidence in view.
+"""States an answer's evidence in rows, and rests its picture on the deciding event.
 
-The marking names the events. A picture shows only the latest requests and the clients
-that are connected, so what it has dropped by then is put back.
+The marking cites the events. The rows add the step's requests with their replies, and
+what happened to servers and sessions in between.
 """
 
-from collections.abc import Sequence
-from itertools import takewhile
+from collections.abc import Iterator, Sequence, Set
+from enum import IntEnum
+from itertools import groupby
 from typing import NamedTuple
 
-from labctl.classroom.projector.film import Cue, Shot, scene_at
-from labctl.core.events.lab_events import RecipeDone
-from labctl.core.events.states import LEADING
+from labctl.base.console.line import Line
+from labctl.base.i18n.text import Text, translations
+from labctl.classroom.attempts.checklist import describe_finding
+from labctl.classroom.projector.film import Cue, Shot, Words, scene_at
+from labctl.core.events.lab_events import FaultSet, LabOpened, RecipeDone
+from labctl.core.narration.story_rows import story_line
 from labctl.web.pictures.frames import Scene
 from node.client_events import ClientDid
-from node.events import LeaderEstablished, Record
+from node.events import Record
+
+ROWS_MAX = 6  # more cannot be read from the back of a room
 
 
-class Proof(NamedTuple):
-    """An event of an answer's evidence, and its place."""
+class EvidenceRow(NamedTuple):
+    """One row of an answer's evidence."""
 
-    cue: Cue
-    position: int
-    record: Record
-
-    @property
-    def is_request(self) -> bool:
-        """Whether it is a client's request, with its reply."""
-        return isinstance(self.record.event, ClientDid)
+    what: Words
+    why: Words = ()
+    who: str = ""
+    time: str = ""  # since the first row
+    is_cited: bool = False
+    is_context: bool = False  # it goes if the slide is too full
 
 
-def answer_shot(
-    cues: Sequence[Cue], evidence: Sequence[Record], asked_at: int, *, is_last: bool
-) -> Shot:
-    """Return where these commands show an answer; it was asked at `asked_at`."""
-    ids = {record.id for record in evidence}
-    proofs = [
-        Proof(cue, position, record)
+class Rank(IntEnum):
+    """Which rows stay if there are too many."""
+
+    CITED = 0
+    REQUEST = 1  # made after the question was asked
+    CONTEXT = 2  # an earlier request, or a change of a server, a session or a link
+
+
+class Fact(NamedTuple):
+    """A candidate for a row."""
+
+    rank: Rank
+    at_ms: float
+    who: tuple[str, ...]
+    what: Text
+    why: Text | None
+
+
+def answer_shot(cues: Sequence[Cue], cited: Sequence[Record], asked: Shot) -> Shot:
+    """Rest on the last cited event, if it comes after the question's picture.
+
+    Otherwise no single event decides, and the picture shows the outcome.
+    """
+    ids = {x.id for x in cited if not isinstance(x.event, RecipeDone)}  # a summary
+    deciding = [
+        cue.shot(position)
         for cue in cues
         for position, record in enumerate(cue.records, cue.start + 1)
         if record.id in ids
+        if position > asked.rest or cue.recording is not asked.recording
     ]
-    shot = _shot(cues, proofs, is_last=is_last)
-    requests = [x for x in proofs if x.is_request and x.position <= shot.rest]
+    outcomes = (cue.shot(moment) for cue in cues if (moment := cue.key_moment()))
+    shot = deciding[-1] if deciding else next(outcomes, cues[-1].shot())
+    return shot._replace(keeps=_without_distractions(shot, asked))
+
+
+def _without_distractions(shot: Shot, asked: Shot) -> Scene:
+    """Return changes to a scene, so that nothing in it contradicts the answer."""
     scene = scene_at(shot.recording, shot.rest)
-    keeps: Scene = {"receipts": _receipts(shot, scene, requests, asked_at)}
-    if requests:
-        keeps["clients"] = {"clients": _clients(shot, scene, requests)}
+    old_receipts = scene_at(asked.recording, asked.rest).get("receipts", [])
+    receipts = [x for x in scene.get("receipts", []) if x not in old_receipts]
+    changes: Scene = {"receipts": receipts}
     if (alarm := scene.get("alarm")) and alarm["kind"] == "stale":
         # The outline of the newer write would take the place of the value returned.
-        keeps["alarm"] = alarm | {"missing": []}
-    return shot._replace(keeps=keeps)
+        changes["alarm"] = alarm | {"missing": []}
+    return changes
 
 
-def _shot(cues: Sequence[Cue], proofs: Sequence[Proof], *, is_last: bool) -> Shot:
-    """Rest on the last request that proves it, or else where its command says most."""
-    if requests := [proof for proof in proofs if proof.is_request]:
-        return requests[-1].cue.shot(requests[-1].position)
-    shot = cues[-1].shot()
-    deciding = None
-    if proofs:
-        # A later command's events may be the next question's answer.
-        cause = proofs[-1 if is_last else 0].cue
-        deciding = [proof for proof in proofs if proof.cue is cause][-1]
-        later = (cue for cue in cues if cue.start > cause.start)
-        cues = [cause, *takewhile(lambda cue: cue.verb in ("do", "call"), later)]
-        shot = cues[-1].shot()._replace(command=cause.command)
-    for cue in cues:
-        if moment := cue.key_moment():
-            if deciding and not _is_shown_at(deciding, moment):
-                return cue.shot(deciding.position)
-            return cue.shot(moment)
-    return shot
+def evidence_rows(
+    earlier: Sequence[Cue],
+    before: Sequence[Cue],
+    after: Sequence[Cue],
+    cited: Sequence[Record],
+    limit: int,
+) -> list[EvidenceRow]:
+    """Return an answer's rows in the order of time.
+
+    The commands are those of earlier steps, and the step's own around its questions.
+    """
+    ids = {record.id for record in cited}
+    facts: list[Fact] = []
+    for cue in earlier:
+        facts += [x for x in _facts(cue, ids, Rank.CONTEXT) if x.rank == Rank.CITED]
+    for cue in before:
+        own = _facts(cue, ids, Rank.CONTEXT)
+        facts += [x for x in own if x.rank == Rank.CITED or cue.verb != "up"]
+    for cue in after:
+        facts += _facts(cue, ids, Rank.REQUEST)
+    ranked = sorted(facts, key=lambda fact: (fact.rank, -fact.at_ms))
+    shown = sorted(ranked[:limit], key=facts.index)
+    shown.sort(key=lambda fact: fact.at_ms)
+    rows = [_row(fact, shown[0].at_ms) for fact in shown]
+    if count := sum(fact.rank <= Rank.REQUEST for fact in ranked[limit:]):
+        rows.append(EvidenceRow(translations(Text("slides.more", {"count": count}))))
+    return rows
 
 
-def _is_shown_at(proof: Proof, position: int) -> bool:
-    """Return whether the picture shows at a position what an event proves."""
-    event = proof.record.event
-    if isinstance(event, LeaderEstablished):  # by then the logs differ no longer
-        servers = scene_at(proof.cue.recording, position)["servers"]
-        return bool(servers[proof.record.node]["state"] == LEADING)
-    return proof.position <= position or isinstance(event, RecipeDone)  # a summary
+def finding_rows(cited: Sequence[Record]) -> list[EvidenceRow]:
+    """Return a row for each cited line of a log, and for a checker's verdict."""
+    findings = (describe_finding(record.event) for record in dict.fromkeys(cited))
+    return [EvidenceRow(translations(x), is_cited=True) for x in findings if x]
 
 
-def _receipts(
-    shot: Shot, scene: Scene, requests: Sequence[Proof], asked_at: int
-) -> list[Scene]:
-    """Return the receipts, without an old tick beside servers that do not serve."""
-    receipts: list[Scene] = scene.get("receipts", [])
-    if requests:
-        proving = [_receipt_of(proof) for proof in requests]
-        writes = [x for x in receipts if x["status"] == "ok" and x not in proving]
-        return [*writes[-1:], *proving]
-    if scene.get("quorum") or scene.get("majorities"):
-        return receipts
-    earlier = scene_at(shot.recording, asked_at).get("receipts", [])
-    return [receipt for receipt in receipts if receipt not in earlier]
+def _row(fact: Fact, origin_ms: float) -> EvidenceRow:
+    what = fact.what
+    if len(fact.who) > 1:
+        what = what.variant("{}.many") or what
+    return EvidenceRow(
+        translations(what),
+        translations(fact.why) if fact.why else (),
+        " ".join(fact.who),
+        f"{(fact.at_ms - origin_ms) / 1000:.2f} s",
+        is_cited=fact.rank == Rank.CITED,
+        is_context=fact.rank == Rank.CONTEXT,
+    )
 
 
-def _receipt_of(request: Proof) -> Scene:
-    """Return a request's receipt; a sync returns nothing, so it shows its wait."""
-    event = request.record.event
-    receipt: Scene = scene_at(request.cue.recording, request.position)["receipts"][-1]
-    if event.op == "sync":
-        return receipt | {"label": f"sync {event.took_ms / 1000:.0f} s"}
-    return receipt
+def _facts(cue: Cue, cited: Set[str], request_rank: Rank) -> list[Fact]:
+    """Return what a command has done; servers that do the same share a fact."""
+    facts: list[Fact] = []
+    for _, group in groupby(_single_facts(cue, cited, request_rank), key=_wording):
+        same = list(group)
+        who = tuple(name for fact in same for name in fact.who)
+        if len(set(who)) == len(same):
+            facts.append(same[0]._replace(who=who, rank=min(x.rank for x in same)))
+        else:
+            facts += same
+    return facts
 
 
-def _clients(shot: Shot, scene: Scene, requests: Sequence[Proof]) -> list[Scene]:
-    """Return the clients' cards, with those that got an error and have left since."""
-    cards: dict[str, Scene] = {}
-    for proof in requests:
-        if not proof.record.event.result.startswith("ok"):
-            frame = scene_at(shot.recording, proof.position).get("clients", {})
-            actors = [
-                x for x in frame.get("clients", ()) if x["name"] == frame["actor"]
-            ]
-            cards |= {card["name"]: card for card in actors}
-    present = scene.get("clients", {}).get("clients", ())
-    names = {card["name"] for card in present if card["link"] != "closed"}
-    gone = [card for name, card in cards.items() if name not in names]
-    others = [x for x in present if x["name"] in names or x["name"] not in cards]
-    return [*gone, *others]
+def _wording(fact: Fact) -> list[Words]:
+    return [translations(x) for x in (fact.what, fact.why) if x]
+
+
+def _single_facts(cue: Cue, cited: Set[str], request_rank: Rank) -> Iterator[Fact]:
+    """Yield a command's events, and how it has failed if no reply says that."""
+    has_failed_request = False
+    is_summed_up = cue.verb == "recipe" and any(x.id in cited for x in cue.records)
+    for record in cue.records:
+        event, line = record.event, cue.story.lines.get(record.id)
+        if line is None or isinstance(event, LabOpened):
+            continue
+        if isinstance(event, ClientDid):
+            has_failed_request = has_failed_request or not event.outcome.is_ok
+            if line.client.isdecimal() and cue.recording["subject"] == "servers":
+                line = line._replace(client="")  # this picture numbers no clients
+            rank = Rank.CITED if record.id in cited else request_rank
+            yield _fact(rank, _request_line(event, line))
+        elif record.id in cited:
+            yield _fact(Rank.CITED, _event_line(line, line.why))
+        elif record.id in cue.story.notable and not is_summed_up:
+            links = line.why if isinstance(event, FaultSet) else None
+            yield _fact(Rank.CONTEXT, _event_line(line, links))
+    if cue.failure and not has_failed_request:
+        what = Text("slides.failed", {"command": cue.command.removeprefix("labctl ")})
+        yield Fact(request_rank, cue.failure.at_ms, (), what, cue.failure.reason)
+
+
+def _request_line(event: ClientDid, line: Line) -> Line:
+    """Date a request when it was sent, since its effects may overtake its reply."""
+    took = f"{event.took_ms:.0f} ms"
+    if event.took_ms >= 1000:
+        took = f"{event.took_ms / 1000:.1f} s"
+    why = line.why if event.outcome.is_unknown else Text("slides.took", {"took": took})
+    what = Text("story.ClientDid", line.what.params)
+    return line._replace(at_ms=event.began_ms, what=what, why=why)
+
+
+def _event_line(line: Line, why: Text | None) -> Line:
+    """Shorten a line. That of a client keeps its reason, and any other gets `why`."""
+    short = story_line(line)
+    return short if line.client else short._replace(why=why)
+
+
+def _fact(rank: Rank, line: Line) -> Fact:
+    who = "@".join(filter(None, (line.client, line.who)))
+    return Fact(rank, line.at_ms, (who,) if who else (), line.what, line.why)

@@ -4,18 +4,20 @@ Students have drawn different cases, so an answer counts by what it means.
 """
 
 from collections import Counter
+from collections.abc import Sequence
 from contextlib import suppress
 from functools import cache
 from pathlib import Path
 
 from labctl.base.console.console import Console
-from labctl.base.i18n.text import ENGLISH
+from labctl.base.console.glyphs import one_line
+from labctl.base.i18n.text import ENGLISH, Text
 from labctl.classroom.attempts.submission import is_submission_file
 from labctl.classroom.exercises import answers
-from labctl.classroom.exercises.exercise import Question, Step, Variables
+from labctl.classroom.exercises.exercise import Exercise, Question, Step, Variables
 from labctl.classroom.exercises.matching import UnresolvedVariable
 from labctl.classroom.grader.downloads import FILES_MAX
-from labctl.classroom.grader.grading import Graded, grade
+from labctl.classroom.grader.grading import Graded, grade_by_file
 from labctl.classroom.projector.talk import Talk
 from labctl.classroom.reports.class_answers import Answer, class_answers
 
@@ -38,19 +40,63 @@ def count_predictions(talk: Talk, step_id: str, question_id: str) -> Counter[str
 
 def graded_files(talk: Talk) -> list[Graded]:
     """Grade the folder's submissions; a file is read again only when it changes."""
-    if talk.folder is None:
-        return []
-    paths = sorted(filter(is_submission_file, talk.folder.glob("*")))
     graded = []
-    for path in [talk.folder] if talk.folder.is_file() else paths[:FILES_MAX]:
+    for path in [*filter(is_submission_file, _files(talk.folder))][:FILES_MAX]:
         with suppress(OSError):
-            graded.append(_graded(path, path.lstat().st_mtime_ns))
+            graded.append(_graded(path, path.lstat().st_mtime_ns, talk.file))
     return graded
 
 
+def folder_report(talks: Sequence[Talk]) -> list[Text]:
+    """Say how many files of the talks' folder are used, and why each other is not."""
+    folder = talks[0].folder
+    if folder is None:
+        return []
+    if not folder.exists():
+        return [Text("present.from.missing", {"folder": folder})]
+    unread = Text("present.from.unread", {"most": FILES_MAX})
+    reasons: dict[str, Text | None] = {path.name: unread for path in _files(folder)}
+    for talk in talks:
+        for result in graded_files(talk):
+            if (
+                reasons.get(result.file) is unread
+                or result.exercise == talk.exercise.id
+            ):
+                reasons[result.file] = _why_left_out(result, talk.exercise)
+    left_out = [
+        Text("present.from.left-out", {"file": one_line(name), "why": why})
+        for name, why in reasons.items()
+        if why
+    ]
+    counts = {"used": len(reasons) - len(left_out), "left": len(left_out)}
+    return [Text("present.from", {"folder": folder, **counts}), *left_out]
+
+
+def _why_left_out(result: Graded, exercise: Exercise) -> Text | None:
+    if result.exercise and result.exercise != exercise.id:
+        return Text("present.from.other", {"name": one_line(result.exercise)})
+    if result.why or not result.marks:
+        return result.why
+    theirs = result.marks.exercise
+    if (theirs.name, theirs.version) != (exercise.name, exercise.version):
+        params = {"name": theirs.name, "version": theirs.version}
+        return Text("present.from.version", params)
+    return None if class_answers([result]) else Text("present.from.unpredicted")
+
+
+def _files(folder: Path | None) -> list[Path]:
+    """Return what `--from` names, without hidden files unless they are submissions."""
+    if folder is None:
+        return []
+    if folder.is_file():
+        return [folder]
+    paths = sorted(folder.glob("*"))
+    return [x for x in paths if not x.name.startswith(".") or is_submission_file(x)]
+
+
 @cache
-def _graded(path: Path, _mtime_ns: int) -> Graded:
-    return grade(path, Console(ENGLISH))
+def _graded(path: Path, _mtime_ns: int, exercise_file: Path | None) -> Graded:
+    return grade_by_file(path, exercise_file, Console(ENGLISH))
 
 
 def _as_presented(answer: Answer, talk: Talk, step: Step, question: Question) -> str:

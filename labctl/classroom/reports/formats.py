@@ -81,6 +81,8 @@ def as_csv(graded: Sequence[Graded], lang: str) -> str:
         numbers = [f"{result.score:g}", f"{result.max_score:g}", f"{result.percent:g}"]
         if result.unconfirmed_stages:
             numbers = ["", numbers[1], ""]
+        elif result.is_unscored:
+            numbers = ["", "", ""]
         id_list_cells = [" ".join(failed_ids), " ".join(events)]
         writer.writerow([*names, *numbers, safe_cell(reason), *id_list_cells])
     return out.getvalue()
@@ -99,7 +101,7 @@ def as_markdown(graded: Sequence[Graded], lang: str) -> str:
     for result in graded:
         notes = result.notes(lang)
         notes += [line.id for line in result.lines if _is_lost(line)]
-        score = f"{result.score:g}/{result.max_score:g}"
+        score = "-" if result.is_unscored else f"{result.score:g}/{result.max_score:g}"
         exercise = public_name(result.exercise)
         cells = (result.student, result.file, exercise, score, ", ".join(notes))
         rows.append([_escape_markdown(cell) for cell in cells])
@@ -129,6 +131,8 @@ def as_gradescope(graded: Sequence[Graded], lang: str) -> str:
         ],
         "extra_data": {"exercise": result.exercise, "file": result.file},
     }
+    if result.is_unscored:  # Gradescope then reports that the autograder has failed
+        del report["score"], report["tests"]
     return json.dumps(report, ensure_ascii=False, indent=1)
 
 
@@ -183,7 +187,8 @@ def as_github(graded: Sequence[Graded], _lang: str) -> str:
 
 def _only_command(result: Graded, line: Mark) -> str:
     if file := result.python_files.get(line.id.partition("/")[0]):
-        return join_command(("labctl", "grade", file, "--run-code", "--only", line.id))
+        options = ("--run-code", "--yes", "--only", line.id)  # in the student's own job
+        return join_command(("labctl", "grade", file, *options))
     return join_command(("labctl", "grade", result.file, "--only", line.id))
 
 
@@ -197,4 +202,6 @@ def as_nbgrader(graded: Sequence[Graded], lang: str) -> str:
         if line.passed is False:
             reason = reasons(line, result, lang, picture=True)
             lines += [f"    {part}" for part in reason.splitlines()]
-    return "\n".join([*lines, f"{result.score}"])
+    if not result.is_unscored:
+        lines.append(f"{result.score}")
+    return "\n".join(lines)

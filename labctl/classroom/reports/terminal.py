@@ -61,7 +61,8 @@ def _print_class(graded: Sequence[Graded], console: Console) -> None:
     for result in graded:
         if result.marks is None:
             params = {"file": result.file, "why": result.why}
-            console.item(Mark.BAD, Text("grade.refused", params))
+            key = "grade.unscored" if result.is_unscored else "grade.refused"
+            console.item(Mark.BAD, Text(key, params))
     counts = {"count": len(accepted), "all": len(graded)}
     if not accepted:
         console.result(Mark.BAD, Text("grade.sum.none"))
@@ -108,11 +109,14 @@ def print_result(result: Graded, path: Path, console: Console) -> None:
 
 
 def _print_code_reports(result: Graded, console: Console) -> None:
-    """Print what `code check` said of each file that lost points."""
+    """Print what `code check` said of each file that lost points, or a failed test."""
     remarks = set(map(console.text, result.code_remarks))
-    for reason in result.code_reasons.values():
+    titles = {line.id: line.title.en for line in result.lines}
+    for mark_id, reason in result.code_reasons.items():
         report = reason.report.get(console.lang)
         if report and report not in remarks:
             console.gap()
+            if result.is_test_result:
+                console.item(Mark.BAD, titles[mark_id])
             for line in report.splitlines():
                 console.print(line)

@@ -231,7 +231,7 @@ def _notable(
     for index, record in enumerate(records):
         event = record.event
         if isinstance(event, ClientDid) and event.by_server:
-            has_written = event.op in WRITES and event.result.startswith("ok")
+            has_written = event.op in WRITES and event.outcome.is_ok
             is_planned = (event.op, event.path) in planned and event.times == 1
             if is_planned or (has_written and event.path in paths):
                 yield index
@@ -429,7 +429,7 @@ def _request_change(request: ClientDid) -> Change:
     server = frozenset([request.node])
     if request.op not in WRITES:
         return Change(READ, server, request.op, request.path)
-    kind = WRITE if request.result.startswith("ok") else FAILED_WRITE
+    kind = WRITE if request.outcome.is_ok else FAILED_WRITE
     # Without data, a create is recorded with its reply, which is the new path.
     is_reply = request.op == "create" and request.value.startswith(request.path)
     data = "" if is_reply else request.value

@@ -19,7 +19,7 @@ def with_client_wrote(records: Iterable[Record]) -> Iterator[Record]:
         # A request without a zxid is from 0.9.0 or earlier, which had the event.
         elif isinstance(event, ClientDid) and event.op in WRITE_OPS and event.zxid >= 0:
             wrote = _as_written(event)
-            if event.result == "unknown" and (
+            if event.outcome.is_unknown and (
                 lost := lost_replies.pop((event.node, wrote.op), None)
             ):
                 wrote = ClientWrote(
@@ -41,6 +41,6 @@ def _as_written(request: ClientDid) -> ClientWrote:
         request.op.lower(),
         request.created or request.path,
         "" if has_no_data else request.value[:_VALUE_MAX],
-        "OK" if request.result.startswith("ok") else request.result,
+        "OK" if request.outcome.is_ok else request.result,
         request.zxid,
     )

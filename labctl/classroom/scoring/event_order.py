@@ -64,7 +64,7 @@ def _changed_paths(event: object) -> list[str]:
         return [_ANY_PATH] if event.ephemerals else []
     if not isinstance(event, ClientDid) or event.op not in WRITE_OPS:
         return []
-    if not event.result.startswith("ok"):
+    if not event.outcome.is_ok:
         return []
     paths = (event.created or event.path).split()  # a multi has several
     return [*paths, *(path.rpartition("/")[0] or "/" for path in paths)]

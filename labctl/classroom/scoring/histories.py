@@ -22,12 +22,12 @@ def lost_ack(records: Iterable[Record]) -> tuple[str, ...]:
     creates_by_path: dict[str, Record] = {}
     for record, operation in operations:
         path = operation.path
-        if operation.op == "create" and _succeeded(operation):
+        if operation.op == "create" and operation.outcome.is_ok:
             if not (operation.by_server and operation.ephemeral):
                 creates_by_path[operation.created or path] = record
-        elif operation.op == "delete" and operation.result != "NO_NODE":
+        elif operation.op == "delete" and operation.outcome.error != "NO_NODE":
             creates_by_path.pop(path, None)
-        elif operation.op in ("get", "exists") and operation.result == "NO_NODE":
+        elif operation.op in ("get", "exists") and operation.outcome.error == "NO_NODE":
             create = creates_by_path.get(path)
             if create and not _may_miss(operation, create.event, deletes.get(path, ())):
                 return create.id, record.id
@@ -51,9 +51,7 @@ def _ended_ms(operation: ClientDid) -> float:
 def lost_write(records: Iterable[Record], cluster: ClusterState) -> tuple[str, ...]:
     """Return the id of an acknowledged write that a serving leader's log lacks."""
     for record, operation in _client_operations(records):
-        status, _, detail = operation.result.partition(" ")
-        if operation.op in ("create", "set") and status == "ok" and detail[:2] == "0x":
-            zxid = int(detail, 16)
+        if operation.op in ("create", "set") and (zxid := operation.written_zxid):
             for leader in cluster.leaders():
                 if not has_zxid(leader.log, zxid):
                     return (record.id,)
@@ -90,15 +88,15 @@ def stale_read(records: Iterable[Record]) -> tuple[str, ...]:
         return _stale_read_by_zxid(operations)
     written: dict[str, _AckedWrites] = {}
     for record, operation in operations:
-        if operation.op in ("create", "set") and _succeeded(operation):
+        if operation.op in ("create", "set") and operation.outcome.is_ok:
             written.setdefault(operation.path, _AckedWrites()).add(record, operation)
-        elif operation.op == "delete" and operation.result != "NO_NODE":
+        elif operation.op == "delete" and operation.outcome.error != "NO_NODE":
             written.pop(operation.path, None)  # earlier writes are no longer required
         elif operation.op == "get" and operation.path in written:
             writes = written[operation.path]
             required_count = writes.required_count(operation.began_ms)
             if required_count and not (
-                _succeeded(operation)
+                operation.outcome.is_ok
                 and writes.newest.get(operation.value, 0) >= required_count
             ):
                 return writes.records[required_count - 1].id, record.id
@@ -111,7 +109,7 @@ def _stale_read_by_zxid(
     """Compare zxids: clients that run in parallel are recorded in any order."""
     writes: dict[str, list[Record]] = {}
     for record, operation in operations:
-        if operation.op in ("create", "set") and _succeeded(operation):
+        if operation.op in ("create", "set") and operation.outcome.is_ok:
             writes.setdefault(operation.created or operation.path, []).append(record)
         elif operation.op == "get" and operation.zxid > 0:
             for write in reversed(writes.get(operation.path, ())):
@@ -128,7 +126,3 @@ def _client_operations(records: Iterable[Record]) -> list[tuple[Record, ClientDi
         for record in records
         if isinstance(record.event, ClientDid)
     ]
-
-
-def _succeeded(operation: ClientDid) -> bool:
-    return operation.result.startswith("ok")

@@ -24,6 +24,7 @@ _SETTINGS = "settings"  # no command has this option, so no exercise plans it
 HARMLESS = frozenset(
     (
         *("json", "format", "out_of_model"),  # they do nothing to the lab
+        *("program", "words"),  # of `send`, which then records no command
         *("runtime", "base_port", "impl", "seed", "real"),  # any lab will do
     )
 )

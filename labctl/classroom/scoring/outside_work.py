@@ -13,8 +13,9 @@ from labctl.classroom.exercises.matching import (
     field_matches,
     patterns_of,
 )
+from labctl.classroom.scoring.session_states import sessions_after
 from node.client_events import BY_SERVER, WRITE_OPS, ClientDid
-from node.events import Record, SessionClosed, SessionExpired, SessionOpened
+from node.events import Record, SessionClosed, SessionOpened
 
 
 def outside_records(
@@ -63,14 +64,16 @@ def first_request(
         for record in lab_records
         if isinstance(record.event, ClientDid) and record.at_ms < records[0].at_ms
     }
-    events = (record.event for record in lab_records)
-    expired = {event.session for event in events if isinstance(event, SessionExpired)}
     for record in work:
         match record.event:
             case ClientDid() as request if _habit(request) not in earlier:
                 return record
-            case SessionClosed(session=session) if session not in expired:
-                return record
+            case SessionClosed(session=session_id):
+                session = sessions_after(lab_records).get(session_id)
+                if session.is_over and not session.has_expired:
+                    return record
+            case _:
+                pass
     return None
 
 

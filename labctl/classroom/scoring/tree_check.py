@@ -5,7 +5,7 @@ from typing import Any
 
 from labctl.classroom.exercises.matching import field_matches, value_matches
 from labctl.core.events.cluster_state import ClusterState
-from labctl.web.pictures.client_view.trees import Stat, final_znodes
+from labctl.core.events.trees import Stat, final_znodes
 from node.client_events import HIDDEN, ClientDid
 from node.events import Record
 from node.wire.txn_changes import OMITTED_DATA

@@ -302,7 +302,9 @@ def ex_lint(
 )
 def grade(
     ctx: Context,
-    paths: Annotated[list[Path], typer.Argument(metavar="FILE|FOLDER…")],
+    paths: Annotated[
+        list[Path] | None, typer.Argument(metavar="[FILE|FOLDER]…")
+    ] = None,
     file_format: Annotated[
         str, typer.Option("--format", "-f"), Traits(complete=GRADE_FORMATS)
     ] = "text",
@@ -315,12 +317,16 @@ def grade(
     as_json: Annotated[bool, typer.Option("--json")] = False,
     accept: Annotated[list[str] | None, typer.Option(metavar="COPY")] = None,
     regrade: bool = False,
+    results: Annotated[Path | None, typer.Option(metavar="FOLDER")] = None,
 ) -> int:
     """Grade submissions by their recordings."""
     import secrets
 
     from labctl.classroom import teacher
 
+    paths = paths or []
+    if not (paths or results):
+        raise LabError.of("grade.what", USAGE)
     folder = None
     if file and _names_folder(ctx, file):
         folder, file = file, None
@@ -337,11 +343,13 @@ def grade(
     options = teacher.GradeOptions(
         file_format, file, seed, roster, run_code, regrade, accept or (), folder
     )
-    options = options._replace(sure=ctx.options.yes, words=ctx.invocation.words)
+    options = options._replace(
+        sure=ctx.options.yes, words=ctx.invocation.words, results=results
+    )
     if not only:
         return teacher.grade_all(paths, options, ctx.console)
     is_report = file or folder or roster or file_format != teacher.TEXT_FORMAT
-    if is_report or accept or len(paths) > 1:
+    if is_report or accept or results or len(paths) > 1:
         raise LabError.of("grade.only.alone", USAGE)
     return teacher.report_check(paths[0], only, options, ctx.console)
 

@@ -21,6 +21,7 @@ _ASSIGNMENTS = (
     "reader",
     "server-election",
     "server-replication",
+    "distributed-lock",
     "leader-election",
     "primary-backup",
 )

@@ -15,7 +15,8 @@ from labctl.core.execution.params import Traits
 # Patterns for `page_args`.
 NODE_RE = r"0|[1-9]\d{0,2}|down"
 LINK_RE = r"\d{1,3}(->|-)\d{1,3}"
-CLIENT_RE = r"client:[A-Za-z0-9]{1,20}|0x[0-9a-f]{1,16}"
+NAMED_RE = r"client:[A-Za-z0-9]{1,20}"  # a program, or a client of `do --client`
+CLIENT_RE = rf"{NAMED_RE}|0x[0-9a-f]{{1,16}}"
 TEXT_RE = r"(?!-)[^\0\n]{1,500}"
 
 
@@ -43,7 +44,9 @@ def no_targets() -> LabError:
 NODES = Traits(complete=completers.nodes, names_nodes=True, if_missing=no_targets)
 Targets = Annotated[list[str], typer.Argument(metavar="NODES"), NODES]
 OptionalTargets = Annotated[list[str] | None, typer.Argument(metavar="[NODES]"), NODES]
-_OR_PROGRAMS = replace(NODES, complete=completers.nodes_and_programs)
+_OR_PROGRAMS = replace(
+    NODES, complete=completers.nodes_and_programs, names_programs=True
+)
 NodesOrPrograms = Annotated[list[str], typer.Argument(metavar="NODES"), _OR_PROGRAMS]
 OptionalNodesOrPrograms = Annotated[
     list[str] | None, typer.Argument(metavar="[NODES]"), _OR_PROGRAMS

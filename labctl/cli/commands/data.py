@@ -13,6 +13,7 @@ from labctl.base.errors import USAGE, LabError
 from labctl.base.system.durations import parse_duration_ms
 from labctl.cli.commands import completers
 from labctl.cli.commands.common import TEXT_RE, BasePort
+from labctl.cli.commands.programs import type_to_programs
 from labctl.core.execution.context import Context
 from labctl.core.execution.declaration import Access, command
 from labctl.core.execution.params import Traits
@@ -91,8 +92,23 @@ def sh(ctx: Context, node: OneNode = None) -> int:
 
 
 @client("labctl send")
-def send(ctx: Context) -> None:
-    """Send the write prepared by `do --async --later`."""
+def send(
+    ctx: Context,
+    program: Annotated[
+        str,
+        typer.Argument(metavar="[PROGRAM]"),
+        Traits(complete=completers.programs, names_programs=True),
+    ] = "",
+    words: Annotated[
+        list[str] | None,
+        typer.Argument(metavar="[TEXT…]"),
+        Traits(free_text=True, is_private=True),
+    ] = None,
+) -> None:
+    """Type a line to a program, or send the write of `do --async --later`."""
+    if program:
+        type_to_programs(ctx, program, " ".join(words or ()))
+        return
     from labctl.core.clients import do
 
     do.send(ctx.open_lab())

@@ -13,6 +13,7 @@ from labctl.cli.commands import completers
 from labctl.cli.commands.common import (
     CLIENT_RE,
     LINK_RE,
+    NAMED_RE,
     NODE_RE,
     NODES,
     ForOption,
@@ -20,7 +21,7 @@ from labctl.cli.commands.common import (
     Targets,
     no_targets,
 )
-from labctl.cli.commands.programs import has_programs, program_files, programs_in
+from labctl.cli.commands.programs import program_files
 from labctl.core.execution.context import Context
 from labctl.core.execution.declaration import Access, command
 from labctl.core.execution.params import Traits
@@ -43,13 +44,15 @@ LinkOrClient = Annotated[
             *completers.programs(folder),
         ),
         names_nodes=True,
+        names_programs=True,
     ),
 ]
 Client = Annotated[
     str,
     typer.Argument(metavar="CLIENT"),
     Traits(
-        complete=lambda folder: ("clients", "owner:/", *completers.programs(folder))
+        complete=lambda folder: ("clients", "owner:/", *completers.programs(folder)),
+        names_programs=True,
     ),
 ]
 MessagesOption = Annotated[str, typer.Option(metavar="requests|replies|events")]
@@ -61,7 +64,7 @@ CountOption = Annotated[int, typer.Option(min=0)]
 @fault_command(
     "labctl kill leader",
     common=5,
-    page_args=(NODE_RE,),
+    page_args=(f"{NODE_RE}|{NAMED_RE}",),
     takes_nodes=True,
 )
 def kill(ctx: Context, targets: NodesOrPrograms) -> None:
@@ -69,10 +72,10 @@ def kill(ctx: Context, targets: NodesOrPrograms) -> None:
     from labctl.core.operations import kill_start as change
 
     with ctx.changing() as lab:
-        if names := programs_in(ctx, *targets):
+        if ctx.programs:
             from labctl.core.programs import signals
 
-            signals.kill(lab, program_files(ctx, names))
+            signals.kill(lab, program_files(ctx))
         else:
             change.kill(lab, targets)
 
@@ -110,7 +113,7 @@ def heal(
     what: Annotated[
         str,
         typer.Argument(metavar="[ID|LINK]"),
-        Traits(complete=completers.faults, names_nodes=True),
+        Traits(complete=completers.faults, names_nodes=True, names_programs=True),
     ] = "",
     everything: Annotated[bool, typer.Option("--all")] = False,
 ) -> None:
@@ -122,10 +125,10 @@ def heal(
     with ctx.changing() as lab:
         if everything and stepping.is_step_mode(lab):
             stepping.leave_step_mode(lab)
-        if has_programs(ctx):
+        if ctx.has_programs:
             from labctl.core.programs.faults import faults_on_programs, heal_programs
 
-            if selected := faults_on_programs(lab, what, programs_in(ctx, what)):
+            if selected := faults_on_programs(lab, what, ctx.programs):
                 heal_programs(lab, selected)
                 return
         link_faults.heal_faults(lab, what)
@@ -138,10 +141,10 @@ def pause(ctx: Context, targets: NodesOrPrograms, duration: ForOption = "") -> N
 
     for_ms = parse_duration_ms(duration)
     with ctx.changing() as lab:
-        if names := programs_in(ctx, *targets):
+        if ctx.programs:
             from labctl.core.programs import signals
 
-            signals.pause(lab, program_files(ctx, names), for_ms)
+            signals.pause(lab, program_files(ctx), for_ms)
         else:
             change.pause(lab, targets, for_ms)
 
@@ -157,10 +160,10 @@ def resume(ctx: Context, targets: NodesOrPrograms) -> None:
     from labctl.core.operations import kill_start as change
 
     with ctx.changing() as lab:
-        if names := programs_in(ctx, *targets):
+        if ctx.programs:
             from labctl.core.programs import signals
 
-            signals.resume(lab, program_files(ctx, names))
+            signals.resume(lab, program_files(ctx))
         else:
             change.resume(lab, targets)
 
@@ -312,10 +315,10 @@ def expire(ctx: Context, client: Client) -> None:
     from labctl.core.faults.client_faults import expire_sessions
 
     with ctx.changing() as lab:
-        if names := programs_in(ctx, client):
+        if ctx.programs:
             from labctl.core.programs.faults import act_on_sessions
 
-            act_on_sessions(lab, names, "expire")
+            act_on_sessions(lab, ctx.programs, "expire")
         else:
             expire_sessions(lab, client)
 
@@ -327,13 +330,13 @@ def disconnect(ctx: Context, client: Client, crash: bool = False) -> None:
     from labctl.core.faults.client_faults import disconnect_clients
 
     with ctx.changing() as lab:
-        if names := programs_in(ctx, client):
+        if ctx.programs:
             from labctl.core.programs import faults, signals
 
             if crash:
-                signals.kill(lab, program_files(ctx, names))
+                signals.kill(lab, program_files(ctx))
             else:
-                faults.act_on_sessions(lab, names, "disconnect")
+                faults.act_on_sessions(lab, ctx.programs, "disconnect")
         elif crash:
             crash_client(lab, client)
         else:
@@ -344,7 +347,7 @@ def _names_client(ctx: Context, target: str, *client_options: str) -> bool:
     """Return whether the target is a client; reject client-only options on a link."""
     from labctl.core.faults.client_targets import is_client_target
 
-    if is_client_target(target) or programs_in(ctx, target):
+    if is_client_target(target) or ctx.programs:
         return True
     ctx.refuse_options("client.client-option", *client_options)
     return False
@@ -354,10 +357,10 @@ def _set_client_fault(ctx: Context, spec: "ClientFault", for_ms: int) -> None:
     from labctl.core.faults.client_faults import set_client_fault
 
     with ctx.changing() as lab:
-        if names := programs_in(ctx, spec.client):
+        if ctx.programs:
             from labctl.core.programs.faults import set_fault
 
-            set_fault(lab, names, spec, for_ms)
+            set_fault(lab, ctx.programs, spec, for_ms)
         else:
             set_client_fault(lab, spec, for_ms)
 

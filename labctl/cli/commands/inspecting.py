@@ -11,6 +11,7 @@ import typer
 from labctl.base.console.results import Result
 from labctl.base.errors import NO_MATCH, USAGE, LabError
 from labctl.base.i18n.text import Text
+from labctl.base.system.clock import Clock
 from labctl.cli.commands import completers
 from labctl.cli.commands.common import (
     OptionalNodesOrPrograms,
@@ -21,7 +22,6 @@ from labctl.cli.commands.common import (
     WebPort,
     format_of,
 )
-from labctl.cli.commands.programs import programs_in
 from labctl.core.execution.context import Context
 from labctl.core.execution.declaration import Access, command
 from labctl.core.execution.params import Traits
@@ -38,13 +38,13 @@ _QUESTION_CHARS_MAX = 100_000  # characters
 @read_command("labctl status", access=Access.STATUS, common=2, suggested_for=("ps",))
 def status(
     ctx: Context,
-    targets: OptionalTargets = None,
+    targets: OptionalNodesOrPrograms = None,
     watch: Annotated[bool, typer.Option("--watch", "-w")] = False,
 ) -> Result | None:
     """Show whether there is a quorum, and the state of each node."""
     from labctl.cli.reports.status import status_report
 
-    if programs_in(ctx, *targets or ()):  # all of them are listed
+    if ctx.programs:  # all of them are listed
         targets = None
     if not watch:
         return status_report(ctx.open_lab(), targets or ())
@@ -68,7 +68,8 @@ def why(
     if targets and not event and (target := _story_target(ctx, targets, run)):
         from labctl.cli.reports.client_story import client_story
 
-        return client_story(ctx.timeline(run, merged=ctx.console.summarizes), target)
+        timeline = ctx.timeline(run, for_story=ctx.console.summarizes)
+        return client_story(timeline, target)
     return _explain_why(ctx, targets, event, run)
 
 
@@ -78,16 +79,17 @@ def _story_target(ctx: Context, targets: list[str], run: str) -> str:
 
     if names_nodes(targets):
         return ""
+    from labctl.base.system.program_files import program_names
     from labctl.cli.reports.client_story import asks_for_story, clients_named
 
     target = re.sub(r"^client (?=\w+$)", "client:", " ".join(targets))
-    if asks_for_story(target):
+    if asks_for_story(target) or (not run and target in program_names(ctx.folder)):
         return target
     if not (run or ctx.has_lab) or not re.fullmatch(r"[\w,:]+", target):
         return ""
     # A bare name; or the id of a session on server 0, which is as short as a zxid.
-    sessions = ctx.timeline(run, condensed=True).sessions
-    return target if any(clients_named(target, sessions)) else ""
+    owners = ctx.timeline(run, condensed=True).owners
+    return target if any(clients_named(target, owners)) else ""
 
 
 def _explain_why(
@@ -104,7 +106,9 @@ def _explain_why(
     from labctl.core.events.divergence import recorded_mismatches
     from labctl.core.lab.divergence import mismatches, with_mismatches
     from labctl.core.narration.code_findings import code_problems
+    from labctl.core.narration.live_timeline import LiveTimeline
     from labctl.core.narration.verdict import repair_text
+    from labctl.core.runtimes.sim_script import CachedClock, simulated
 
     if targets and not event and is_question(targets):
         from labctl.cli.reports import answer
@@ -116,10 +120,14 @@ def _explain_why(
     timeline = ctx.timeline(run, condensed=ctx.console.summarizes and not event)
     if event > len(timeline):
         raise LabError.of("why.no-event", NO_MATCH, number=event, last=len(timeline))
+    is_live = not run and not event and ctx.has_lab
+    if is_live:
+        lab_clock = CachedClock(ctx.folder) if simulated(ctx.folder) else Clock()
+        timeline = LiveTimeline(timeline, lab_clock.now_ms())
     explanations = reasons(timeline, targets or [], event)
     remarks: list[Remark] = []
     diverged = {} if event else recorded_mismatches(timeline.recording.records)
-    if not run and not event and ctx.has_lab:
+    if is_live:
         lab = ctx.open_lab()
         views = lab.final_views = lab.look()
         diverged = mismatches(lab.runtime, views)  # no event says that one has ended
@@ -299,8 +307,8 @@ def logs(
 
     if ctx.wants_json:
         ctx.refuse_options("json.endless", "follow")
-    if names := programs_in(ctx, *targets or ()):
-        show_program_logs(ctx.open_lab(), names, last=lines, follow=follow)
+    if ctx.programs:
+        show_program_logs(ctx.open_lab(), ctx.programs, last=lines, follow=follow)
     else:
         show_logs(ctx.open_lab(), targets or ["all"], last=lines, follow=follow)
 

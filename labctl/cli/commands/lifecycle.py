@@ -10,8 +10,14 @@ from labctl.base.console.results import Result
 from labctl.base.errors import CONFLICT, DONE, USAGE, LabError
 from labctl.base.system.home import default_runtime, has_started_exercise
 from labctl.cli.commands import completers
-from labctl.cli.commands.common import NODE_RE, BasePort, NodesOrPrograms, Targets
-from labctl.cli.commands.programs import program_files, programs_in, users_environment
+from labctl.cli.commands.common import (
+    NAMED_RE,
+    NODE_RE,
+    BasePort,
+    NodesOrPrograms,
+    Targets,
+)
+from labctl.cli.commands.programs import program_files, users_environment
 from labctl.core.execution.context import Context, lab_name
 from labctl.core.execution.declaration import Access, command
 from labctl.core.execution.params import Traits
@@ -206,7 +212,10 @@ def down(ctx: Context) -> None:
 
 
 @lifecycle_command(
-    "labctl start down", common=7, page_args=(NODE_RE,), takes_nodes=True
+    "labctl start down",
+    common=7,
+    page_args=(f"{NODE_RE}|{NAMED_RE}",),  # it runs the command that `run` has stored
+    takes_nodes=True,
 )
 def start(
     ctx: Context, targets: NodesOrPrograms, together: TogetherOption = None
@@ -215,10 +224,10 @@ def start(
     from labctl.core.operations import kill_start as change
 
     with ctx.changing() as lab:
-        if names := programs_in(ctx, *targets):
+        if ctx.programs:
             from labctl.core.programs import starting
 
-            starting.start(lab, program_files(ctx, names), users_environment(ctx))
+            starting.start(lab, program_files(ctx), users_environment(ctx))
         else:
             change.start(lab, targets, together=bool(together), sure=ctx.options.yes)
 
@@ -229,10 +238,10 @@ def stop(ctx: Context, targets: NodesOrPrograms) -> None:
     from labctl.core.operations import kill_start as change
 
     with ctx.changing() as lab:
-        if names := programs_in(ctx, *targets):
+        if ctx.programs:
             from labctl.core.programs import signals
 
-            signals.stop(lab, program_files(ctx, names))
+            signals.stop(lab, program_files(ctx))
         else:
             change.stop(lab, targets)
 
@@ -247,11 +256,11 @@ def restart(
     from labctl.core.operations import kill_start as change
 
     with ctx.changing() as lab:
-        if names := programs_in(ctx, *targets):
+        if ctx.programs:
             from labctl.core.programs import signals
 
             ctx.refuse_options("program.node-option", "rolling")
-            signals.restart(lab, program_files(ctx, names), users_environment(ctx))
+            signals.restart(lab, program_files(ctx), users_environment(ctx))
         else:
             change.restart(lab, targets, rolling=rolling)
 

@@ -85,9 +85,8 @@ def _steps_outside_exercise(ctx: Context) -> list[Text]:
             has_changed=ctx.command.changes_lab,
             offers_why=not is_why,
             repair=ctx.result.repair if ctx.result else None,
+            offers=[] if is_why else ctx.console.offers,
         )
     if ctx.command.creates_lab and not ctx.caller.sandbox:  # a browser has the picture
         steps.append(Text("next.watch"))
-    if is_why:  # it offers only a longer answer
-        return steps or ctx.console.offers
-    return [*ctx.console.offers, *steps]
+    return steps or ctx.console.offers  # `why` offers only a longer answer

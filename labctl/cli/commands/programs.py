@@ -1,11 +1,11 @@
 """`labctl run`, and what the other commands do when their target is a program."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from labctl.base.errors import USAGE, LabError
+from labctl.base.errors import NO_MATCH, USAGE, LabError
 from labctl.core.execution.context import Context
 from labctl.core.execution.declaration import Access, command
 from labctl.core.execution.params import Traits
@@ -31,7 +31,9 @@ def run(
     ctx: Context,
     names: Annotated[str, typer.Argument(metavar="NAMES"), Traits(names_nodes=True)],
     words: Annotated[
-        list[str], typer.Argument(metavar="COMMAND…"), Traits(if_missing=_no_command)
+        list[str],
+        typer.Argument(metavar="COMMAND…"),
+        Traits(if_missing=_no_command, is_private=True),
     ],
 ) -> None:
     """Start a program in the background, once under each name."""
@@ -39,11 +41,23 @@ def run(
     from labctl.core.programs.targets import new_names
 
     typed = ctx.invocation.words
-    if "--" in typed and len(typed) - typed.index("--") <= len(words):
+    after_dashes = typed[typed.index("--") + 1 :] if "--" in typed else words
+    if len(words) > len(after_dashes):
         raise LabError.of("program.commas", USAGE, "usage.hint.run")  # as in `A B --`
     environment = users_environment(ctx)
     with ctx.changing() as lab:
         starting.run(lab, new_names(lab.folder, names), words, environment)
+
+
+def type_to_programs(ctx: Context, target: str, text: str) -> None:
+    """Send a line to their standard input; no exercise or link may do that."""
+    users_environment(ctx)
+    with ctx.changing() as lab:
+        if not ctx.programs:
+            raise LabError.of("program.send.target", NO_MATCH, target=target)
+        from labctl.core.programs import signals
+
+        signals.send(lab, program_files(ctx), text)
 
 
 def users_environment(ctx: Context) -> Mapping[str, str]:
@@ -53,25 +67,9 @@ def users_environment(ctx: Context) -> Mapping[str, str]:
     return ctx.caller.environment
 
 
-def has_programs(ctx: Context) -> bool:
-    """Return whether the lab has any; most have none, and need not load their code."""
-    return (ctx.folder / "programs").exists()
-
-
-def programs_in(ctx: Context, *targets: str) -> list[str]:
-    """Return the names of the programs that the arguments select, if any."""
-    if not has_programs(ctx):
-        return []
-    from labctl.core.programs.targets import owning_program, programs_in
-
-    if len(targets) == 1 and targets[0].startswith("owner:"):
-        return owning_program(ctx.open_lab(), targets[0])
-    return programs_in(ctx.folder, targets)
-
-
-def program_files(ctx: Context, names: Sequence[str]) -> "list[ProgramFile]":
-    """Return the files of these programs, in this order."""
+def program_files(ctx: Context) -> "list[ProgramFile]":
+    """Return the files of the command's programs, in its order."""
     from labctl.base.system.program_files import read_programs
 
     files = {program.name: program for program in read_programs(ctx.folder)}
-    return [files[name] for name in names if name in files]
+    return [files[name] for name in ctx.programs if name in files]

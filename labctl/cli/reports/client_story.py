@@ -9,15 +9,12 @@ from labctl.base.console.results import Json, Result
 from labctl.base.errors import NO_MATCH, LabError
 from labctl.base.i18n.text import Text
 from labctl.cli.reports.why import document
-from labctl.core.events.sessions import Sessions
-from labctl.core.narration.client_findings import findings, omissions
-from labctl.core.narration.client_timeline import (
-    Beat,
-    Subject,
-    beats,
-    steps,
-    story_line,
-)
+from labctl.core.events.lab_events import OutputUnrecorded
+from labctl.core.events.session_owners import Owners
+from labctl.core.narration.client_timeline import Subject, steps, story_of
+from labctl.core.narration.harms.harm import Harm
+from labctl.core.narration.omissions import omissions
+from labctl.core.narration.story_rows import Beat, story_line
 from labctl.core.narration.timeline import Timeline
 from labctl.core.narration.why import Reason
 from node.zxid import show
@@ -31,21 +28,21 @@ def asks_for_story(target: str) -> bool:
     return bool(_STORY_TARGET.fullmatch(target))
 
 
-def clients_named(target: str, sessions: Sessions) -> Subject:
+def clients_named(target: str, owners: Owners) -> Subject:
     """Return the clients with these short names or session ids, as in `A,B`.
 
     If one of them is unknown, the subject is empty.
     """
     names = {name.removeprefix("client:") for name in target.split(",")}
-    known = {*sessions.programs, *sessions.names.values(), *map(show, sessions.names)}
+    known = {*owners.programs, *owners.names.values(), *map(show, owners.names)}
     if not names <= known:
         return Subject()
     own_sessions = frozenset(
         session
-        for session, own_name in sessions.names.items()
+        for session, own_name in owners.names.items()
         if own_name in names or show(session) in names
     )
-    return Subject(own_sessions, programs=frozenset(names & sessions.programs))
+    return Subject(own_sessions, programs=frozenset(names & owners.programs))
 
 
 def client_story(timeline: Timeline, target: str) -> "ClientStory":
@@ -57,16 +54,21 @@ def client_story(timeline: Timeline, target: str) -> "ClientStory":
         missing = Text("story.no-path", {"target": path}), Text("story.hint")
     elif target != "clients":
         missing = Text("story.no-client", {"target": target}), Text("story.hint")
-        subject = clients_named(target, timeline.sessions)
+        subject = clients_named(target, timeline.owners)
         if subject == Subject():
             raise LabError(*missing, NO_MATCH)
-        names = {*subject.programs, *map(timeline.sessions.name_of, subject.sessions)}
+        names = {*subject.programs, *map(timeline.owners.name_of, subject.sessions)}
         if len(names) == 1:
             heading = Text("story.head.client", {"name": names.pop()})
-    story = ClientStory(timeline, subject, heading, beats(timeline, subject))
+    story = ClientStory(timeline, subject, heading, *story_of(timeline, subject))
     if not (story.beats or story.omissions):
         raise LabError(*missing, NO_MATCH)
     return story
+
+
+def _line_count(beat: Beat) -> int:
+    event = beat.record.event
+    return event.lines if isinstance(event, OutputUnrecorded) else 1
 
 
 @dataclass
@@ -77,6 +79,7 @@ class ClientStory(Result):
     subject: Subject
     heading: Text
     beats: list[Beat]
+    harms: list[Harm]
 
     @cached_property
     def omissions(self) -> list[Text]:
@@ -88,31 +91,34 @@ class ClientStory(Result):
         console.heading(self.heading)
         console.gap()
         shown = self.beats if console.is_verbose else self.beats[-_LINES_SHOWN:]
-        if earlier := len(self.beats) - len(shown):
-            console.note(Text("story.earlier", {"count": earlier}))
+        if earlier := self.beats[: len(self.beats) - len(shown)]:
+            count = sum(map(_line_count, earlier))
+            console.note(Text("story.earlier", {"count": count}))
         chain = list(steps(self.timeline, shown))
         if self.beats:
             console.origin_ms = self.beats[0].record.at_ms
-        client_cells = max((len(step.line.selector) for step in chain), default=0)
+        lab_size = len(self.timeline.at(0).peers)
+        console.fit_rows(lab_size, (step.line.client for step in chain))
         for step in chain:
             if console.summarizes:
-                console.narrate_client(story_line(step.line), client_cells)
+                console.narrate_client(story_line(step.line))
             else:
                 console.narrate(step.line, tag=f"e{step.number}")
         console.gap()
-        for finding in findings(self.timeline, self.beats):
-            console.warning(finding)
+        for harm in self.harms:
+            console.warning(harm.text)
         for omission in self.omissions:
             console.note(omission)
 
     def document(self, console: Console) -> Json:
         """Return the whole story as the chain of one answer."""
+        chain = tuple(steps(self.timeline, self.beats))
         reason = Reason(
             sid=None,
-            number=self.beats[-1].number if self.beats else 0,
+            number=chain[-1].number if chain else 0,
             state=self.heading,
-            chain=tuple(steps(self.timeline, self.beats)),
-            failures=(*findings(self.timeline, self.beats), *self.omissions),
+            chain=chain,
+            failures=(*(harm.text for harm in self.harms), *self.omissions),
         )
         answer = document(reason, console.lang, console.lab)
         return {"run": self.timeline.recording.name, "answers": [answer]}

@@ -1,5 +1,6 @@
 """`labctl export`: draws a part of a recording in one of several formats."""
 
+import math
 import re
 from typing import NamedTuple
 
@@ -85,5 +86,10 @@ def _event_number(run: Recording, moment: str, *, is_end: bool = False) -> int:
         offset_s = float(moment) if moment[-1].isdigit() else parse_seconds(moment)
         moment_ms = run.records[0].at_ms + offset_s * 1000
         prior_count = sum(record.at_ms < moment_ms for record in run.records)
-        return max(1, min(total, prior_count if is_end else prior_count + 1))
+        if is_end:
+            return max(1, prior_count)
+        if prior_count < total:
+            return prior_count + 1
+        length_s = math.floor(run.records[-1].at_ms - run.records[0].at_ms) / 1000
+        raise LabError.of("picture.late", USAGE, moment=moment, seconds=length_s)
     raise LabError.of("picture.moment", USAGE, moment=moment, last=f"e{total}")

@@ -80,7 +80,7 @@ class StatusReport(Result):
         console.gap()
         active = self._print_nodes(console)
         console.gap()
-        print_programs(console, self.programs)
+        self._print_programs(console)
         console.gap()
         if console.shows(Role.CONNECTION):
             self._print_lab(console)
@@ -88,6 +88,20 @@ class StatusReport(Result):
         if active:
             console.gap()
             print_faults(console, active)
+
+    def _print_programs(self, console: Console) -> None:
+        is_for_person = console.shows(
+            Role.NEXT_STEP
+        )  # the API polls, and must be quick
+        if not (self.programs and is_for_person):
+            print_programs(console, self.programs)
+            return
+        from labctl.core.programs.story import outcome_so_far  # it loads the narrator
+
+        outcome = outcome_so_far(self.lab)
+        print_programs(console, self.programs, outcome.session_of)
+        for warning in outcome.warnings():
+            console.warning(warning)
 
     def _print_nodes(self, console: Console) -> list[Fault]:
         """Print the table and its remarks; return the faults that those leave out."""

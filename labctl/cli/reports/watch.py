@@ -12,11 +12,12 @@ from labctl.base.console.json_console import JsonConsole
 from labctl.base.console.line import STORY, WIRE, Line
 from labctl.base.i18n.text import Text
 from labctl.base.system import clock
-from labctl.core.events.cluster_state import ClusterState
+from labctl.core.events.cluster_state import ClusterState, with_time
 from labctl.core.events.lab_events import (
     OutputUnrecorded,
     ProgramChanged,
     ProgramPrinted,
+    ProgramTyped,
 )
 from labctl.core.events.recording import parse_condensed
 from labctl.core.events.topics import topic_of
@@ -24,8 +25,8 @@ from labctl.core.lab.conclusion import print_verdict, quorum_repair
 from labctl.core.lab.monitor import Hooks
 from labctl.core.lab.open_lab import OpenLab
 from labctl.core.lab.runs import follow
-from labctl.core.narration.client_timeline import story_line
 from labctl.core.narration.row import Row
+from labctl.core.narration.story_rows import story_line
 from labctl.core.narration.summary import MOMENT_MS, Summary
 from labctl.core.narration.verdict import headline, repair_text, wait_text
 from node.budgets import Budget, Rate
@@ -40,10 +41,10 @@ _CLIENT_NEWS = (
     ClientUnrecorded,
     ProgramChanged,
     ProgramPrinted,
+    ProgramTyped,
     OutputUnrecorded,
 )
 _CLIENT_ROWS = Rate(burst=40, per_s=1)
-_CLIENT_CELLS = len("client:1")
 _QUIET_S = 2.0  # then omitted rows are counted without waiting for the next
 
 
@@ -103,7 +104,7 @@ class Watch:
         return self.lab.console.gone or not (self.lab.folder / "lab.json").exists()
 
     def _verdict_lines(self) -> list[Text | None]:
-        verdict = self.monitor.cluster.verdict()
+        verdict = with_time(self.monitor.cluster, clock.now_ms()).verdict()
         repair = repair_text(verdict) if any(verdict.repair) else None
         return [headline(verdict), wait_text(verdict), repair]
 
@@ -167,7 +168,8 @@ class Watch:
             return
         self.summary.end_moment()
         self._print_omitted()
-        self.lab.console.narrate_client(story_line(line), _CLIENT_CELLS)
+        self.lab.console.fit_rows(len(self.monitor.cluster.peers), [line.client])
+        self.lab.console.narrate_client(story_line(line))
 
     def _print_omitted(self) -> None:
         if self.omitted_rows:

@@ -33,6 +33,7 @@ from labctl.core.runtimes import servers
 from labctl.core.runtimes.base import DOWN, UP
 from labctl.core.runtimes.exits import exception_hint
 from node.client_events import HIDDEN, ClientDid
+from node.outcome import NO_REPLY, Outcome
 from node.wire.operations import listing
 
 T = TypeVar("T")
@@ -266,7 +267,7 @@ def record_result(lab: OpenLab, result: CommandResult, client: str) -> None:
         value = _PASSWORD_DIGEST.sub(HIDDEN, value)
     event = _unanswered(command, result.node, client)._replace(
         value=command.data or value,
-        result=f"ok {call.zxid:#x}" if result.ok else result.result,
+        result=str(Outcome.ok(call.zxid)) if result.ok else result.result,
         began_ms=clock.now_ms() - result.took_ms,
         took_ms=result.took_ms,
         session=call.session,
@@ -289,7 +290,7 @@ def _unanswered(command: Command, node: int, client: str) -> ClientDid:
         command.kind,
         command.path,
         command.data,
-        result="unknown",
+        result=str(NO_REPLY),
         began_ms=clock.now_ms(),
         took_ms=0.0,
         ephemeral=bool(command.flags & EPHEMERAL),

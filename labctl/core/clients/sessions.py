@@ -13,7 +13,8 @@ from labctl.base.i18n.text import Text
 from labctl.core.events.fault_kinds import ClientFault
 from labctl.core.faults.active import Fault, faults
 from labctl.core.lab.open_lab import OpenLab
-from labctl.core.lab.session_names import read_sessions
+from labctl.core.lab.session_names import read_owners
+from labctl.core.lab.status import verdict
 from node.zxid import show
 
 Documents = dict[int, dict[str, Any]]  # the replies to one command, by node
@@ -54,26 +55,31 @@ def has_no_sessions(lab: OpenLab) -> bool:
 def list_sessions(lab: OpenLab) -> "SessionList":
     """Query every node for its sessions and connections."""
     dumps, listings = _query_all(lab, "dump"), _query_all(lab, "cons")
+    leader = verdict(lab.look()).leader
+    has_local = lab.topology.settings.get("localSessionsEnabled") == "true"
+    knows_all = not (has_local or leader in lab.topology.java)
+    dumps = dict(sorted(dumps.items(), key=lambda item: item[0] == leader))
     return SessionList(
         _merge(lab, dumps, listings),
         faults(lab),
         short_names(lab),
         is_known=bool(dumps),
         unanswered=_unanswered(lab, listings if dumps else {}),
+        leader=leader if leader in dumps and knows_all else None,
     )
 
 
 def _merge(lab: OpenLab, dumps: Documents, listings: Documents) -> list[SessionInfo]:
-    """Return every session that any node knows."""
+    """Return every session that any node knows, with the last such node's znodes."""
     timeouts: dict[str, dict[int, int]] = defaultdict(dict)  # by session, then node
-    ephemerals: dict[str, set[str]] = defaultdict(set)
+    ephemerals: dict[str, list[str]] = defaultdict(list)
     for sid, dump in dumps.items():
         owners = dump["session_id_to_ephemeral_paths"]
         # Java names a timeout only with the connection.
         known = dump.get("session_id_to_timeout_ms", dict.fromkeys(owners, 0))
         for session, timeout_ms in known.items():
             timeouts[session][sid] = timeout_ms
-            ephemerals[session].update(owners.get(session, ()))
+            ephemerals[session] = owners.get(session, [])
     connections: dict[str, tuple[int, str]] = {}
     for sid, document in listings.items():
         for conn in (*document["connections"], *document.get("secure_connections", ())):
@@ -103,6 +109,7 @@ class SessionList(Result):
     names: Mapping[str, str]  # the short ones, by session id
     is_known: bool = True  # False: no server has listed its sessions
     unanswered: tuple[int, ...] = ()  # the nodes whose connections are unknown
+    leader: int | None = None  # if it has listed every open session
 
     def is_isolated(self, info: SessionInfo) -> bool:
         """Return whether a fault fully cuts this client off from the servers."""
@@ -118,7 +125,12 @@ class SessionList(Result):
         if self.sessions:
             console.table([self._cells(info) for info in self.sessions])
             console.gap()
-            console.note(Text("data.sessions.why"))
+            ended = [it for it in self.sessions if self._has_ended(it)]
+            for info in ended:
+                params = {"session": info.session, "nodes": info.known_to}
+                console.warning(Text("data.sessions.behind", params))
+            if not ended:
+                console.note(Text("data.sessions.why"))
         elif self.is_known:
             console.result(Mark.NONE, Text("data.sessions.none"))
         elif self.unanswered:
@@ -126,8 +138,12 @@ class SessionList(Result):
         else:
             console.result(Mark.BAD, Text("data.sessions.unknown"))
         if self.unanswered:
-            params = {"nodes": self.unanswered}
-            console.warning(Text("data.sessions.unanswered", params))
+            console.warning(
+                Text("data.sessions.unanswered", {"nodes": self.unanswered})
+            )
+
+    def _has_ended(self, info: SessionInfo) -> bool:
+        return self.leader is not None and self.leader not in info.known_to
 
     def _cells(self, info: SessionInfo) -> dict[str, Content]:
         nowhere = (
@@ -217,4 +233,4 @@ def list_watches(lab: OpenLab) -> WatchList:
 
 def short_names(lab: OpenLab) -> dict[str, str]:
     """Return the short name of each session, by its id."""
-    return {show(key): name for key, name in read_sessions(lab.runtime).names.items()}
+    return {show(key): name for key, name in read_owners(lab.runtime).names.items()}

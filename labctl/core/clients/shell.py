@@ -12,6 +12,7 @@ from labctl.base.errors import ASKED_FALSE, DONE, USAGE, LabError
 from labctl.base.i18n.text import Text
 from labctl.base.system import clock
 from labctl.base.system.home import home
+from labctl.base.system.inputs import set_input_encoding
 from labctl.core.clients.client import Client
 from labctl.core.clients.endpoints import (
     connect,
@@ -106,10 +107,14 @@ def _commands(lines: Iterable[str]) -> Iterator[str]:
 
 
 def _piped_lines() -> Iterator[str]:
-    while line := sys.stdin.readline(_LINE_CHARS_MAX + 1):
-        if len(line) > _LINE_CHARS_MAX:
-            raise LabError.of("sh.long-line", USAGE, limit=f"{_LINE_CHARS_MAX:,}")
-        yield line
+    set_input_encoding(sys.stdin)
+    try:
+        while line := sys.stdin.readline(_LINE_CHARS_MAX + 1):
+            if len(line) > _LINE_CHARS_MAX:
+                raise LabError.of("sh.long-line", USAGE, limit=f"{_LINE_CHARS_MAX:,}")
+            yield line
+    except UnicodeError:
+        raise LabError.of("usage.not-utf8", USAGE, what=Text("sh.input")) from None
 
 
 def _prompt_lines(server: Callable[[], int]) -> Iterator[str]:

@@ -15,6 +15,7 @@ from typing import Any, NamedTuple
 
 from labctl.base.system import clock
 from labctl.base.system.atomic import load_or_create_secret, write_atomically
+from labctl.base.system.program_files import read_programs
 from labctl.base.system.small_files import read_file
 from labctl.core.events.fault_kinds import (
     CLIENT_FAULTS,
@@ -25,6 +26,7 @@ from labctl.core.events.fault_kinds import (
     read_fault,
 )
 from labctl.core.events.lab_events import FaultSet
+from labctl.core.events.timed_faults import TimedFault
 from node.usercode.parts import VARIABLES
 
 LEDGER_FILE = "faults.json"
@@ -97,6 +99,12 @@ class Entry(NamedTuple):
         """Return what remains of the fault, in the form that a cluster state holds."""
         links = tuple(f"{a}>{b}" for a, b in sorted(self.links(sids)))
         return FaultSet(self.id, self.kind, tuple(self.commands), links, self.detail, 0)
+
+    def as_timed(self, sids: Collection[int]) -> TimedFault:
+        """Return a fault that has a time limit, with all the nodes that it concerns."""
+        ends = (sid for link in self.links(sids) for sid in link)
+        nodes = tuple(sorted({*self.commands, *self.paused, *ends}))
+        return TimedFault(self.until_ms, self.as_event(sids)._replace(nodes=nodes))
 
     @property
     def has_expired(self) -> bool:
@@ -227,6 +235,8 @@ def environment(folder: Path, sid: int) -> dict[str, str]:
     for part, variable in VARIABLES.items():
         if (reference := folder / f"n{sid}/{part}").exists():  # see code_files.py
             variables[variable] = reference.read_text("utf-8")
+    if names := [program.name for program in read_programs(folder) if program.is_kept]:
+        variables["QUORUMLAB_PROGRAMS"] = " ".join(names)  # their keepers will link
     commands: dict[str, Any] = {**Ledger(folder).commands_for(sid)}
     if is_wire_watched(folder):
         commands["tap"] = {"for_ms": TAP_DURATION_MS}

@@ -83,10 +83,10 @@ def inferred_cause(records: Sequence[Record], index: int) -> int | None:
     for prior_index in range(index - 1, -1, -1):
         prior = records[prior_index]
         was_connected = was_connected or _makes_connection(prior, record)
-        ended_ms |= dict.fromkeys(_ended_states(prior), prior.at_ms)
+        ended_ms |= dict.fromkeys(ended_states(prior), prior.at_ms)
         if not is_cause(prior):
             continue
-        over_ms = ended_ms.get(_begun_state(prior))
+        over_ms = ended_ms.get(begun_state(prior))
         if _is(record, *_LOSS_EVENTS) and _is_stale(
             prior, record, over_ms, was_connected=was_connected
         ):
@@ -102,9 +102,9 @@ def end_of_fault(records: Sequence[Record], index: int, stop: int) -> int | None
     """Return the index, below `stop`, of the end of a record's fault or pause."""
     if not _is(records[index], lab_events.FaultSet, lab_events.NodePaused):
         return None
-    state = _begun_state(records[index])
+    state = begun_state(records[index])
     later = range(index + 1, stop)
-    return next((i for i in later if state in _ended_states(records[i])), None)
+    return next((i for i in later if state in ended_states(records[i])), None)
 
 
 def _start_of_silence(records: Sequence[Record], latest: int, index: int) -> int:
@@ -119,8 +119,8 @@ def _start_of_silence(records: Sequence[Record], latest: int, index: int) -> int
         prior = records[prior_index]
         if _makes_connection(prior, loss):
             break
-        ended.update(_ended_states(prior))
-        if _silences(prior) and is_cause(prior) and _begun_state(prior) not in ended:
+        ended.update(ended_states(prior))
+        if _silences(prior) and is_cause(prior) and begun_state(prior) not in ended:
             first = min(first, prior_index)
     return first
 
@@ -154,14 +154,14 @@ def _is_stale(
     """Return whether a disturbance was over too early to explain a lost connection."""
     if _is(candidate, lab_events.NodeResumed):
         over_ms = candidate.at_ms
-    elif _begun_state(candidate) and over_ms is None:
+    elif begun_state(candidate) and over_ms is None:
         return False
     if was_connected or over_ms is None or _is(candidate, lab_events.NodeEnded):
         return was_connected
     return loss.at_ms - over_ms > _AFTEREFFECT_MS
 
 
-def _begun_state(record: Record) -> object:
+def begun_state(record: Record) -> object:
     """Identify the lasting disturbance that a record begins; None if it begins none."""
     match record.event:
         case lab_events.FaultSet(fault=name):
@@ -174,13 +174,15 @@ def _begun_state(record: Record) -> object:
             return None
 
 
-def _ended_states(record: Record) -> list[object]:
+def ended_states(record: Record) -> list[object]:
+    """Identify the lasting disturbances that a record ends."""
     match record.event:
         case (
             lab_events.FaultHealed(fault=name)
             | fault_events.LinkFaultCleared(fault=name)
+            | fault_events.NodeFaultCleared(fault=name)
         ):
-            return [name.partition(">")[0]]
+            return [fault_events.fault_id_of(name)]
         case lab_events.NodeResumed(sid=sid):
             return [("paused", sid)]
         case events.NodeStarted():
@@ -217,7 +219,7 @@ def unblocking_event(records: Sequence[Record], sent: int, received: int) -> int
 
 
 def _fault_cause_filter(record: Record) -> Callable[[Record], bool] | None:
-    """Return a predicate for the cause of a start, stop, resume or link fault."""
+    """Return a predicate for the cause of a start, stop, resume or fault."""
     match record.event:
         case events.NodeStarted():
             return lambda r: _starts(r, record.node)
@@ -227,12 +229,16 @@ def _fault_cause_filter(record: Record) -> Callable[[Record], bool] | None:
             return lambda r: _is(r, lab_events.VerbGiven) and sid in r.event.nodes
         case lab_events.NodeResumed(sid=sid, outside=""):
             return lambda r: _is(r, lab_events.NodePaused) and r.event.sid == sid
-        case fault_events.LinkFaultCleared(fault=name, why="time-up"):
-            name = name.partition(">")[0]
+        case (
+            fault_events.LinkFaultCleared(fault=name, why="time-up" | "used-up")
+            | fault_events.NodeFaultCleared(fault=name, why="time-up")
+        ):
+            name = fault_events.fault_id_of(name)
             return lambda r: _is(r, lab_events.FaultSet) and r.event.fault == name
         case (
             fault_events.LinkFaultSet()
             | fault_events.LinkFaultCleared()
+            | fault_events.NodeFaultCleared()
             | fault_events.MessageDelivered()
         ):
             return lambda r: _is(r, lab_events.VerbGiven) or _starts(r, record.node)

@@ -31,6 +31,7 @@ from labctl.core.events.node_ids import IdHolder, NodeIds
 from labctl.core.events.quorum import Proposal, Quorum, most_common
 from labctl.core.events.routine import CLIENT_TRAFFIC, WRITE_STEPS
 from labctl.core.events.states import LEADING, LOOKING, STANDALONE
+from labctl.core.events.timed_faults import Ending, TimedFault, endings_at
 from labctl.core.events.verdict import Verdict, decide
 from node import events, fault_events, service_events
 from node.events import advance_progress
@@ -40,7 +41,11 @@ from node.members import JoinProgress
 _SERVING_EVENTS = (events.UpToDate, events.ServingClients)
 _HEALED_LINK_PATTERN = re.compile(r"(\d+)(->?)(\d+)")
 _NO_SIDS: frozenset[int] = frozenset()
-_FAULT_CLEARED_EVENTS = (fault_events.LinkFaultCleared, fault_events.ClientFaultCleared)
+_FAULT_CLEARED_EVENTS = (
+    fault_events.LinkFaultCleared,
+    fault_events.NodeFaultCleared,
+    fault_events.ClientFaultCleared,
+)
 
 
 class NodeState(NamedTuple):
@@ -60,7 +65,6 @@ class NodeState(NamedTuple):
     newleader_acks: frozenset[int] | None = None
     connected_peers: frozenset[int] = frozenset()  # since it started
     reported_unreachable: bool = False  # it has reported an unreachable peer
-    sessions: frozenset[int] = frozenset()  # clients that are connected here
     ballots: Ballots = Ballots()  # of its last election
     accepted_epoch: int = 0  # on disk: it follows no older epoch
     current_epoch: int = 0  # on disk: the epoch of its history
@@ -109,6 +113,8 @@ class ClusterState(NamedTuple):
     replication_file: str = ""  # a student's, if any node has run one
     retimed: tuple[int, ...] = ()  # the odd nodes that differ only in timing
     config_voters: tuple[int, ...] = ()  # of `config`; they may be outside the lab
+    timed: Mapping[str, TimedFault] = {}  # the active faults that end by themselves
+    now_ms: float = 0.0  # kept only while there are such faults
 
     @property
     def voters(self) -> tuple[int, ...]:
@@ -206,10 +212,12 @@ class ClusterState(NamedTuple):
         Quorum,
         list[lab_events.FaultSet],
         lab_events.QuorumRuleChanged | None,
+        list[Ending],
     ]:
         """Return all that the verdict depends on; most events leave it unchanged."""
         servers = [_as_server(peer, self) for peer in self.peers.values()]
-        return servers, self.quorum, list(self.faults.values()), self.rule
+        endings = endings_at(self.timed.values(), self.now_ms)
+        return servers, self.quorum, list(self.faults.values()), self.rule, endings
 
     def quorum_leader(self) -> NodeState | None:
         """Return the leader that a majority serves under, if any."""
@@ -289,6 +297,7 @@ def with_pause(cluster: ClusterState, sid: int, *, paused: bool) -> ClusterState
 
 def advance(cluster: ClusterState, record: events.Record) -> ClusterState:
     """Return the state after one event of a node or of the lab."""
+    cluster = _track_time(cluster, record)
     peer = cluster.peers.get(record.node)
     if peer is None or lab_events.is_lab_event(record.event):
         return _apply_lab_event(cluster, record.event)
@@ -317,6 +326,28 @@ def advance(cluster: ClusterState, record: events.Record) -> ClusterState:
     return _track_commits(
         cluster if after is peer else with_peer(cluster, after), record
     )
+
+
+def _track_time(cluster: ClusterState, record: events.Record) -> ClusterState:
+    event = record.event
+    if isinstance(event, lab_events.FaultSet) and event.for_ms:
+        timed = TimedFault(record.at_ms + event.for_ms, event)
+        cluster = cluster._replace(timed={**cluster.timed, event.fault: timed})
+    return with_time(cluster, record.at_ms)
+
+
+def with_time(cluster: ClusterState, now_ms: float) -> ClusterState:
+    """Return the state at a later time, if no event has come in between.
+
+    Only a server that runs reports the end of a fault.
+    """
+    if not cluster.timed:
+        return cluster
+    down = {sid for sid, peer in cluster.peers.items() if not peer.up}
+    for until_ms, fault in cluster.timed.values():
+        if until_ms <= now_ms and down.intersection(fault.nodes):
+            cluster = without_fault(cluster, fault.fault)
+    return cluster._replace(now_ms=now_ms)
 
 
 def _started(
@@ -432,7 +463,7 @@ def _track_losses(peer: NodeState, event: object) -> NodeState:
     if isinstance(event, fault_events.MessageLost):
         if event.type in fault_events.REPEATED_MESSAGES:
             return peer
-        loss = Loss(event.fault.partition(">")[0], event.to, event.type)
+        loss = Loss(fault_events.fault_id_of(event.fault), event.to, event.type)
         return peer._replace(lost=peer.lost | {loss})
     if peer.lost and peer.state == LOOKING:
         return peer._replace(lost=frozenset())
@@ -616,7 +647,8 @@ def _without_ended_fault(cluster: ClusterState, record: events.Record) -> Cluste
 def without_fault(cluster: ClusterState, fault: str) -> ClusterState:
     """Return the state after this fault has ended."""
     remaining = {name: f for name, f in cluster.faults.items() if name != fault}
-    return cluster._replace(faults=remaining)
+    timed = {name: t for name, t in cluster.timed.items() if name != fault}
+    return cluster._replace(faults=remaining, timed=timed)
 
 
 def _wipe_log(peer: NodeState, what: str) -> NodeState:
@@ -685,7 +717,7 @@ def _track_learners(peer: NodeState, event: object) -> NodeState:
 
 
 def _track_connections(peer: NodeState, event: object) -> NodeState:
-    """Track a node's connections, sessions and saved epochs."""
+    """Track a node's connections and saved epochs."""
     match event:
         case events.PeerConnected(sid=sid):
             return peer._replace(connected_peers=peer.connected_peers | {sid})
@@ -695,16 +727,6 @@ def _track_connections(peer: NodeState, event: object) -> NodeState:
             return peer._replace(quorum_port=port)
         case events.LeaderUnreachable():
             return peer._replace(failed_dial=event)
-        case events.SessionOpened(session=session):
-            return peer._replace(sessions=peer.sessions | {session})
-        case (
-            events.SessionClosed(session=session)
-            | events.SessionExpired(session=session)
-            | events.ClientLost(session=session)
-        ):
-            return peer._replace(sessions=peer.sessions - {session})
-        case events.ServingStopped() | service_events.ReadOnlyStopped():
-            return peer._replace(sessions=_NO_SIDS)
         case events.Recovered(accepted_epoch=accepted, current_epoch=current):
             return peer._replace(accepted_epoch=accepted, current_epoch=current)
         case events.EpochAccepted(epoch=epoch):

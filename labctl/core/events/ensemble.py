@@ -42,6 +42,7 @@ disagree. Any two quorums have a voter in common, which follows only one leader.
     patience.py   how long a command should wait for that to change
     repairs.py    which commands would bring a quorum back
     caveats.py    whether writes commit slowly, or without some voters
+    outlook.py    which of these answers a timed fault is about to overturn
 """
 
 from collections.abc import Collection, Iterable

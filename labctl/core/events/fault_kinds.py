@@ -273,8 +273,7 @@ class FullDisk(NodeFault):
 
     @property
     def server_fields(self) -> dict[str, object]:
-        # Older servers refuse the field.
-        return {"after_syncs": self.after_syncs} if self.after_syncs else {}
+        return {"after_syncs": self.after_syncs}
 
     @property
     def effect(self) -> Effect:

@@ -1,4 +1,4 @@
-"""What a verdict can find: a wait, a caveat on a write, and a repair."""
+"""What a verdict can find: a wait, a caveat on a write, an outlook, and a repair."""
 
 from typing import NamedTuple
 
@@ -176,6 +176,15 @@ Caveat = (
     | Standalone
     | SecondEnsemble
 )
+
+
+class Outlook(NamedTuple):
+    """For each forecast, the timed fault whose end may overturn it, if any."""
+
+    stall: FaultSet | None = None
+    slow_commits: FaultSet | None = None
+    slow_handshakes: FaultSet | None = None
+    spare: FaultSet | None = None  # the count of the voters that may fail
 
 
 class Repair(NamedTuple):

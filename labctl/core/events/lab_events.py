@@ -164,10 +164,18 @@ class ProgramConnected(NamedTuple):
     """A server has answered a program for the first time since its start."""
 
     client: str
+    unnamed_on: int = 0  # also later: the server of a session that lacks its name
 
 
 class ProgramPrinted(NamedTuple):
     """A program has printed a line to its standard output."""
+
+    client: str
+    line: str
+
+
+class ProgramTyped(NamedTuple):
+    """A line was typed to a program's standard input."""
 
     client: str
     line: str
@@ -180,7 +188,13 @@ class OutputUnrecorded(NamedTuple):
     lines: int  # since the last such event
 
 
-PROGRAM_EVENTS = (ProgramChanged, ProgramConnected, ProgramPrinted, OutputUnrecorded)
+PROGRAM_EVENTS = (
+    ProgramChanged,
+    ProgramConnected,
+    ProgramPrinted,
+    ProgramTyped,
+    OutputUnrecorded,
+)
 
 
 class RecipeDone(NamedTuple):

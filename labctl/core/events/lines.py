@@ -6,12 +6,15 @@ of them to decode, or to hold in memory.
 
 import json
 import re
+from collections import Counter, defaultdict, deque
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from heapq import merge
 from itertools import filterfalse, groupby, islice
 from operator import itemgetter
 
+from labctl.core.events.lab_events import LAB_EVENTS, OutputUnrecorded
+from node.client_events import ClientUnrecorded
 from node.events import TxnsCommitted, TxnsLogged, TxnsProposed, decode, encode
 from node.zxid import epoch_of
 
@@ -19,10 +22,14 @@ _BATCH_LINES = 10_000  # held at a time
 _RECENT_LINES = 30  # of a batch of writes, these stay as they are
 _LONG_RUN_LINES = 1000
 _LONG_RUN_RECENT_LINES = 200
+_TRAFFIC_LINES_MAX = 1000  # of one client's requests, watches or output
+_PROPOSED = '"event":"TxnsProposed"'
+_WATCH = '"event":"Watch'
 _STEP = '"event":"ReplicationCodeStep"'
 _PRINTED = '"event":"ProgramPrinted"'
 _UNRECORDED = '"event":"ClientUnrecorded"'
 _NODE_PATTERN = re.compile(r'"node":\d+,|$')
+_SOURCE_PATTERN = re.compile(r'"(?:node|session|client)":([^,]*),')
 _STEP_PATTERN = re.compile(r'("action":"\w+"),"first":\d+,"last":\d+(.*)')
 
 
@@ -77,13 +84,68 @@ def merge_long_runs(lines: Iterable[str]) -> Iterator[str]:
             yield from batch
 
 
+def with_recent_output(lines: Iterable[str]) -> Iterator[str]:
+    """Keep only the latest lines that each program has printed, and count the rest."""
+    latest: dict[str, deque[str]] = defaultdict(
+        lambda: deque(maxlen=_TRAFFIC_LINES_MAX + 1)  # the oldest dates the gap
+    )
+    counts: Counter[str] = Counter()
+    for line in lines:
+        start = line.find(_PRINTED)
+        if start < 0:
+            yield line
+            continue
+        program = line[start : line.find('"line"', start)]
+        latest[program].append(line)
+        counts[program] += 1
+    for program, recent in latest.items():
+        omitted = counts[program] - _TRAFFIC_LINES_MAX
+        if omitted > 0 and (record := decode(recent.popleft(), LAB_EVENTS)):
+            gap = OutputUnrecorded(record.event.client, omitted)
+            yield encode(record._replace(event=gap))
+        yield from recent
+
+
+def with_recent_traffic(lines: Iterable[str]) -> Iterator[str]:
+    """Merge long runs of writes, and keep only the latest lines of each client.
+
+    A gap stands for its earlier ones. The latest proposals keep their changes.
+    """
+    latest: dict[object, deque[str]] = defaultdict(deque)
+    dropped: dict[object, str] = {}
+
+    def others() -> Iterator[str]:
+        for line in with_recent_output(lines):
+            is_proposal = _PROPOSED in line
+            if not (is_proposal or is_client_traffic(line)):
+                yield line
+                continue
+            key = (is_proposal, _WATCH in line, *_SOURCE_PATTERN.findall(line))
+            latest[key].append(line)
+            if len(latest[key]) <= _TRAFFIC_LINES_MAX:
+                continue
+            if is_proposal:
+                yield latest[key].popleft()
+            else:
+                dropped[key] = latest[key].popleft()
+
+    yield from merge_long_runs(others())
+    for line in dropped.values():
+        if (record := decode(line)) and hasattr(record.event, "session"):
+            what = "watches" if _WATCH in line else "requests"
+            gap = ClientUnrecorded(record.event.session, what, 0, is_over=True)
+            yield encode(record._replace(event=gap))
+    for recent in latest.values():
+        yield from recent
+
+
 def _is_routine(line: str) -> bool:
     return _is_about_writes(line) or is_client_traffic(line) or _UNRECORDED in line
 
 
 def is_client_traffic(line: str) -> bool:
     """Return whether a line is an outside client's request, a watch, or output."""
-    return '"by_server":true' in line or '"event":"Watch' in line or _PRINTED in line
+    return '"by_server":true' in line or _WATCH in line or _PRINTED in line
 
 
 def _is_about_writes(line: str) -> bool:

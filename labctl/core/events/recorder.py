@@ -3,6 +3,7 @@
 import contextlib
 import itertools
 import math
+import re
 import sys
 from collections.abc import Callable, Iterator
 from pathlib import Path
@@ -104,14 +105,19 @@ def pending_since_ms(folder: Path) -> float:
 def read_events(folder: Path, *markers: str) -> list[Record]:
     """Return the lab's records whose line contains one of these strings."""
     try:
-        content = read_file(folder, FILE).decode("utf-8", "replace")
+        content = read_file(folder, FILE)
     except OSError:
         return []
-    if not any(text in content for text in markers):
-        return []
-    lines = content.splitlines()
-    relevant_lines = (line for line in lines if any(text in line for text in markers))
-    return [record for line in relevant_lines if (record := decode(line, LAB_EVENTS))]
+    spans = {span for text in markers for span in _lines_with(text.encode(), content)}
+    lines = (content[start:end] for start, end in sorted(spans))
+    records = (decode(line.decode("utf-8", "replace"), LAB_EVENTS) for line in lines)
+    return [record for record in records if record]
+
+
+def _lines_with(marker: bytes, content: bytes) -> Iterator[tuple[int, int]]:
+    """Yield where each such line starts and ends; splitting all would take longer."""
+    for match in re.finditer(re.escape(marker) + rb".*", content):
+        yield content.rfind(b"\n", 0, match.start()) + 1, match.end()
 
 
 def _caller_location() -> str:

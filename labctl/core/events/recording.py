@@ -1,22 +1,24 @@
 """A recording: all events of one lab, in order of time."""
 
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator
 from functools import lru_cache
 from itertools import chain
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from labctl.core.events.cluster_state import ClusterState
 from labctl.core.events.lab_events import LAB_EVENTS, LabOpened, NodeAdded, is_lab_event
 from labctl.core.events.lines import (
     batches,
     condense,
-    is_client_traffic,
     merge_long_runs,
+    with_recent_output,
+    with_recent_traffic,
 )
 from labctl.core.events.order import causal_order
 from node.events import Record, decode
 
-_TRAFFIC_LINES_MAX = 5000
+if TYPE_CHECKING:
+    from labctl.core.events.sessions import Sessions
 
 
 class Recording(NamedTuple):
@@ -28,7 +30,7 @@ class Recording(NamedTuple):
     observers: tuple[int, ...]  # nodes that were not voters at first
     before: ClusterState | None = None  # for an excerpt: the state at its start
     left_out: int = 0  # how many records fewer it has, if it is condensed
-    names: Mapping[int, str] = {}  # for an excerpt: of sessions; see `Sessions`
+    sessions: "Sessions | None" = None  # for an excerpt: at its start
 
 
 Parse = Callable[[str, Iterable[str]], Recording]  # from a name and lines
@@ -66,17 +68,8 @@ def parse_condensed(name: str, lines: Iterable[str]) -> Recording:
 
 
 def parse_with_clients(name: str, lines: Iterable[str]) -> Recording:
-    """Parse a condensed recording with all that clients did, unless that is much."""
-    traffic: list[str] = []
-
-    def noting_traffic() -> Iterator[str]:
-        for line in lines:
-            if len(traffic) <= _TRAFFIC_LINES_MAX and is_client_traffic(line):
-                traffic.append(line)
-            yield line
-
-    kept = list(condense(noting_traffic()))
-    return parse(name, kept if len(traffic) > _TRAFFIC_LINES_MAX else kept + traffic)
+    """Parse a recording for what its clients have done lately, however long it is."""
+    return parse(name, with_recent_traffic(lines))
 
 
 def parse_merged(name: str, lines: Iterable[str]) -> Recording:
@@ -86,6 +79,11 @@ def parse_merged(name: str, lines: Iterable[str]) -> Recording:
     different servers are ordered only by time.
     """
     return parse(name, merge_long_runs(lines))
+
+
+def parse_for_story(name: str, lines: Iterable[str]) -> Recording:
+    """Parse a recording as `parse_merged` does, without the programs' older output."""
+    return parse_merged(name, with_recent_output(lines))
 
 
 class Parser:

@@ -42,7 +42,7 @@ def command_of(event: ClientDid) -> str:
 
 def format_reply(event: ClientDid) -> str:
     """Return the reply: what was read, a sequential name, "ok", or the error's name."""
-    if not event.result.startswith("ok"):
+    if not event.outcome.is_ok:
         return event.result
     if event.op == "get":
         return f'"{event.value}"'

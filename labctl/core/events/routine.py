@@ -1,13 +1,27 @@
 """The kinds of event that a healthy lab under load consists of."""
 
 from labctl.core.events.lab_events import ProgramPrinted
-from node.client_events import ClientDid, ClientUnrecorded, WatchFired, WatchRequested
+from node.client_events import (
+    ClientDid,
+    ClientUnrecorded,
+    WatchFired,
+    WatchRemoved,
+    WatchRequested,
+    WatchRestored,
+)
 from node.events import TxnsCommitted, TxnsLogged, TxnsProposed
 from node.service_events import ReplicationCodeStep
 
 WRITE_STEPS = (TxnsProposed, TxnsLogged, TxnsCommitted)
 # These change the state of no server.
-CLIENT_TRAFFIC = (ClientDid, WatchRequested, WatchFired, ClientUnrecorded)
+CLIENT_TRAFFIC = (
+    ClientDid,
+    WatchRequested,
+    WatchRestored,
+    WatchRemoved,
+    WatchFired,
+    ClientUnrecorded,
+)
 ROUTINE = frozenset(
     (*WRITE_STEPS, *CLIENT_TRAFFIC, ReplicationCodeStep, ProgramPrinted)
 )

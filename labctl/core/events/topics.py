@@ -56,6 +56,8 @@ TOPICS: Mapping[str, set[type]] = {
         client_events.ClientUnrecorded,
         client_events.ClientWrote,
         client_events.WatchRequested,
+        client_events.WatchRestored,
+        client_events.WatchRemoved,
         client_events.WatchFired,
         *lab_events.PROGRAM_EVENTS,
     },

@@ -12,7 +12,7 @@ verdict is that of the rule under which the ensemble gets furthest. While a reco
 in flight, a quorum takes a majority of the proposed voters too.
 """
 
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from labctl.core.events import patience
@@ -23,6 +23,7 @@ from labctl.core.events.ensemble import Ensemble
 from labctl.core.events.fault_kinds import Lose
 from labctl.core.events.findings import (
     Caveat,
+    Outlook,
     Repair,
     SecondEnsemble,
     Stall,
@@ -30,10 +31,12 @@ from labctl.core.events.findings import (
     Wait,
 )
 from labctl.core.events.lab_events import FaultSet, QuorumRuleChanged
+from labctl.core.events.outlook import find_outlook
 from labctl.core.events.quorum import Quorum, most_common
 from labctl.core.events.repairs import find_repair
 from labctl.core.events.stalls import find_stall
 from labctl.core.events.states import FOLLOWING, LEADING, STANDALONE
+from labctl.core.events.timed_faults import Ending
 
 
 class Verdict(NamedTuple):
@@ -64,6 +67,7 @@ class Verdict(NamedTuple):
     repair: Repair
     caveats: tuple[Caveat, ...]  # on a write that can commit
     write_ms: Mapping[int, int]  # what faults add to a write sent to each server
+    outlook: Outlook
     replication_file: str = ""  # a student's, which may commit what Zab would not
     suspects_files: bool = False  # the odd servers' files may keep a server out
     split_brain: tuple[int, ...] = ()  # the leaders that can commit, if several can
@@ -111,6 +115,7 @@ def decide(
     quorum: Quorum,
     faults: Collection[FaultSet] = (),
     rule: QuorumRuleChanged | None = None,
+    endings: Sequence[Ending] = (),
 ) -> Verdict:
     """Return the verdict; `quorum` is the rule of servers without their own."""
     servers = [s if s.quorum else s._replace(quorum=quorum) for s in servers]
@@ -120,7 +125,7 @@ def decide(
     members = [server for server in servers if server.up and not server.abstains]
     quorums = most_common(server.quorum or quorum for server in members) or [quorum]
     verdicts = [
-        _verdict_of(Ensemble(servers, own, faults, own.active_rule(rule)))
+        _verdict_of(Ensemble(servers, own, faults, own.active_rule(rule)), endings)
         for own in quorums
     ]
     verdict = max(verdicts, key=_progress)
@@ -182,7 +187,7 @@ def _progress(verdict: Verdict) -> tuple[bool, ...]:
     return verdict.can_commit, verdict.quorum, verdict.is_stalled, bool(verdict.leaders)
 
 
-def _verdict_of(ensemble: Ensemble) -> Verdict:
+def _verdict_of(ensemble: Ensemble, endings: Sequence[Ending]) -> Verdict:
     quorum = ensemble.quorum
     voters = ensemble.voters.values()
     groups = [(leader, ensemble.backers(leader.sid)) for leader in ensemble.leaders]
@@ -220,6 +225,7 @@ def _verdict_of(ensemble: Ensemble) -> Verdict:
         repair=find_repair(ensemble, wait) if committer is None else Repair(),
         caveats=() if committer is None else tuple(find_caveats(ensemble, committer)),
         write_ms={} if committer is None else write_ms(ensemble, committer),
+        outlook=find_outlook(ensemble, wait, endings),
     )
 
 

@@ -135,22 +135,43 @@ class Context:
         with open_for_change(self.lab, self.command.name, self.console) as lab:
             lab.settles = self.caller.settles
             self.opened_lab = lab
+            if self.has_programs and self.console.shows_text:
+                from labctl.core.programs.story import add_to_screen
+
+                add_to_screen(lab)
             yield lab
 
+    @property
+    def has_programs(self) -> bool:
+        """Whether the lab has any; most have none, and need not load their code."""
+        return (self.folder / "programs").exists()
+
+    @cached_property
+    def programs(self) -> list[str]:
+        """The names of the programs that the command's targets select, if any."""
+        targets = self.invocation.program_targets
+        if not (targets and self.has_programs):
+            return []
+        from labctl.core.programs.targets import owning_program, programs_in
+
+        if len(targets) == 1 and targets[0].startswith("owner:"):
+            return owning_program(self.opened_lab or self.open_lab(), targets[0])
+        return programs_in(self.folder, targets)
+
     def timeline(
-        self, run: str = "", *, condensed: bool = False, merged: bool = False
+        self, run: str = "", *, condensed: bool = False, for_story: bool = False
     ) -> "Timeline":
         """Return the timeline of a recording, or of the lab.
 
-        For the options, see `parse_condensed` and `parse_merged`.
+        For the options, see `parse_condensed` and `parse_for_story`.
         """
-        from labctl.core.events.recording import parse, parse_condensed, parse_merged
+        from labctl.core.events.recording import parse, parse_condensed, parse_for_story
         from labctl.core.lab.runs import find
         from labctl.core.narration.timeline import Timeline
 
         if self.caller.sandbox and not run:
             return self.caller.sandbox.timeline(self.lab, self.console)
-        parser = parse_merged if merged else parse
+        parser = parse_for_story if for_story else parse
         if condensed:
             parser = parse_condensed
         return Timeline(find(run, self.lab, self.console, parser))

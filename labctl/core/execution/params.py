@@ -31,9 +31,11 @@ class Traits:
 
     complete: Completer | tuple[str, ...] = ()
     names_nodes: bool = False  # a rerun with another leader exchanges the ids
+    names_programs: bool = False  # it may name programs instead; see `Context.programs`
     is_duration: bool = False  # a rerun with another tickTime scales it
     in_seconds: bool = False  # a number that may also be written as 30s or 2m
     free_text: bool = False  # unknown options belong to the text
+    is_private: bool = False  # it may hold a password, so no submission has it
     globs: bool = False  # on Windows, whose shells do not expand `*`
     if_missing: Callable[[], LabError] | None = None
 

@@ -67,6 +67,12 @@ class Invocation:
         owners = sorted(self.owners.items())
         return [self.words[position] for position, param in owners if param.positional]
 
+    @property
+    def program_targets(self) -> list[str]:
+        """Those of its arguments that may name programs."""
+        owners = sorted(self.owners.items())
+        return [self.words[at] for at, param in owners if param.traits.names_programs]
+
     def next_argument(self) -> Param | None:
         """Return the parameter that one more positional argument would belong to."""
         for param in self.params:

@@ -35,6 +35,16 @@ def essence(invocation: Invocation) -> tuple[str, dict[str, Any]]:
     return invocation.name, invocation.values
 
 
+def without_private_words(args: Sequence[str]) -> tuple[str, ...]:
+    """Return a command line with one `…` in place of what may hold a password."""
+    invocation = invocation_of(args)
+    owners = invocation.owners.items()
+    private = [position for position, param in owners if param.traits.is_private]
+    if not private:
+        return tuple(args)
+    return (*invocation.name.split(), *invocation.words[: min(private)], "…")
+
+
 @lru_cache(maxsize=1024)  # every command has all earlier ones read again
 def _invocation_of(args: tuple[str, ...]) -> Invocation:
     try:

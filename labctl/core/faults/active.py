@@ -15,6 +15,7 @@ from labctl.core.events.lab_events import network_fault
 from labctl.core.lab.open_lab import OpenLab
 from labctl.core.lab.spent_faults import used_up_client_faults
 from labctl.core.runtimes.base import PAUSED, UP
+from node.fault_events import fault_id_of
 
 NETWORK = "network"  # in place of a command: somebody disconnected the container
 
@@ -158,7 +159,7 @@ def _parse_row(sid: int, command: str, fields: dict[str, Any]) -> FaultRow:
     is_node_wide = action in ("unplug", "limit")  # older ledgers give these `to: 0`
     return FaultRow(
         inbound=inbound,
-        fault=part_id.partition(">")[0],
+        fault=fault_id_of(part_id),
         sid=sid,
         command=command,
         kind=str(fields.get("kind") or action or command),

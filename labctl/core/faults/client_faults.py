@@ -26,6 +26,7 @@ from labctl.core.faults.client_targets import (
 )
 from labctl.core.faults.inject import inject, next_fault_id
 from labctl.core.faults.outcome import conclude_fault, skips_settling
+from labctl.core.lab.conclusion import conclude
 from labctl.core.lab.monitor import EventMonitor
 from labctl.core.lab.open_lab import OpenLab
 from labctl.core.lab.status import verdict
@@ -100,6 +101,7 @@ def expire_sessions(lab: OpenLab, client: str) -> None:
         params = {"session": session_name(session), "paths": paths}
         key = "client.expired.ephemerals" if paths else "client.expired"
         lab.console.result(Mark.GOOD, Text(key, params))
+    conclude(lab)
 
 
 def disconnect_clients(lab: OpenLab, client: str) -> None:
@@ -118,6 +120,7 @@ def disconnect_clients(lab: OpenLab, client: str) -> None:
         for sid, sessions in sessions_by_node.items():
             apply_to_sessions(lab, sid, "disconnect", sessions)
         monitor.narrate_available()
+    conclude(lab)
 
 
 def apply_to_sessions(

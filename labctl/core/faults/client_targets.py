@@ -10,7 +10,7 @@ from typing import Any
 from labctl.base.errors import ENVIRONMENT, NO_MATCH, USAGE, LabError
 from labctl.core.events.fault_kinds import ALL_CLIENTS
 from labctl.core.lab.open_lab import OpenLab
-from labctl.core.lab.session_names import read_sessions
+from labctl.core.lab.session_names import read_owners
 from labctl.core.lab.status import verdict
 
 ALL_CLIENTS_ID = 0
@@ -94,9 +94,9 @@ def _named_client_session(lab: OpenLab, name: str) -> str:
     with suppress(OSError, ValueError, KeyError):
         status = named_client_path(lab.folder, name).read_bytes()
         return str(json.loads(status)["session"])
-    sessions = read_sessions(lab.runtime)
-    for session, own_name in sessions.names.items():
-        if own_name == name and session not in sessions.named:
+    owners = read_owners(lab.runtime)
+    for session, own_name in owners.names.items():
+        if own_name == name and session not in owners.named:
             return session_name(session)
     raise LabError.of("client.no-name", NO_MATCH, target=f"client:{name}")
 

@@ -12,9 +12,10 @@ from labctl.base.console.results import Json, Result
 from labctl.base.errors import NO_MATCH, LabError
 from labctl.base.i18n.markup import COMMAND
 from labctl.base.i18n.text import LANGUAGES, Text, text, text_or_literal
-from labctl.core.events.cluster_state import ClusterState, NodeState
+from labctl.core.events.cluster_state import ClusterState, NodeState, initial_state
 from labctl.core.events.log_comparison import count, doomed
 from labctl.core.events.recording import Recording
+from labctl.core.events.sessions import Sessions
 from labctl.core.glossary.index import QUESTION_CHARS_MAX, question_words
 from labctl.core.glossary.questions import best_term, matches
 from labctl.core.glossary.terms import EXPERIMENTS, TERMS, THEMES
@@ -235,8 +236,9 @@ def _uncommitted_example(source: ExampleSource) -> Text:
 
 
 def _sessions_example(source: ExampleSource) -> Text:
-    sessions = {s for peer in source.cluster.peers.values() for s in peer.sessions}
-    return Text("live.sessions", {"count": len(sessions)})
+    run = source.recording
+    sessions = Sessions.of(run.records, initial_state(run.voters, run.observers))
+    return Text("live.sessions", {"count": len(sessions.connected())})
 
 
 def _faults_example(source: ExampleSource) -> Text:

@@ -1,8 +1,8 @@
 """Ranks texts for a question by BM25, with SQLite's full-text search."""
 
-import sqlite3
 from collections.abc import Iterable, Sequence
 
+from labctl.base.errors import ENVIRONMENT, LabError
 from labctl.core.glossary.index import Words
 
 
@@ -10,6 +10,10 @@ class Ranking:
     """An index of documents; each is a list of words from `index.py`."""
 
     def __init__(self, documents: Iterable[Sequence[str]]) -> None:
+        try:
+            import sqlite3  # a Python may be built without it, and a term needs none
+        except ImportError:
+            raise LabError.of("explain.no-sqlite", ENVIRONMENT) from None
         self._db = sqlite3.connect(":memory:", check_same_thread=False)
         self._db.execute(
             "CREATE VIRTUAL TABLE texts"

@@ -11,7 +11,7 @@ from labctl.core.events.verdict import Verdict
 from labctl.core.lab.open_lab import OpenLab
 from labctl.core.lab.solo_history import solo_history_texts
 from labctl.core.lab.status import NodeView, mixed_code_text, verdict
-from labctl.core.narration.verdict import headline, repair_text, wait_text
+from labctl.core.narration.verdict import fault_label, headline, repair_text, wait_text
 from labctl.core.runtimes.base import PAUSED
 
 
@@ -30,8 +30,14 @@ def print_verdict(
 
 def conclude(lab: OpenLab, *details: Text | None, is_new: bool = False) -> None:
     """Print the quorum status with these details, and any warnings."""
-    if lab.console.is_mute:
-        return
+    if not lab.console.is_mute:
+        with lab.around_verdict() as is_outdated:
+            _print_conclusion(lab, () if is_outdated else details, is_new=is_new)
+
+
+def _print_conclusion(
+    lab: OpenLab, details: Sequence[Text | None], *, is_new: bool
+) -> None:
     lab.name_silent_hosts()  # a host may have fallen silent during the command
     console, views = lab.console, lab.look()
     lab.final_views = views
@@ -74,7 +80,9 @@ def _print_spare_voters(
     spare = len(status.in_contact) - status.need
     # Another leader uses other ports and timeouts, which nothing has tried yet.
     is_edited = any(v.up and v.config and not v.config.is_original for v in views)
-    if not spare and len(status.running) > status.need:  # another majority may form
+    if not spare and (ending := status.outlook.spare):
+        lab.console.warning(Text("short.spare.timed", {"ending": fault_label(ending)}))
+    elif not spare and len(status.running) > status.need:  # another majority may form
         lab.console.warning(Text("short.spare.cut-off"))
     elif not spare:
         lab.console.warning(Text("short.spare.none"))

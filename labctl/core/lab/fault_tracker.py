@@ -80,4 +80,5 @@ class FaultTracker:
             if entry not in self._entries and not entry.paused:
                 faults[entry.id] = entry.as_event(cluster.peers)
         self._entries = entries
-        return cluster._replace(faults=faults)
+        timed = {e.id: e.as_timed(cluster.peers) for e in entries if e.until_ms}
+        return cluster._replace(faults=faults, timed=timed)

@@ -1,14 +1,20 @@
 """An open lab: its topology, its runtime and its console."""
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
-from contextlib import closing, contextmanager, suppress
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from contextlib import (
+    AbstractContextManager,
+    closing,
+    contextmanager,
+    nullcontext,
+    suppress,
+)
 from functools import cached_property
 from pathlib import Path
 from shutil import disk_usage
 from typing import TYPE_CHECKING, Any
 
 from labctl.base.console.console import Console
-from labctl.base.console.line import STORY, WIRE, Action
+from labctl.base.console.line import STORY, WIRE, Action, Line
 from labctl.base.console.theme import Mark
 from labctl.base.errors import NO_MATCH, LabError, NoLab
 from labctl.base.i18n.quoting import lab_option
@@ -75,6 +81,12 @@ class OpenLab:
         self.command_id = ""  # of the latest command
         self.settles = True  # False: a change returns without waiting for its outcome
         self.final_views: list[NodeView] = []  # if the command has ended with a look
+        # Adds the lab's programs to the end of a command's screen.
+        # It yields whether the servers have changed meanwhile.
+        self.around_verdict: Callable[[], AbstractContextManager[bool | None]] = (
+            nullcontext
+        )
+        self.told_elsewhere: Collection[str] = ()  # clients whose rows come from there
         self.suffix = lab_option(folder.name)
         self._has_read_student_code = False
 
@@ -326,7 +338,12 @@ class OpenLab:
         console, size = self.console, len(self.topology.sids)
         summary = Summary(lambda row: console.narrate_row(row.line, row.nodes, size))
         console.flush_rows = summary.flush
-        monitor.commentary.show = lambda line, _: summary.add(line, monitor.cluster)
+
+        def add(line: Line, _record: object) -> None:
+            if line.client not in self.told_elsewhere:
+                summary.add(line, monitor.cluster)
+
+        monitor.commentary.show = add
         monitor.hooks = monitor.hooks._replace(on_time=summary.advance)
 
     def changed_rule(self) -> QuorumRuleChanged | None:

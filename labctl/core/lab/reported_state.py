@@ -8,7 +8,12 @@ from labctl.core.events.ballots import Ballots
 from labctl.core.events.cluster_state import ClusterState, NodeState, initial_state
 from labctl.core.events.lab_events import network_fault
 from labctl.core.events.states import LEADING, LOOKING
-from labctl.core.lab.status import NodeView, faults_in_force, shared_quorum
+from labctl.core.lab.status import (
+    NodeView,
+    faults_in_force,
+    shared_quorum,
+    timed_faults,
+)
 from labctl.core.runtimes.base import PAUSED
 from node.members import PARTICIPANT
 from node.usercode.parts import REPLICATION
@@ -97,4 +102,4 @@ def with_reported_faults(
             lost = frozenset(view.answer.lost)
             peers[view.node.sid] = peers[view.node.sid]._replace(lost=lost)
     faults = {**cluster.faults, **faults_in_force(views)}
-    return cluster._replace(peers=peers, faults=faults)
+    return cluster._replace(peers=peers, faults=faults, timed=timed_faults(views))

@@ -1,19 +1,21 @@
 """The short names of a running lab's sessions, for commands that read no recording."""
 
-from itertools import chain
+from itertools import chain, filterfalse
 
+from labctl.core.events.lines import is_client_traffic
 from labctl.core.events.recording import parse
-from labctl.core.events.sessions import Sessions
+from labctl.core.events.session_owners import Owners
 from labctl.core.runtimes.base import Runtime
 from labctl.core.runtimes.java.streams import event_streams
 from node.events import Record
 
 
-def read_sessions(runtime: Runtime) -> Sessions:
-    """Return a lab's sessions; only the few lines that name them are decoded."""
+def read_owners(runtime: Runtime) -> Owners:
+    """Return whose a lab's sessions are; only the lines that say so are decoded."""
     own, *streams = event_streams(runtime)
+    own = filterfalse(is_client_traffic, own)
     opened = (line for line in chain(*streams) if '"event":"SessionOpened"' in line)
-    return Sessions.of(parse("", chain(own, opened)).records)
+    return Owners.of(parse("", chain(own, opened)).records)
 
 
 class SessionNames:
@@ -21,15 +23,15 @@ class SessionNames:
 
     def __init__(self, runtime: Runtime) -> None:
         self._runtime = runtime
-        self._sessions: Sessions | None = None
+        self._owners: Owners | None = None
 
     def observe(self, record: Record) -> None:
         """Apply a new record."""
-        if self._sessions:
-            self._sessions.update(record)
+        if self._owners:
+            self._owners.update(record)
 
     def name_of(self, session: int) -> str:
         """Return a session's short name; "" if it has none."""
-        if self._sessions is None:
-            self._sessions = read_sessions(self._runtime)
-        return self._sessions.name_of(session)
+        if self._owners is None:
+            self._owners = read_owners(self._runtime)
+        return self._owners.name_of(session)

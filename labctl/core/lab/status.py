@@ -5,6 +5,7 @@ from typing import Any, NamedTuple
 
 from labctl.base.console.results import NodeStatus, Status
 from labctl.base.i18n.text import Text
+from labctl.base.system import clock
 from labctl.base.system.ports import LOOPBACK, is_port_in_use
 from labctl.core.config.capabilities import (
     Adopted,
@@ -30,12 +31,14 @@ from labctl.core.events.lab_events import (
 from labctl.core.events.node_ids import IdHolder, NodeIds
 from labctl.core.events.quorum import Proposal, Quorum, most_common
 from labctl.core.events.states import FOLLOWING, LEADING, LOOKING, OBSERVING, STANDALONE
+from labctl.core.events.timed_faults import TimedFault, endings_at
 from labctl.core.events.verdict import Verdict, decide
 from labctl.core.lab import probe
 from labctl.core.lab.admin import TIMEOUT_S, transport_of
 from labctl.core.lab.saved_members import saved_members
 from labctl.core.lab.spent_faults import used_up_client_faults
 from labctl.core.runtimes.base import DOWN, PAUSED, UP, NodeRun, Runtime
+from node.fault_events import fault_id_of
 from node.groups import parse_groups
 from node.members import OBSERVER, PARTICIPANT
 from node.zxid import show
@@ -69,6 +72,7 @@ class NodeView(NamedTuple):
     proposal: Proposal = Proposal()  # of other voters, and in force on no server yet
     is_retimed: bool = False  # it is odd only in its timeouts
     members: Proposal = Proposal()  # the newest in force; they may be outside the lab
+    timed: tuple[TimedFault, ...] = ()  # its faults and pauses that end by themselves
 
     @property
     def role(self) -> str:
@@ -337,7 +341,10 @@ def _with_recorded_leader(view: NodeView, runtime: Runtime) -> NodeView:
 def _with_faults(view: NodeView, ledger: Ledger, topology: Topology) -> NodeView:
     sid, sids = view.node.sid, topology.sids
     faults = []
+    timed = []
     for entry in ledger.in_force():
+        if entry.until_ms and sid in (*entry.commands, *entry.paused):
+            timed.append(entry.as_timed(sids))
         if sid in entry.commands:
             fault = entry.as_event(sids)
             if entry.what.effect.loses:  # only the sender knows its link's count
@@ -346,7 +353,7 @@ def _with_faults(view: NodeView, ledger: Ledger, topology: Topology) -> NodeView
             faults.append(fault)
     if view.run.is_disconnected and view.up:  # `labctl start` reconnects it
         faults.append(network_fault(sid, tuple(peer for peer in sids if peer != sid)))
-    return view._replace(faults=tuple(faults))
+    return view._replace(faults=tuple(faults), timed=tuple(timed))
 
 
 def with_listing(
@@ -363,7 +370,7 @@ def with_listing(
     faults = []
     for fault in view.faults:
         if fault.what.effect.loses:
-            peers = (r["to"] for r in rows if r["id"].partition(">")[0] == fault.fault)
+            peers = (r["to"] for r in rows if fault_id_of(r["id"]) == fault.fault)
             if links := tuple(f"{view.node.sid}>{peer}" for peer in peers):
                 faults.append(fault._replace(links=links))
         elif fault.fault not in used_up:
@@ -388,7 +395,13 @@ def verdict(
     faults = faults_in_force(views).values()
     servers = [_as_server(view) for view in views]
     quorum = shared_quorum(views).during(binding_proposals(servers))
-    return decide(servers, quorum, faults, rule)
+    endings = endings_at(timed_faults(views).values(), clock.now_ms())
+    return decide(servers, quorum, faults, rule, endings)
+
+
+def timed_faults(views: Sequence[NodeView]) -> dict[str, TimedFault]:
+    """Return the faults that end by themselves, by their ids."""
+    return {timed.fault.fault: timed for view in views for timed in view.timed}
 
 
 def faults_in_force(views: Sequence[NodeView]) -> dict[str, FaultSet]:

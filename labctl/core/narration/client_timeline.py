@@ -1,65 +1,27 @@
 """Tells a recording from the clients' side: what they asked, and were told."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import dropwhile
 from posixpath import dirname
 from typing import NamedTuple
 
-from labctl.base.console.line import STORY, Line
-from labctl.base.i18n.text import Text
-from labctl.core.events import lab_events
+from labctl.core.events.lab_events import PROGRAM_EVENTS
 from labctl.core.events.requests import client_of, command_of, format_reply
-from labctl.core.events.sessions import Sessions
-from labctl.core.narration.summary import shorten
-from labctl.core.narration.timeline import Timeline
+from labctl.core.events.session_owners import Owners
+from labctl.core.narration.harms.harm import Harm
+from labctl.core.narration.story_rows import (
+    ENSEMBLE_EVENTS,
+    Beat,
+    StoryRows,
+)
+from labctl.core.narration.timeline import Timeline, start_state
 from labctl.core.narration.why import ChainStep
-from node import events, fault_events
-from node.client_events import (
-    ClientDid,
-    ClientUnrecorded,
-    ClientWrote,
-    WatchFired,
-    WatchRequested,
-)
-from node.events import Record
+from node import events
+from node.client_events import ClientDid, WatchFired
 
-READS = ("get", "exists", "children", "watch")
+_READS = ("get", "exists", "children", "watch")
 _OVERTAKING_MS = 100
-_PATH_EVENTS = (
-    ClientDid,
-    ClientWrote,
-    WatchRequested,
-    WatchFired,
-    fault_events.RequestLost,
-    fault_events.ReplyLost,
-)
-_ENDINGS = (events.SessionExpired, fault_events.SessionRevoked, events.SessionClosed)
-_PROGRAM_EVENTS = (
-    lab_events.ProgramChanged,
-    lab_events.ProgramPrinted,
-    lab_events.OutputUnrecorded,
-)
-_CLIENT_EVENTS = (
-    *_PROGRAM_EVENTS,
-    *_PATH_EVENTS,
-    *_ENDINGS,
-    ClientUnrecorded,
-    events.SessionOpened,
-    events.SessionRefused,
-    events.ClientLost,
-    fault_events.ClientDisconnected,
-    fault_events.ClientIsolated,
-    fault_events.MessageDelayed,
-)
-_ENSEMBLE_EVENTS = (
-    lab_events.FaultSet,
-    lab_events.FaultHealed,
-    lab_events.NodeEnded,
-    lab_events.NodePaused,
-    lab_events.NodeResumed,
-    events.LeaderEstablished,
-    events.LeadershipLost,
-)
-_STORY_EVENTS = _CLIENT_EVENTS + _ENSEMBLE_EVENTS
+_START = (events.NodeStarted, events.LeaderEstablished, events.LeadershipLost)
 
 
 class Subject(NamedTuple):
@@ -70,171 +32,157 @@ class Subject(NamedTuple):
     programs: frozenset[str] = frozenset()  # among those clients
 
 
-class Beat(NamedTuple):
-    """One line of a story: a record, and the repeats of its request."""
+class Story(NamedTuple):
+    """The rows about a subject, and the harm that holds at their end."""
 
-    number: int
-    record: Record
-    times: int = 1
-    last_ms: float = 0.0  # of the last repeat
+    beats: list[Beat]  # none if no client's event is among them
+    harms: list[Harm]
 
 
-def beats(timeline: Timeline, subject: Subject) -> list[Beat]:
-    """Return what a story consists of; nothing if no client's event is part of it."""
-    story = list(_about(subject, _relevant(timeline), timeline.sessions))
-    own = [
-        n for n, it in enumerate(story) if isinstance(it.record.event, _CLIENT_EVENTS)
-    ]
+def story_of(timeline: Timeline, subject: Subject) -> Story:
+    """Return the story of these clients, or of this znode."""
+    rows, everything = _read(timeline)
+    owners = rows.sessions.owners
+    story = list(_about(subject, everything, owners))
+    own = [n for n, beat in enumerate(story) if not _is_about_ensemble(beat)]
     if not own:
-        return []
+        return Story([], [])
     is_client = subject.sessions or subject.programs
-    has_left = is_client and not subject.sessions & {*timeline.sessions.servers}
-    story = story[own[0] : own[-1] + 1 if has_left else None]
-    return _with_repeats_merged(_with_writes_first(story))
+    is_there = any(session.id in subject.sessions for session in rows.sessions.open())
+    story = story[own[0] : own[-1] + 1 if is_client and not is_there else None]
+    names = {*map(owners.name_of, subject.sessions)}
+    harms = [
+        harm
+        for harm in rows.harm_search.harms(rows.cluster)
+        if (
+            harm.client in names
+            if is_client
+            else _is_at(harm.path, subject.path or "/")
+        )
+    ]
+    return Story(_with_repeats_merged(_in_order_of_effect(story)), harms)
+
+
+def story_after_start(timeline: Timeline) -> Story:
+    """Return the story of all clients and faults, without the servers' first start."""
+    rows, everything = _read(timeline)
+    story = list(dropwhile(lambda it: isinstance(it.record.event, _START), everything))
+    harms = list(rows.harm_search.harms(rows.cluster))
+    return Story(_with_repeats_merged(_in_order_of_effect(story)), harms)
+
+
+def _read(timeline: Timeline) -> tuple[StoryRows, list[Beat]]:
+    """Return the state at the end of a recording, and all of its beats."""
+    rows = StoryRows(start_state(timeline.recording))
+    records = timeline.recording.records[: timeline.end]
+    beats = [beat for record in records for beat in rows.update(record)]
+    return rows, beats + rows.finish()
 
 
 def steps(timeline: Timeline, story: Sequence[Beat]) -> Iterator[ChainStep]:
     """Narrate these beats."""
     for beat in story:
-        if line := timeline.line(beat.number):
-            if beat.times > 1 and beat.last_ms:
-                seconds = f"{(beat.last_ms - beat.record.at_ms) / 1000:.1f}"
-                repeated = {"times": beat.times, "seconds": seconds}
-                line = line._replace(why=Text("story.repeated", repeated))
-            line = line._replace(at_ms=beat.record.at_ms)
-            yield ChainStep(beat.number, beat.record, line)
+        number = timeline.number_of[beat.record.id]
+        if line := beat.line(timeline.at(number - 1), timeline.owners.name_of):
+            yield ChainStep(number, beat.record, line)
 
 
-def story_line(line: Line) -> Line:
-    """Reword a line for a row that begins with its client, and drop what is obvious."""
-    why = line.why and _reworded(line.why)
-    match line.event:
-        case ClientDid(times=1, result=result) if result != "unknown":
-            why = why if why and "seconds" in why.params else None  # of its repeats
-        case events.SessionClosed(ephemerals=0) | events.SessionOpened():
-            why = None
-        case _:
-            pass
-    if isinstance(line.event, events.SessionClosed):  # every server reports it
-        line = line._replace(node=None)
-    what = _reworded(line.what) if line.client else shorten(line.what)
-    return line._replace(level=STORY, what=what, why=why)
+def _is_about_ensemble(beat: Beat) -> bool:
+    """A server refuses some connections before it knows whose they are."""
+    event = beat.record.event
+    is_anonymous = isinstance(event, events.SessionRefused) and not event.session
+    return is_anonymous or isinstance(event, ENSEMBLE_EVENTS)
 
 
-def _reworded(message: Text) -> Text:
-    return message.variant("story.{}") or shorten(message)
-
-
-class Relevance:
-    """Selects the events that matter to clients, unless another one says the same."""
-
-    def __init__(self) -> None:
-        self._sessions = Sessions()
-        self._closed: set[int] = set()
-        self._recorded: set[int] = set()  # their requests say that they set a watch
-
-    def accepts(self, record: Record) -> bool:
-        """Apply the next record, and return whether it belongs in a story."""
-        event = record.event
-        if not isinstance(event, _STORY_EVENTS):
-            return False
-        self._sessions.update(record)
-        match event:
-            case events.SessionOpened() if event.recorded_by:
-                self._recorded.add(event.session)
-            case events.SessionClosed():  # every server reports it
-                is_first = event.session not in self._closed
-                self._closed.add(event.session)
-                return is_first
-            case WatchRequested() if event.session in self._recorded:
-                return event.session in self._sessions.unrecorded
-            case _:
-                pass
-        return True
-
-
-def _relevant(timeline: Timeline) -> Iterator[Beat]:
-    relevance = Relevance()
-    for number, record in enumerate(timeline.recording.records[: timeline.end], 1):
-        if relevance.accepts(record):
-            yield Beat(number, record)
-
-
-def _about(
-    subject: Subject, story: Iterator[Beat], sessions: Sessions
-) -> Iterator[Beat]:
+def _about(subject: Subject, story: Iterable[Beat], owners: Owners) -> Iterator[Beat]:
     """Yield the beats that concern the subject, and those of the ensemble."""
-    names = {sessions.name_of(session) for session in subject.sessions}
-    owners: set[int] = set()  # of ephemeral znodes at the subject's path
+    names = {owners.name_of(session) for session in subject.sessions}
     for beat in story:
         event = beat.record.event
-        if subject == Subject() or not isinstance(event, _CLIENT_EVENTS):
+        if subject == Subject() or _is_about_ensemble(beat):
             yield beat
-        elif isinstance(event, _PROGRAM_EVENTS):
+        elif isinstance(event, PROGRAM_EVENTS):
             if event.client in subject.programs:
                 yield beat
         elif not subject.path:
             is_its_request = isinstance(event, ClientDid) and client_of(event) in names
             if event.session in subject.sessions or is_its_request:
                 yield beat
-        elif isinstance(event, _PATH_EVENTS) and _is_at(event, subject.path):
-            if isinstance(event, ClientDid) and event.ephemeral and event.created:
-                owners.add(event.session)
-            yield beat
-        elif isinstance(event, _ENDINGS) and event.session in owners:
+        elif any(
+            _is_at(path, subject.path) for path in (*beat.paths, *_paths_of(event))
+        ):
             yield beat
 
 
-def _is_at(event: object, path: str) -> bool:
-    """Return whether an event is about this znode, or one below it."""
-    paths = getattr(event, "path", "")
-    prefix = f"{path.rstrip('/')}/"
-    candidates = (paths, *paths.split(" "), getattr(event, "created", ""))
-    return any(f"{other}/".startswith(prefix) for other in candidates if other)
+def _paths_of(event: object) -> tuple[str, ...]:
+    paths = getattr(event, "path", "")  # a multi has several
+    return paths, *paths.split(" "), getattr(event, "created", "")
 
 
-def _with_writes_first(story: Sequence[Beat]) -> list[Beat]:
-    """Put a write before its notifications, which may leave just before its reply."""
+def _is_at(path: str, root: str) -> bool:
+    """Return whether a path is this znode's, or below it."""
+    return bool(path) and f"{path}/".startswith(f"{root.rstrip('/')}/")
+
+
+def _in_order_of_effect(story: Sequence[Beat]) -> list[Beat]:
+    """Move the requests that are recorded late to where they took effect."""
     ordered: list[Beat] = []
     for beat in story:
         event, place = beat.record.event, len(ordered)
-        if isinstance(event, ClientDid) and _may_have_changed(event):
-            path = event.created or event.path
-            since_ms = max(event.began_ms, beat.record.at_ms - _OVERTAKING_MS)
-            for index in reversed(range(len(ordered))):
-                earlier = ordered[index].record
-                if earlier.at_ms < since_ms:
-                    break
-                is_news = isinstance(earlier.event, WatchFired)
-                if is_news and earlier.event.path in (path, dirname(path)):
-                    place = index
-        ordered.insert(place, beat)
-        if later := ordered[place + 1 : place + 2]:
-            record = beat.record._replace(at_ms=later[0].record.at_ms)
-            ordered[place] = beat._replace(record=record)
+        at_ms = beat.record.at_ms
+        if isinstance(event, ClientDid) and event.times > 1:  # a count, up to 8 s late
+            at_ms = event.began_ms
+            while place and ordered[place - 1].record.at_ms > at_ms:
+                place -= 1
+        elif isinstance(event, ClientDid) and _may_have_changed(event):
+            place = _before_notifications(event, at_ms, ordered)
+            if place < len(ordered):
+                at_ms = ordered[place].record.at_ms
+        ordered.insert(place, beat._replace(record=beat.record._replace(at_ms=at_ms)))
     return ordered
 
 
+def _before_notifications(write: ClientDid, at_ms: float, story: Sequence[Beat]) -> int:
+    """Return the place of a write, whose notifications may leave before its reply."""
+    path, place = write.created or write.path, len(story)
+    since_ms = max(write.began_ms, at_ms - _OVERTAKING_MS)
+    for index in reversed(range(len(story))):
+        earlier = story[index].record
+        if earlier.at_ms < since_ms:
+            break
+        is_news = isinstance(earlier.event, WatchFired)
+        if is_news and earlier.event.path in (path, dirname(path)):
+            place = index
+    return place
+
+
 def _with_repeats_merged(story: Sequence[Beat]) -> list[Beat]:
-    """Count a request that is repeated with the same reply, while nothing happens."""
+    """Count what is repeated with the same answer, while nothing happens."""
     merged: list[Beat] = []
-    places: dict[object, int] = {}  # by request, since anything last happened
+    places: dict[object, tuple[int, str]] = {}  # by attempt: its place, and its answer
     for beat in story:
         event = beat.record.event
-        if not isinstance(event, ClientDid) or _may_have_changed(event):
+        attempt: object
+        if isinstance(event, events.SessionRefused):
+            attempt, answer, times = (event.session, beat.record.node), event.why, 1
+        elif isinstance(event, ClientDid) and not _may_have_changed(event):
+            attempt = event.session, event.client, event.node, command_of(event)
+            answer, times = format_reply(event), event.times
+        else:
             merged.append(beat)
             places.clear()
             continue
-        key = event.session, event.client, event.node, command_of(event)
-        earlier = merged[places[key]] if key in places else None
-        if earlier and format_reply(earlier.record.event) == format_reply(event):
-            times, last_ms = earlier.times + event.times, beat.record.at_ms
-            merged[places[key]] = earlier._replace(times=times, last_ms=last_ms)
+        place, earlier_answer = places.get(attempt, (0, None))
+        if answer == earlier_answer:
+            times += merged[place].times
+            merged[place] = merged[place]._replace(
+                times=times, last_ms=beat.record.at_ms
+            )
         else:
-            places[key] = len(merged)
-            merged.append(beat._replace(times=event.times))
+            places[attempt] = len(merged), answer
+            merged.append(beat._replace(times=times))
     return merged
 
 
 def _may_have_changed(request: ClientDid) -> bool:
-    return request.op not in READS and request.result.startswith(("ok", "unknown"))
+    return request.op not in _READS and not request.outcome.error

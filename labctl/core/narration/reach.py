@@ -52,7 +52,8 @@ def obstacles(cluster: ClusterState, sid: int) -> list[Text]:
 def lab_obstacles(cluster: ClusterState, verdict: Verdict) -> list[Text]:
     """Name the faults, the paused voters and, without a quorum, the stopped ones."""
     caveats = (caveat._asdict().get("faults", ()) for caveat in verdict.caveats)
-    told = {*verdict.blamed, *(fault.fault for faults in caveats for fault in faults)}
+    blamed = () if verdict.outlook.stall else verdict.blamed
+    told = {*blamed, *(fault.fault for faults in caveats for fault in faults)}
     # An action outside labctl has a sentence of its own.
     told |= {name for name, fault in cluster.faults.items() if is_outside(fault)}
     texts = []

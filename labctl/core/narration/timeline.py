@@ -19,6 +19,7 @@ from labctl.core.events.cluster_state import (
 )
 from labctl.core.events.lab_events import ConfigEdited, VerbGiven
 from labctl.core.events.recording import Recording
+from labctl.core.events.session_owners import Owners
 from labctl.core.events.sessions import Sessions
 from labctl.core.narration.narrator.java import JavaLog
 from labctl.core.narration.narrator.narrate import narrate
@@ -30,6 +31,11 @@ _CHECKPOINT_EVERY = 25  # records between two checkpoints
 def start_state(recording: Recording) -> ClusterState:
     """Return the state before the first record."""
     return recording.before or initial_state(recording.voters, recording.observers)
+
+
+def start_sessions(recording: Recording) -> Sessions:
+    """Return the sessions before the first record, for the caller to advance."""
+    return recording.sessions.fork() if recording.sessions else Sessions()
 
 
 def fold(recording: Recording) -> Iterator[tuple[Record, ClusterState]]:
@@ -57,10 +63,10 @@ def narrated(
     With `java`, each line includes the equivalent Java ZooKeeper log lines.
     """
     before = start_state(recording)
-    sessions = Sessions(recording.names)
+    owners = start_sessions(recording).owners
     for number, (record, cluster) in enumerate(fold(recording), start=1):
-        sessions.update(record)
-        line = narrate(before, record, sessions.name_of)
+        owners.update(record)
+        line = narrate(before, record, owners.name_of)
         if line is not None and java is not None:
             line = java.attach_log_lines(line, before, record)
         if line is not None:
@@ -125,12 +131,12 @@ class Timeline:
         return narrate(self.at(number - 1), record, self._name_of)
 
     def _name_of(self, session: int) -> str:
-        return self.sessions.name_of(session)  # few lines need the sessions
+        return self.owners.name_of(session)  # few lines need the owners
 
     @cached_property
-    def sessions(self) -> Sessions:
-        """The sessions at the end of the recording."""
-        return Sessions.of(self.recording.records)
+    def owners(self) -> Owners:
+        """Whose the sessions of the whole recording are."""
+        return Owners.of(self.recording.records)
 
     @cached_property
     def number_of(self) -> Mapping[str, int]:

@@ -10,10 +10,12 @@ from labctl.core.events.findings import (
     SilentFollowers,
     SilentLeader,
     SlowCommits,
+    SlowHandshakes,
     Undecided,
     Unexplained,
     Wait,
 )
+from labctl.core.events.lab_events import FaultSet
 from labctl.core.events.quorum import need_text, rule_text
 from labctl.core.events.verdict import Verdict
 
@@ -25,7 +27,7 @@ def headline(verdict: Verdict) -> Text:
     params = _counts(verdict) | {"have": _current(verdict, verdict.backers)}
     key = "verdict.no"
     if verdict.is_stalled:
-        key = "verdict.stalled"
+        key = "verdict.stalled.brief" if verdict.outlook.stall else "verdict.stalled"
     elif verdict.quorum and verdict.can_commit:
         key = "verdict.yes"
         if not verdict.rule:  # else another leader may be committing
@@ -54,6 +56,8 @@ def explanation(verdict: Verdict) -> Text:
 def wait_text(verdict: Verdict) -> Text | None:
     """Say what the servers wait for, and what faults do to a write, if anything."""
     findings = [*verdict.caveats, *([verdict.wait] if verdict.wait else [])]
+    if verdict.outlook.slow_handshakes:
+        findings = [f for f in findings if not isinstance(f, SlowHandshakes)]
     texts = [_finding_text(finding, verdict) for finding in findings]
     if proposed := verdict.by.proposed:
         params = {"voters": verdict.voters, "proposed": proposed}
@@ -61,6 +65,11 @@ def wait_text(verdict: Verdict) -> Text | None:
     if verdict.replication_file and (verdict.caveats or verdict.is_stalled):
         texts.append(Text("replication.assumed", {"file": verdict.replication_file}))
     return reduce(_joined, texts) if texts else None
+
+
+def fault_label(fault: FaultSet) -> str:
+    """Return a fault's id, and what it is."""
+    return f"{fault.fault} ({fault.what})"
 
 
 def _finding_text(finding: Wait | Caveat, verdict: Verdict) -> Text:
@@ -73,9 +82,13 @@ def _finding_text(finding: Wait | Caveat, verdict: Verdict) -> Text:
     limit = f"{verdict.sync_limit_s:g}"
     params = {**finding._asdict(), "limit": limit, "need": verdict.need}
     if faults := params.get("faults"):
-        params["faults"] = tuple(f"{f.fault} ({f.what})" for f in faults)
+        params["faults"] = tuple(map(fault_label, faults))
     if isinstance(finding, SlowCommits):
         params["seconds"] = f"{finding.ms / 1000:g}"
+        if ending := verdict.outlook.slow_commits:
+            return Text("waiting.BriefDelay", params | {"ending": fault_label(ending)})
+    if finding is verdict.wait and (ending := verdict.outlook.stall):
+        return Text("waiting.BriefStall", params | {"ending": fault_label(ending)})
     if isinstance(finding, Looping):
         count = params.pop("progress").failures
         params |= {"count": count, "last": _last_failure(finding)}

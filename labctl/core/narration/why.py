@@ -30,6 +30,7 @@ from labctl.core.narration.reach import (
     obstacles,
     read_only_servers,
 )
+from labctl.core.narration.recoveries import awaited_ends
 from labctl.core.narration.student_election import account_of
 from labctl.core.narration.summary import comparison
 from labctl.core.narration.timeline import Timeline
@@ -144,6 +145,9 @@ def explain_node(timeline: Timeline, sid: int) -> Reason:
     reason = _with_reach(_with_verdict(reason, cluster), cluster.seen_by(sid), sid)
     if cluster.peers[sid].status == LOOKING:
         return _with_outage_events(reason, timeline)
+    if cluster.peers[sid].serving:
+        told = {step.number for step in chain}
+        return _with_events(reason, timeline, awaited_ends(timeline, sid, told))
     return reason
 
 

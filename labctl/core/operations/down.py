@@ -13,6 +13,7 @@ from labctl.base.system import clock
 from labctl.base.system.home import default_runtime, lab_folder, lab_names
 from labctl.base.system.lock import lock_holder, locked
 from labctl.base.system.ownership import contents, remove_files, remove_if_empty
+from labctl.base.system.program_files import read_programs
 from labctl.core.clients.background import stop_all as end_helpers
 from labctl.core.config.capabilities import (
     Adopted,
@@ -38,7 +39,6 @@ from labctl.core.operations.prune import (
     remove_resources,
 )
 from labctl.core.operations.rollback import await_exit, running_boots
-from labctl.core.programs.ending import end_programs
 from labctl.core.runtimes import servers
 from labctl.core.runtimes.base import PAUSED, UP, Runtime
 from labctl.core.runtimes.owner import OWNER_FILE
@@ -124,6 +124,15 @@ def _kill_stale_processes(folder: Path, console: Console) -> None:
         remove_resources(stale, console)
 
 
+def _end_programs(folder: Path, console: Console) -> None:
+    if programs := read_programs(folder):
+        from labctl.core.programs.ending import kill_programs  # a browser has no psutil
+
+        if survivors := kill_programs(folder, programs):
+            pids = " ".join(map(str, survivors))
+            console.warning(Text("program.survives", {"pids": pids}))
+
+
 def _take_down(
     topology: Topology, folder: Path, console: Console, *, sure: bool
 ) -> bool:
@@ -146,7 +155,7 @@ def _take_down(
     record = None
     try:
         with waiting_for_engine(lab, Text("down.waiting")):
-            end_programs(folder)
+            _end_programs(folder, console)
             end_helpers(folder)
             running = _running_nodes(lab)
             record = _stop_and_archive(lab, running)

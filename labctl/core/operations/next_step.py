@@ -19,29 +19,37 @@ from labctl.core.runtimes.exits import EXIT_REFUSED
 
 
 def steps_on_lab(
-    lab: OpenLab, *, has_changed: bool, offers_why: bool, repair: Text | None
+    lab: OpenLab,
+    *,
+    has_changed: bool,
+    offers_why: bool,
+    repair: Text | None,
+    offers: Sequence[Text],
 ) -> list[Text]:
-    """Return the steps, the most useful first; `repair` is one that `why` has found."""
+    """Return the steps, the most useful first.
+
+    `repair` is one that `why` has found, and `offers` are the command's own steps.
+    """
     views = lab.final_views or lab.look()
     if any(view.is_starting for view in views):
-        return []
+        return [*offers]
     if any(client.stage == OPEN for client in running(lab.folder)):
-        return [Text("data.async.send")]
+        return [*offers, Text("data.async.send")]
     if any(view.answer and view.answer.stepping for view in views):
-        return [repair or Text("next.go"), Text("step.next")]
+        return [*offers, repair or Text("next.go"), Text("step.next")]
     status = verdict(views, lab.changed_rule())
     is_puzzling = bool(status.odd) or isinstance(status.wait, Looping | Unexplained)
     why = [_why(status, is_puzzling=is_puzzling)] if offers_why else []
     if isinstance(status.wait, Undecided):
-        return [*why, Text("next.code-check", {"file": status.wait.file})]
+        return [*offers, *why, Text("next.code-check", {"file": status.wait.file})]
     repair = repair or _repair(lab, views, status, is_puzzling=is_puzzling)
     if is_puzzling or not (status.quorum and status.can_commit):
-        return [repair, *why] if repair else why
+        return [repair, *offers, *why] if repair else [*offers, *why]
     tour = Tour(lab, views, status)
     if repair is None:
-        return [step] if (step := tour.next_experiment()) else []
-    if not has_changed:
-        return [repair]
+        return [*offers, *filter(None, [tour.next_experiment()])]
+    if offers or not has_changed:
+        return [repair, *offers]
     return [*why, repair] if tour.is_first_failover else [repair, *why]
 
 

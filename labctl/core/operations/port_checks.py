@@ -1,18 +1,15 @@
 """Check a lab's ports before its servers start."""
 
-import contextlib
 from collections.abc import Sequence
 
 from labctl.base.console.console import Console
 from labctl.base.errors import ENVIRONMENT, LabError
 from labctl.base.i18n.text import Text
 from labctl.base.system.ephemeral_ports import ephemeral_range
-from labctl.base.system.home import lab_folder, lab_names
+from labctl.base.system.home import lab_folder
 from labctl.base.system.ports import describe_listener, is_port_in_use
-from labctl.core.config import topology as plans
 from labctl.core.config.topology import Topology
-from labctl.core.runtimes.base import DOWN
-from labctl.core.runtimes.registry import make_runtime
+from labctl.core.runtimes.port_owner import other_lab_on
 
 
 def check_new_ports(topology: Topology, console: Console) -> None:
@@ -33,26 +30,11 @@ def check_ports_free(
             if is_shared and len(sids) < len(topology.nodes):
                 continue  # the lab's own leader may hold it
             if is_port_in_use(port):
-                owner = _own_lab_on(port, topology.lab) or describe_listener(port)
+                owner: Text | str = describe_listener(port)
+                if other := other_lab_on(port, lab_folder(topology.lab)):
+                    owner = Text("port.own-lab", {"name": other})
                 key = "port.holder" if owner else "port.taken"
                 raise LabError.of(key, ENVIRONMENT, hint, port=port, sid=sid, who=owner)
-
-
-def _own_lab_on(port: int, except_lab: str) -> Text | None:
-    """Name the user's other lab, if one of its running servers has this port."""
-    for name in lab_names():
-        with contextlib.suppress(LabError):  # unreadable, or its engine is gone
-            folder = lab_folder(name)
-            other = plans.load(folder) if name != except_lab else None
-            if other is None:
-                continue
-            sids = [n.sid for n in other.nodes if port in n.host_ports(other.runtime)]
-            if any(
-                make_runtime(other, folder).process_state(s).condition != DOWN
-                for s in sids
-            ):
-                return Text("port.own-lab", {"name": name})
-    return None
 
 
 def warn_of_ephemeral_ports(topology: Topology, console: Console) -> None:

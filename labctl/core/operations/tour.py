@@ -78,7 +78,7 @@ class Tour:
             return None if was_tried else Text("next.write", {"path": _PATH})
         for did in self._of(ClientDid):
             is_read = did.op == "get" and did.path in writes
-            if is_read and _epoch_of(did) > writes[did.path]:
+            if is_read and epoch_of(did.outcome.zxid) > writes[did.path]:
                 return None
         path, epoch = next(iter(writes.items()))
         if epoch >= self.status.epoch:
@@ -94,9 +94,9 @@ class Tour:
                 case VerbGiven(verb="do"):
                     unusual.update(event.words[-1].split())
                 case ClientDid(client="do", op="create") if event.path not in unusual:
-                    if epoch := _epoch_of(event):
+                    if epoch := epoch_of(event.outcome.zxid):
                         writes[event.path] = epoch
-                case ClientDid(op="get") if not _epoch_of(event):
+                case ClientDid(op="get") if not epoch_of(event.outcome.zxid):
                     writes.pop(event.path, None)
                 case ClientDid(op="delete" | "deleteall") | NodeWiped():
                     writes.clear()
@@ -166,9 +166,3 @@ class Tour:
 
     def _of(self, kind: type[_Event]) -> list[_Event]:
         return [event for event in self._events if isinstance(event, kind)]
-
-
-def _epoch_of(request: ClientDid) -> int:
-    """Return the epoch of the zxid in a reply; 0 if the request failed."""
-    word, _, zxid = request.result.partition(" ")
-    return epoch_of(int(zxid, 16)) if word == "ok" and zxid else 0

@@ -28,9 +28,15 @@ def passes_address(command: Sequence[str]) -> bool:
 
 def executable_of(word: str, cwd: str, environment: Mapping[str, str]) -> str | None:
     """Return the file that the user's shell would run for this word."""
+    search_path = environment.get("PATH")
     is_path = Path(word).name != word
-    path = str(Path(cwd, word)) if is_path else word
-    return shutil.which(path, path=environment.get("PATH"))
+    if sys.platform == "win32":  # cmd looks in the folder first, and adds suffixes
+        suffixes = environment.get("PATHEXT", ".EXE;.BAT;.CMD").upper().split(";")
+        has_suffix = Path(word).suffix.upper() in suffixes
+        for suffix in [""] if has_suffix else suffixes:
+            if (file := Path(cwd, word + suffix)).is_file():
+                return str(file)
+    return shutil.which(str(Path(cwd, word)) if is_path else word, path=search_path)
 
 
 def checked_command(

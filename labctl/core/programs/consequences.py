@@ -1,4 +1,4 @@
-"""Follows programs through a recording, and says what is still to come of a fault.
+"""Says what is still to come of a fault, for the programs of a recording.
 
 A program that falls silent loses its sessions when they time out. One that has lost a
 session or a connection finds out when it next reaches a server.
@@ -7,126 +7,105 @@ session or a connection finds out when it next reaches a server.
 from collections import Counter
 from collections.abc import Collection
 
-from labctl.core.events.fault_kinds import ClientFault
+from labctl.core.events.cluster_state import ClusterState
 from labctl.core.events.lab_events import (
-    FaultHealed,
-    FaultSet,
     ProgramChanged,
     ProgramConnected,
     ProgramPrinted,
+    ProgramTyped,
 )
-from labctl.core.events.sessions import is_of_program
-from node import events, fault_events
+from labctl.core.events.session import Session
+from labctl.core.narration.story_rows import Beat, StoryRows
+from node import events
 from node.client_events import WatchFired, WatchRequested
 
 _MEMBERS_PATH = "/zookeeper/config"
-_LOSSES = (
-    events.SessionExpired,
-    fault_events.SessionRevoked,
-    fault_events.ClientDisconnected,
-)
+_NEWS = (WatchFired, events.SessionOpened, events.SessionRefused, events.ClientLost)
 
 
 class Consequences:
-    """The programs and their sessions, after the last event that was applied."""
+    """The programs, after the last record that was applied."""
 
-    def __init__(self) -> None:
-        self.latest: dict[str, ProgramChanged] = {}  # by program
+    def __init__(self, start: ClusterState) -> None:
+        self.rows = StoryRows(start)
+        self.sessions = self.rows.sessions
+        self.latest = self.sessions.programs  # the last change of each
         self.starts: Counter[str] = Counter()
         self.config_readers: set[str] = set()  # they watch the list of members
         self.connected: set[str] = set()  # since they last started
-        self.owners: dict[int, str] = {}  # by session, also of those that have ended
-        self.timeouts_ms: dict[int, int] = {}  # by open session
         self.may_print: set[str] = set()  # they have printed nothing since their news
-        self._addresses: dict[int, str] = {}  # by session: of its latest connection
-        self._orphans: set[int] = set()  # sessions of runs that have ended
-        self._silencers: dict[str, str] = {}  # by fault: the program that it silences
-        self._unaware: set[str] = set()  # of a lost session or connection
+        self._stuck: set[int] = set()  # sessions that expired as they sought a server
 
-    def sessions_of(self, names: Collection[str]) -> list[int]:
-        """Return the open sessions of these programs."""
-        return [each for each in self.timeouts_ms if self.owners[each] in names]
-
-    def expiring(self, names: Collection[str]) -> list[int]:
+    def expiring(self, names: Collection[str]) -> list[Session]:
         """Return those of their sessions that nobody keeps alive."""
+        return list(filter(self._is_silent, self.sessions.of_programs(names)))
+
+    def stranded(self, names: Collection[str]) -> list[Session]:
+        """Return those of their sessions that are open, and need another server."""
+        peers = self.rows.cluster.peers
         return [
             session
-            for session in self.sessions_of(names)
-            if session in self._orphans or self._is_silent(self.owners[session])
+            for session in self.sessions.of_programs(names)
+            if session.server is None or session.expiry or peers[session.server].paused
+            if not self._is_silent(session)
         ]
 
     def reconnecting(self, names: Collection[str]) -> list[str]:
         """Return those of these programs that can learn of a loss, and have yet to."""
-        return [n for n in names if n in self._unaware and not self._is_silent(n)]
+        return [
+            name for name in names if self.stranded([name]) or self._is_unaware(name)
+        ]
 
     def silenced(self, names: Collection[str]) -> list[str]:
         """Return those of these programs that run, but are paused or cut off."""
-        return [n for n in names if self._is_silent(n) and not self.has_ended(n)]
+        running = (name for name in names if not self.has_ended(name))
+        return [name for name in running if self._is_silent(Session(0, program=name))]
 
     def has_ended(self, name: str) -> bool:
         """Return whether a program's last run is over."""
         return name in self.latest and self.latest[name].is_end
 
-    def update(self, event: object) -> None:
-        """Apply one event."""
-        match event:
-            case ProgramChanged():
-                self._change(event)
+    def update(self, record: events.Record) -> list[Beat]:
+        """Apply one record, and return its rows."""
+        beats = self.rows.update(record)
+        match event := record.event:
+            case ProgramChanged(client=name, state="started"):
+                self.starts[name] += 1
+                self.connected.discard(name)
+                self.may_print.add(name)
+            case ProgramChanged() if event.is_end or event.state == "paused":
+                self.may_print.discard(event.client)
             case ProgramConnected(client=name):
                 self.connected.add(name)
             case ProgramPrinted(client=name):
                 self.may_print.discard(name)
-            case FaultSet(what=ClientFault() as fault) if fault.stops_pings:
-                self._silencers[event.fault] = fault.program
-            case FaultHealed() | fault_events.ClientFaultCleared():
-                self._silencers.pop(event.fault, None)
+            case ProgramTyped(client=name):
+                self.may_print.add(name)
+            case WatchRequested() if event.path == _MEMBERS_PATH:
+                self.config_readers.add(self.sessions.get(event.session).program)
             case _:
-                self._update_session(event)
+                pass
+        for news in (beat.record.event for beat in beats):
+            if isinstance(news, events.SessionExpired):
+                if not self._is_silent(self.sessions.get(news.session)):
+                    self._stuck.add(news.session)
+            elif isinstance(news, _NEWS):
+                session = self.sessions.get(news.session)
+                if session.program and not self._is_silent(session):
+                    self.may_print.add(session.program)
+        return beats
 
-    def _is_silent(self, name: str) -> bool:
-        is_paused = name in self.latest and self.latest[name].state == "paused"
-        return is_paused or self.has_ended(name) or name in self._silencers.values()
+    def _is_silent(self, session: Session) -> bool:
+        return self.sessions.is_silent(session, self.rows.cluster)
 
-    def _change(self, event: ProgramChanged) -> None:
-        name = event.client
-        if event.state == "started":
-            self.starts[name] += 1
-            self._orphans.update(self.sessions_of([name]))
-            self.connected.discard(name)
-            self._unaware.discard(name)
-            self.may_print.add(name)
-        elif event.is_end or event.state == "paused":
-            self.may_print.discard(name)
-        self.latest[name] = event
+    def _is_unaware(self, name: str) -> bool:
+        session = self.sessions.latest_of(name)
+        if session.is_told or self._is_silent(session):
+            return False
+        return session.has_expired and not self._is_stuck(session)
 
-    def _update_session(self, event: object) -> None:
-        if isinstance(event, events.SessionOpened) and is_of_program(event):
-            self.owners[event.session] = event.name
-            self.timeouts_ms[event.session] = event.timeout_ms
-        session = getattr(event, "session", 0)
-        if isinstance(event, events.SessionClosed):
-            self.timeouts_ms.pop(session, None)
-        name = self.owners.get(session)
-        if name is None or session in self._orphans:
-            return
-        if isinstance(event, events.SessionOpened):
-            self._addresses[session] = event.client
-        if self._is_loss(event):
-            self._unaware.add(name)
-        elif isinstance(event, WatchFired) and not self._is_silent(name):
-            self.may_print.add(name)
-        elif _is_answer_to_handshake(event):
-            self._unaware.discard(name)
-            self.may_print.add(name)
-        elif isinstance(event, WatchRequested) and event.path == _MEMBERS_PATH:
-            self.config_readers.add(name)
-
-    def _is_loss(self, event: object) -> bool:
-        if isinstance(event, events.ClientLost):  # it may have reconnected already
-            return event.client == self._addresses.get(event.session)
-        return isinstance(event, _LOSSES)
-
-
-def _is_answer_to_handshake(event: object) -> bool:
-    is_expiry = isinstance(event, events.SessionRefused) and event.why == "expired"
-    return is_expiry or isinstance(event, events.SessionOpened)
+    def _is_stuck(self, session: Session) -> bool:
+        """It found no other server in a whole timeout, and its own is still away."""
+        server = self.rows.cluster.peers.get(session.last_server or 0)
+        is_away = server is not None and (server.paused or not server.serving)
+        return is_away and session.id in self._stuck

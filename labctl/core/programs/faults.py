@@ -3,13 +3,14 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
-from labctl.base.errors import NO_MATCH, LabError
+from labctl.base.errors import NO_MATCH, LabError, ProgramFailed
 from labctl.base.system import clock
 from labctl.core.events.fault_kinds import ClientFault
 from labctl.core.faults.active import faults
 from labctl.core.faults.client_faults import apply_to_sessions, prepare_client_fault
 from labctl.core.faults.inject import heal
 from labctl.core.lab.open_lab import OpenLab
+from labctl.core.programs.dialing import refuse_unnamed
 from labctl.core.programs.story import narrating
 from labctl.core.runtimes.base import UP
 
@@ -18,6 +19,7 @@ def set_fault(
     lab: OpenLab, names: Sequence[str], spec: ClientFault, for_ms: int
 ) -> None:
     """Set a fault on each of these programs."""
+    refuse_unnamed(lab, names)
     with narrating(lab, names) as story:
         for name in names:
             own_spec = replace(spec, client=f"client:{name}")
@@ -29,10 +31,11 @@ def set_fault(
 def act_on_sessions(lab: OpenLab, names: Sequence[str], action: str) -> None:
     """Expire the sessions of these programs, or disconnect them."""
     lab.topology.require_python(lab.topology.sids, action)
+    refuse_unnamed(lab, names)
     with narrating(lab, names) as story:
-        sessions = story.state.sessions_of(names)
+        sessions = [it.id for it in story.state.sessions.of_programs(names)]
         if not sessions:
-            raise LabError.of("program.no-session", NO_MATCH, names=tuple(names))
+            raise ProgramFailed.of("program.no-session", NO_MATCH, names=tuple(names))
         lab.record_command(action, [",".join(f"client:{n}" for n in names)], ())
         remaining = sessions
         for sid in lab.nodes(UP):  # a client that moves is not hit twice

@@ -1,6 +1,6 @@
 """The state of a lab's programs, as `status` and the commands on them show it."""
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from itertools import islice
 from pathlib import Path
 
@@ -29,7 +29,14 @@ def program_states(folder: Path) -> list[ProgramStatus]:
     if not programs:
         return []
     from labctl.core.events.recorder import read_events  # it loads all events
+    from labctl.core.programs.ending import outlives_keeper
 
+    # Before the events are read: a keeper records the end before it exits.
+    running = {
+        program.name
+        for program in programs
+        if program.is_kept or outlives_keeper(folder, program.name)
+    }
     changes: dict[str, ProgramChanged] = {}
     connected: dict[str, bool] = {}
     markers = ('"ProgramChanged"', '"ProgramConnected"')
@@ -46,8 +53,8 @@ def program_states(folder: Path) -> list[ProgramStatus]:
         name = program.name
         change = changes.get(name, ProgramChanged(name, "started"))
         state = _STATE_AFTER.get(change.state, change.state)
-        if not (change.is_end or program.is_kept):
-            state = "killed"  # with its keeper, as by a reboot
+        if not (change.is_end or name in running):
+            state = "killed" if name in changes else "failed"  # as by a reboot
         status = ProgramStatus(
             name=name,
             state=state,
@@ -60,12 +67,17 @@ def program_states(folder: Path) -> list[ProgramStatus]:
     return states
 
 
-def print_programs(console: Console, programs: Sequence[ProgramStatus]) -> None:
-    """Print a row for each program."""
+def print_programs(
+    console: Console,
+    programs: Sequence[ProgramStatus],
+    session_of: Callable[[str], Text | None] | None = None,
+) -> None:
+    """Print a row for each program; with `session_of`, also of its session."""
     rows: list[dict[str, Content]] = [
         {
             "program": program.name,
             "state": _state_text(program),
+            **({"session": session_of(program.name) or "-"} if session_of else {}),
             "last-line": _last_line_cell(program),
         }
         for program in programs

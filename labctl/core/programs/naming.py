@@ -13,16 +13,14 @@ from labctl.base.system.relay import Relay
 from node.wire import client as wire
 from node.wire.jute import INT, MalformedRecord
 
-_HANDSHAKE_BYTES_MAX = 256  # a four-letter word or TLS reads as a far larger length
-
 
 class NamingRelay(Relay):
     """Forwards one program's connections to one server."""
 
     def __init__(
-        self, target: tuple[str, int], name: str, on_session: Callable[[], None]
+        self, target: tuple[str, int], name: str, on_session: Callable[[int], None]
     ) -> None:
-        """`on_session` is called whenever the server answers a handshake."""
+        """`on_session` gets the session, or 0, when the server answers a handshake."""
         super().__init__(target)
         self._name = name
         self._on_session = on_session
@@ -33,15 +31,15 @@ class NamingRelay(Relay):
         header, body = await self._read_handshake(client)
         first = header + body
         with suppress(MalformedRecord):
-            request = named(wire.unpack_connect_request(body), self._name)
+            request = wire.of_program(wire.unpack_connect_request(body), self._name)
             first = wire.frame(wire.pack_connect_request(request))
         await self._loop.sock_sendall(server, first)
         await super()._copy_requests(client, server)
 
     async def _copy_replies(self, server: socket.socket, client: socket.socket) -> None:
         header, body = await self._read_handshake(server)
-        if body:
-            self._on_session()
+        with suppress(MalformedRecord):
+            self._on_session(wire.unpack_connect_response(body).session)
         await self._loop.sock_sendall(client, header + body)
         await super()._copy_replies(server, client)
 
@@ -49,7 +47,7 @@ class NamingRelay(Relay):
         """Return the first frame's length and body; no body if it is no handshake."""
         header = await self._read(source, INT.size)
         length = int.from_bytes(header)
-        if len(header) < INT.size or length > _HANDSHAKE_BYTES_MAX:
+        if len(header) < INT.size or length > wire.HANDSHAKE_BYTES_MAX:
             return header, b""
         return header, await self._read(source, length)
 
@@ -62,11 +60,3 @@ class NamingRelay(Relay):
                 break
             data += more
         return data
-
-
-def named(request: wire.ConnectRequest, name: str) -> wire.ConnectRequest:
-    """Return a handshake that says which program has sent it."""
-    request = request._replace(protocol_version=wire.program_tag(name))
-    if request.session:
-        return request
-    return request._replace(password=wire.NAME_PREFIX + name.encode())

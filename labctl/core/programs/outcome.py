@@ -1,75 +1,82 @@
-"""What a command on programs ends with: its warnings, and what to type next."""
+"""What a command ends with in a lab that has programs: their states, and warnings."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 
 from labctl.base.i18n.text import Text
-from labctl.core.events.cluster_state import ClusterState
-from labctl.core.events.recording import Recording
-from labctl.core.narration.client_findings import findings
-from labctl.core.narration.client_timeline import Beat
-from labctl.core.narration.program_findings import program_findings
-from labctl.core.narration.timeline import Timeline
+from labctl.core.narration.harms.harm import Harm
 from labctl.core.programs.consequences import Consequences
 from node.client_events import WatchFired
-from node.events import Record, SessionExpired
+from node.events import Record
 
 
 @dataclass
 class Outcome:
-    """The lab after a command on these programs."""
+    """The programs after a command."""
 
-    names: Sequence[str]
+    names: Sequence[str]  # its targets; none if it was about servers
     state: Consequences
-    past: Recording  # before the command
-    records: Sequence[Record]  # since then
-    cluster: ClusterState
+    records: Sequence[Record]  # since it began
+    unnamed: Collection[str] = ()  # as their keepers say; the recording follows
 
     @cached_property
-    def timeline(self) -> Timeline:
-        """The recording so far."""
-        return Timeline(self.past._replace(records=(*self.past.records, *self.records)))
+    def harms(self) -> list[Harm]:
+        """The harm that holds now."""
+        return self.state.rows.harm_search.harms(self.state.rows.cluster)
+
+    def session_of(self, name: str) -> Text | None:
+        """Say what has become of a program's latest session, if that is known."""
+        session = self.state.sessions.latest_of(name)
+        is_unnamed = name in self.unnamed or name in self.state.sessions.unnamed
+        if is_unnamed and (session.is_over or session.server is None):
+            return Text("program.session.unknown")
+        is_left = self.state.has_ended(name) or session.is_orphan  # by an earlier run
+        if not session.id or (session.is_over and is_left):
+            return None
+        peers = self.state.rows.cluster.peers
+        if session.is_lost:
+            state = "lost"
+        elif session.has_expired:
+            state = "expired" if session.is_told else "untold"
+        elif session.is_over:
+            state = "closed"
+        elif is_left:
+            state = "left"
+        elif self.state.silenced([name]):
+            state = "silent"
+        elif any(it.paused and sid == session.server for sid, it in peers.items()):
+            state = "paused"  # nobody knows whether it has left that server
+        else:
+            state = "stranded" if session.server is None else "connected"
+        return Text(f"program.session.{state}", {"node": session.server})
 
     def warnings(self) -> Iterator[Text]:
-        """Yield what has not happened after all, and any mistakes of the programs."""
-        has_quorum = self.cluster.verdict().quorum
+        """Yield what has not happened after all, and any harm to the clients."""
+        has_quorum = self.state.rows.cluster.verdict().quorum
         for name in self.names:
             if self.state.expiring([name]):
                 key = "program.unexpired" if has_quorum else "program.no-quorum"
                 yield Text(key, {"name": name})
-            elif self.state.reconnecting([name]):
-                yield Text("program.unaware", {"name": name})
-            elif self.state.silenced([name]) and self._has_expired(name):
-                yield Text("program.deposed", {"name": name})
-        numbered = enumerate(self.records, len(self.past.records) + 1)
-        yield from findings(self.timeline, [Beat(*each) for each in numbered])
-
-    def _has_expired(self, name: str) -> bool:
-        events = (record.event for record in self.records)
-        expiries = (event for event in events if isinstance(event, SessionExpired))
-        return any(self.state.owners.get(it.session) == name for it in expiries)
+        yield from (harm.text for harm in self.harms)
 
     def next_steps(self) -> Iterator[Text]:
         """Yield whose story to read, and how to go on with the first program."""
+        programs = self.state.latest
+        harmed = [harm.client for harm in self.harms if harm.client in programs]
+        if not self.names:
+            yield from (Text("next.program.why", {"name": it}) for it in harmed[:1])
+            return
         name = self.names[0]
-        notified = [
-            self.state.owners[record.event.session]
-            for record in self.records
-            if isinstance(record.event, WatchFired)
-            and record.event.session in self.state.owners
-        ]
-        suspects = [
-            finding.program
-            for finding in program_findings(self.timeline.recording.records)
-            if finding.number > len(self.past.records)
-        ]
-        why = Text("next.program.why", {"name": [name, *notified, *suspects][-1]})
-        latest = self.state.latest.get(name)
+        events = (record.event for record in self.records)
+        fired = (event.session for event in events if isinstance(event, WatchFired))
+        notified = filter(None, (self.state.sessions.get(it).program for it in fired))
+        latest = programs.get(name)
         has_just_started = any(record.event is latest for record in self.records)
         if latest and latest.state == "started" and has_just_started:
             yield Text("next.program.kill", {"name": name})
-        yield why
+        affected = harmed or list(notified) or [name]
+        yield Text("next.program.why", {"name": affected[-1]})
         if latest and latest.is_end:
             yield Text("next.program.start", {"name": name})
         elif latest and latest.state == "paused":

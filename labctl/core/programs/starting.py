@@ -1,37 +1,45 @@
 """Starts programs one after another, and says why one has not connected."""
 
 import json
-import subprocess
 from collections.abc import Mapping, Sequence
+from contextlib import closing, suppress
 from itertools import islice
 from pathlib import Path
 
 from labctl.base.console.glyphs import one_line
-from labctl.base.console.roles import Role
-from labctl.base.errors import ASKED_FALSE, CONFLICT, TIMED_OUT, USAGE, LabError
+from labctl.base.errors import (
+    ASKED_FALSE,
+    CONFLICT,
+    TIMED_OUT,
+    USAGE,
+    LabError,
+    ProgramFailed,
+)
 from labctl.base.i18n.quoting import join_command
 from labctl.base.i18n.text import Text
-from labctl.base.shipped import python
 from labctl.base.system import clock
-from labctl.base.system.processes import family
 from labctl.base.system.processes.local import start_time
-from labctl.base.system.processes.spawn import spawn
 from labctl.base.system.program_files import ProgramFile, read_program, write_program
 from labctl.base.system.program_log import latest_output
 from labctl.base.system.virtual_env import activation_command
-from labctl.core.config.starts import may_reconfigure
+from labctl.core.config.capabilities import Containers, has
 from labctl.core.events.lab_events import ProgramChanged
 from labctl.core.lab.open_lab import OpenLab
 from labctl.core.programs.command_line import checked_command, passes_address
-from labctl.core.programs.ending import end_run
+from labctl.core.programs.crash_summary import may_lack_address
+from labctl.core.programs.dialing import Dialing, is_test, refusal_error
+from labctl.core.programs.ending import kill_programs
+from labctl.core.programs.keeper_start import expect_many_keepers, start_keeper
 from labctl.core.programs.listing import program_states
 from labctl.core.programs.story import Story, narrating
+from labctl.core.runtimes.base import UP
 
 CONNECT_LIMIT_S = 20.0
+_BUILD_S = 100.0  # on top of that, while it computes
 _KEEPER_LIMIT_S = 60.0
-_BYPASS_CHECK_S = 1.0
 _LINES_QUOTED = 8
 _CHARS_QUOTED = 200
+_MEMBERS_PATH = "/zookeeper/config"
 _NO_KAZOO = "No module named 'kazoo'"
 
 Environment = Mapping[str, str]
@@ -48,7 +56,8 @@ def run(
     _refuse_running(lab, names)
     with narrating(lab, names) as story:
         programs = [ProgramFile(name, command, cwd) for name in names]
-        start_in_turn(story, programs, environment)
+        # A test goes on to wait for the lines that it needs.
+        start_in_turn(story, programs, environment, awaits_quiet=not is_test(lab))
 
 
 def start(
@@ -65,18 +74,34 @@ def start(
 
 
 def start_in_turn(
-    story: Story, programs: Sequence[ProgramFile], environment: Environment
+    story: Story,
+    programs: Sequence[ProgramFile],
+    environment: Environment,
+    *,
+    awaits_quiet: bool = True,
 ) -> None:
-    """Start each program once the one before it has connected and come to rest."""
+    """Start each program once the one before it has connected and taken its place."""
+    if len(programs) > 1:
+        expect_many_keepers()
     remaining = list(programs)
+    recent: list[ProgramFile] = []  # one may fail just as the next starts
     try:
         while remaining:
             started = _start_keeper(story, remaining[0], environment)
             del remaining[0]
             if story.lab.settles:
                 _await_connection(story, started)
-                story.until_quiet()
-                _raise_if_failed(story, started, remaining)
+                # A copy takes as long to connect as this one, so it cannot overtake.
+                if remaining and remaining[0].command == started.command:
+                    story.await_head_start(started.name)
+                elif remaining or awaits_quiet:
+                    story.until_quiet()
+                else:
+                    story.await_head_start(started.name)
+                    story.is_quiet = True
+                for program in (*recent, started):
+                    _raise_if_failed(story, program, remaining)
+                recent = [] if story.state.has_ended(started.name) else [started]
     finally:  # after an error, or Ctrl-C
         if names := tuple(program.name for program in remaining):
             story.lab.console.remark(Text("program.not-started", {"names": names}))
@@ -97,23 +122,21 @@ def _start_keeper(
     """Start a program, and wait until its keeper has recorded that."""
     folder, name = story.lab.folder, program.name
     if earlier := read_program(folder, name):
-        end_run(earlier)  # its keeper may be finishing, or may have left processes
+        kill_programs(folder, [earlier])  # its keeper may be finishing
     before = story.state.starts[name]
-    command = python("-m", "labctl.core.programs.keeper", str(folder), name)
-    keeper = spawn(command, stdin=subprocess.PIPE, cwd=folder.anchor)
-    assert keeper.stdin is not None
-    with keeper.stdin:
-        program = ProgramFile(
-            name,
-            program.command,
-            program.cwd,
-            marker=clock.token(8),
+    keeper = start_keeper(folder, name)
+    with keeper.stdin, keeper.stdout:
+        port = keeper.stdout.readline().strip()
+        if not port.isdigit():
+            raise LabError.of("program.unkept", ASKED_FALSE, name=name, folder=folder)
+        program = program._replace(
             keeper_pid=keeper.pid,
             keeper_started=start_time(keeper.pid),
+            keeper_port=int(port),
+            token=clock.token(16),
         )
         write_program(folder, program)
         keeper.stdin.write(json.dumps(dict(environment)).encode())
-    keeper.returncode = 0  # it outlives this command, so nobody waits for it
 
     def has_started() -> bool:
         return story.state.starts[name] > before
@@ -130,42 +153,55 @@ def _start_keeper(
 def _await_connection(story: Story, program: ProgramFile) -> None:
     """Narrate until a program has a session or has ended; LabError if it does not."""
     name, lab = program.name, story.lab
-    server_ports = {node.client for node in lab.topology.nodes}
-    next_check_s = clock.monotonic() + _BYPASS_CHECK_S
-    bypassed: set[int] = set()
 
     def has_arrived() -> bool:
         return name in story.state.connected or story.state.has_ended(name)
 
-    def is_decided() -> bool:
-        nonlocal next_check_s
-        if clock.monotonic() >= next_check_s:
-            next_check_s = clock.monotonic() + _BYPASS_CHECK_S
-            bypassed.update(server_ports & family.remote_ports(program.marker))
-        return has_arrived() or bool(bypassed)
-
     what = Text("long-wait.program.connect", {"name": name})
-    story.until(is_decided, CONNECT_LIMIT_S, what)
+    began_s = clock.monotonic()
+    with closing(Dialing(lab, program)) as dialing:
+
+        def is_decided() -> bool:
+            return has_arrived() or dialing.is_explained()
+
+        if not story.until(is_decided, CONNECT_LIMIT_S, what):
+            story.until(lambda: is_decided() or not dialing.is_working, _BUILD_S, what)
     if has_arrived():
         return
+    if dialing.awaits_input and not dialing.wrong_port:
+        story.remarks.append(Text("program.awaits-input", {"name": name}))
+        return
     _quote_output(lab, name)
-    params = {"name": name, "limit": int(CONNECT_LIMIT_S)}
-    if bypassed:
-        hint = "program.unconnected.hint"
-        raise LabError.of("program.bypass", USAGE, hint, **params, port=min(bypassed))
-    has_quorum = story.monitor.cluster.verdict().quorum
-    hint = "program.unconnected.hint" if has_quorum else "program.unconnected.quorum"
+    if error := refusal_error(lab, program, dialing.wrong_port):
+        raise error
+    params = {"name": name, "limit": int(clock.monotonic() - began_s)}
+    if story.monitor.cluster.verdict().quorum:
+        hint = (
+            "program.unconnected.test" if is_test(lab) else "program.unconnected.hint"
+        )
+        raise ProgramFailed.of("program.unconnected", TIMED_OUT, hint, **params)
+    hint = "program.unconnected.quorum"
     raise LabError.of("program.unconnected", TIMED_OUT, hint, **params)
 
 
 def _raise_if_failed(
     story: Story, program: ProgramFile, remaining: Sequence[ProgramFile]
 ) -> None:
-    """A program may do its work and exit, but not fail, or leave without a session."""
+    """A program may exit with 0; one that does so without a session gets a warning."""
     name = program.name
     end: ProgramChanged = story.state.latest[name]
     has_connected = name in story.state.connected
-    if not end.is_end or (end.state == "exited" and not end.code and has_connected):
+    is_success = end.state == "exited" and not end.code
+    if (
+        end.is_end
+        and not has_connected
+        and (error := refusal_error(story.lab, program))
+    ):
+        _quote_output(story.lab, name)
+        raise error
+    if is_success and not has_connected:
+        story.remarks.append(Text("program.sessionless", {"name": name}))
+    if is_success or not end.is_end:
         return
     _quote_output(story.lab, name)
     copies = [it.name for it in remaining if it.command == program.command]
@@ -179,12 +215,13 @@ def _raise_if_failed(
         "command": f"labctl run {pending}{story.lab.suffix} -- {command}",
     }
     key, hint = f"program.ended.{end.state}", "program.ended.hint"
-    if story.lab.console.shows(Role.NEXT_STEP):  # a test's lab will be gone by then
+    if not is_test(story.lab):  # a test's lab will be gone by then
         hint = "program.ended.hint.run"
     if end.state == "exited" and not has_connected:
         key = "program.ended.unconnected"
-        if not passes_address(program.command):
+        if not passes_address(program.command) and may_lack_address(end.last_error):
             hint = "program.ended.unconnected.hint"
+    error_type = LabError
     if end.state == "failed":
         hint = "program.ended.failed.hint"
     elif _NO_KAZOO in end.last_error:
@@ -192,10 +229,12 @@ def _raise_if_failed(
         hint = "program.no-kazoo.activate" if params["activate"] else "program.no-kazoo"
     elif not story.monitor.cluster.verdict().quorum:
         hint = "program.ended.quorum"
+    else:
+        error_type = ProgramFailed
     message = Text(key, params)
     if end.last_error:
         message = Text("program.ended.because", {"what": message, **params})
-    raise LabError(message, Text(hint, params), ASKED_FALSE)
+    raise error_type(message, Text(hint, params), ASKED_FALSE)
 
 
 def _quote_output(lab: OpenLab, name: str) -> None:
@@ -209,8 +248,18 @@ def _quote_output(lab: OpenLab, name: str) -> None:
 
 
 def _warn_of_ensemble_tracker(story: Story) -> None:
-    """Curator reads the servers' own addresses, and then no longer uses its relays."""
+    """Curator adopts the servers' own addresses, which containers keep private."""
     lab = story.lab
-    if may_reconfigure(lab.topology, lab.folder):
-        for name in story.state.config_readers.intersection(story.names):
-            story.remarks.append(Text("program.curator", {"name": name}))
+    readers = story.state.config_readers.intersection(story.names)
+    if readers and has(lab.topology.runtime, Containers) and _lists_client_ports(lab):
+        story.remarks += [
+            Text("program.curator", {"name": it}) for it in sorted(readers)
+        ]
+
+
+def _lists_client_ports(lab: OpenLab) -> bool:
+    for sid in lab.nodes(UP):
+        with suppress(LabError, KeyError):
+            znodes = lab.admin.send(sid, "glance", {"path": _MEMBERS_PATH})["znodes"]
+            return ";" in znodes[_MEMBERS_PATH]["data"]
+    return False

@@ -1,22 +1,31 @@
-"""Narrates a command on programs, until its consequences are over."""
+"""Narrates what a command does to the programs, until its consequences are over."""
 
-from collections.abc import Callable, Iterator, Sequence
-from contextlib import closing, contextmanager
+from collections.abc import Callable, Collection, Iterator, Sequence
+from contextlib import closing, contextmanager, nullcontext
+from functools import partial
+from itertools import takewhile
+from math import inf
 
 from labctl.base.console.line import Line
 from labctl.base.i18n.text import Text
 from labctl.base.system import clock
 from labctl.base.system.program_files import program_names
 from labctl.core.events.recording import parse_with_clients
+from labctl.core.events.settled import blocked_links, settled
+from labctl.core.lab.conclusion import conclude
 from labctl.core.lab.monitor import Hooks
 from labctl.core.lab.open_lab import OpenLab
-from labctl.core.lab.runs import follow
+from labctl.core.lab.runs import current_recording, follow
+from labctl.core.narration.story_rows import ENSEMBLE_EVENTS
+from labctl.core.narration.timeline import start_state
 from labctl.core.programs.consequences import Consequences
+from labctl.core.programs.dialing import unnamed_warnings
 from labctl.core.programs.listing import print_programs, program_states
 from labctl.core.programs.outcome import Outcome
 from labctl.core.programs.rows import Rows
 from labctl.core.runtimes.base import wait_until
-from node.events import Record
+from node.client_events import ClientDid
+from node.events import Record, SessionRefused
 from node.fault_events import ClientDisconnected, SessionRevoked
 
 _QUIET_S = 0.4  # a story ends after so long without news
@@ -28,34 +37,45 @@ _TIMED_WAIT_MAX_S = 20.0
 _REPORT_S = 3.0  # the events of a container arrive a moment later
 _LAG_MS = 120  # or a program's line would overtake the reply that has led to it
 _LONG_WAIT_S = 8.0  # longer than a usual session takes to expire
-_POLL_S = 0.04
+_POLL_S = 0.025
 _LOSSES = (SessionRevoked, ClientDisconnected)
 
 
 class Story:
-    """Follows the lab from just before a command acts on these programs."""
+    """Follows the lab's programs through one command."""
 
-    def __init__(self, lab: OpenLab, names: Sequence[str]) -> None:
+    def __init__(
+        self, lab: OpenLab, names: Sequence[str], since_ms: float = inf
+    ) -> None:
+        """Begin now with these targets; or without any, at an earlier time."""
         self.lab = lab
         self.names = names
-        self.state = Consequences()
         self.remarks: list[Text] = []  # warnings for the end
         self.fault_ends_ms = 0.0  # if the command has set one with `--for`
-        name_cells = max(map(len, [*names, *program_names(lab.folder)]))
-        self._rows = Rows(lab.console, self.state, name_cells)
-        self._past, self.monitor = follow(
-            lab, Hooks(self._show), brief=True, parser=parse_with_clients
-        )
-        for record in self._past.records:
-            self.state.update(record.event)
-            self._rows.skip(record)
-        self.state.may_print.clear()
+        self.has_news = False
+        self.has_server_news = False  # since a command on servers has told its own
+        self.is_quiet = False  # the programs have said all, and nothing has come since
+        self._expects_lines = True  # no program has started without printing one
+        self._is_catching_up = True
+        self._rows = Rows(lab.console)
         self._records: list[Record] = []
         self._news_s = clock.monotonic()
-        lab.console.origin_ms = clock.now_ms()
+        hooks = Hooks(narrates=False, on_record=self._show)
+        past, self.monitor = follow(lab, hooks, brief=True, parser=parse_with_clients)
+        self.state = Consequences(start_state(past))
+        earlier = list(takewhile(lambda record: record.at_ms < since_ms, past.records))
+        for record in earlier:
+            self.state.update(record)
+        self.state.may_print.clear()
+        for record in past.records[len(earlier) :]:
+            self._show(record)
+        self._is_catching_up = False
 
     def until(
-        self, done: Callable[[], bool], limit_s: float, what: Text | None = None
+        self,
+        done: Callable[[], bool],
+        limit_s: float,
+        what: Text | Callable[[], Text] | None = None,
     ) -> bool:
         """Narrate until this is true; False on timeout. A long wait names `what`."""
 
@@ -67,7 +87,8 @@ class Story:
         if wait_until(poll, first_s, _POLL_S):
             return True
         if what and self.lab.console.shows_text and limit_s > first_s:
-            params = {"what": what, "left": round(limit_s - first_s)}
+            reason = what if isinstance(what, Text) else what()
+            params = {"what": reason, "left": round(limit_s - first_s)}
             self.lab.console.remark_on_wait(Text("long-wait", params))
         return wait_until(poll, limit_s - first_s, _POLL_S)
 
@@ -81,6 +102,24 @@ class Story:
         self._news_s = clock.monotonic()
         self.until(is_quiet, _CHATTER_S)
         self.state.may_print.clear()
+        self.is_quiet = True
+
+    def await_head_start(self, name: str) -> None:
+        """Narrate until a program that has connected has made its first requests."""
+
+        def is_its_request(record: Record) -> bool:
+            return isinstance(event := record.event, ClientDid) and (
+                self.state.sessions.get(event.session).program == name
+            )
+
+        def is_ahead() -> bool:
+            if self._expects_lines and name in self.state.may_print:
+                return False
+            # What is not narrated yet has happened within the lag.
+            return not any(map(is_its_request, self.monitor.streams.held()))
+
+        self.until(is_ahead, _ANSWER_S)
+        self._expects_lines &= name not in self.state.may_print
 
     def await_losses(self, sessions: set[int]) -> None:
         """Narrate until the servers have reported what they did to these sessions."""
@@ -95,7 +134,7 @@ class Story:
         """Narrate until the sessions that nobody keeps alive have expired."""
         self.monitor.narrate_available()
         state = self.state
-        timeouts_ms = [state.timeouts_ms[each] for each in state.expiring(self.names)]
+        timeouts_ms = [session.timeout_ms for session in state.expiring(self.names)]
         limit_s = max(timeouts_ms, default=0) / 1000 + _EXPIRY_MARGIN_S
         self._until_none(state.expiring, limit_s, "long-wait.program.expiry")
 
@@ -110,27 +149,50 @@ class Story:
         self._until_none(
             self.state.reconnecting, _RECONNECT_S, "long-wait.program.reconnect"
         )
-        self.until_quiet()
+        if not self.is_quiet:
+            self.until_quiet()
 
-    def conclude(self) -> None:
+    def await_survivors(self) -> None:
+        """Narrate until each program has found a server, or has lost its session."""
+        self.monitor.narrate_available()
+        self.lab.unlock()
+        if not self.lab.settles:
+            return
+        stranded = self.state.stranded(self.state.latest)
+        names = list(dict.fromkeys(session.program for session in stranded))
+        key = "long-wait.program.reconnect"
+        self._until_none(self.state.stranded, _RECONNECT_S, key, names)
+        if self.has_server_news:  # a timed fault has ended meanwhile
+            self.until(self._is_settled, _RECONNECT_S)
+        if self.has_news:
+            self.until_quiet()
+
+    def end_rows(self) -> None:
+        """Narrate what is left, and say what was left out."""
+        self.monitor.narrate_available()
+        self._rows.note_omissions()
+        self.lab.console.gap()
+
+    def report(self) -> None:
         """Print the programs' states, and whatever needs attention."""
         console = self.lab.console
-        self._rows.note_omissions()
+        unnamed = unnamed_warnings(self.lab) if self.lab.settles else {}
+        outcome = Outcome(self.names, self.state, self._records, unnamed)
         console.gap()
         if console.shows_text:  # JSON has its own list
-            print_programs(console, program_states(self.lab.folder))
+            print_programs(console, program_states(self.lab.folder), outcome.session_of)
         console.gap()
         if not self.lab.settles:
             return
-        outcome = Outcome(
-            self.names, self.state, self._past, self._records, self.monitor.cluster
-        )
-        for warning in (*self.remarks, *outcome.warnings()):
+        for warning in (*self.remarks, *unnamed.values(), *outcome.warnings()):
             console.warning(warning)
-        if java := self.lab.topology.java:
+        if self.names and (java := self.lab.topology.java):
             console.note(Text("program.java", {"nodes": java}))
         for step in outcome.next_steps():
             console.offer(step)
+
+    def _is_settled(self) -> bool:
+        return settled(self.monitor.cluster, blocked_links(self.monitor.cluster))
 
     def _await_timed_end(self) -> None:
         """Narrate until a pause or a cut ends by itself, unless that is far off."""
@@ -143,31 +205,79 @@ class Story:
             self._until_none(self.state.silenced, limit_s, "long-wait.program.fault")
 
     def _until_none(
-        self, pending: Callable[[Sequence[str]], object], limit_s: float, key: str
+        self,
+        pending: Callable[[Sequence[str]], Collection[object]],
+        limit_s: float,
+        key: str,
+        others: Sequence[str] = (),
     ) -> None:
         """Without a quorum, no session expires and no client reconnects."""
+        names = (*self.names, *others)
 
         def is_over() -> bool:
-            return not pending(self.names) or not self.monitor.cluster.verdict().quorum
+            return not pending(names) or not self.monitor.cluster.verdict().quorum
 
-        self.until(is_over, limit_s, Text(key, {"names": tuple(self.names)}))
+        def awaited() -> Text:
+            return Text(key, {"names": tuple(it for it in names if pending([it]))})
 
-    def _show(self, line: Line, record: Record | None) -> None:
-        if record is None:
-            return
-        self.state.update(record.event)
+        self.until(is_over, limit_s, awaited)
+
+    def _show(self, record: Record) -> None:
+        before = self.state.rows.cluster
         self._records.append(record)
-        if self._rows.is_news(line, record):
-            self._news_s = clock.monotonic()
-            self._rows.print(line, record)
+        for beat in self.state.update(record):
+            line = beat.line(before, self.state.sessions.name_of)
+            if line and self._concerns_programs(line) and self._rows.is_news(line):
+                self.has_news, self.is_quiet = True, False
+                self._news_s = clock.monotonic()
+                self._rows.print(line, beat.record)
+
+    def _concerns_programs(self, line: Line) -> bool:
+        if isinstance(line.event, ENSEMBLE_EVENTS):
+            self.has_server_news |= not self._is_catching_up
+            return not self._is_catching_up  # a command on servers has narrated those
+        is_anonymous = isinstance(line.event, SessionRefused) and not line.event.session
+        return is_anonymous or line.client in self.state.latest
 
 
 @contextmanager
 def narrating(lab: OpenLab, names: Sequence[str]) -> Iterator[Story]:
     """Narrate what the block does to these programs, and what comes of it."""
+    lab.console.fit_rows(len(lab.topology.sids), names)
     story = Story(lab, names)
+    lab.console.origin_ms = clock.now_ms()
     with closing(story.monitor):
         yield story
         story.finish()
-        story.monitor.narrate_available()
-    story.conclude()
+        story.end_rows()
+    lab.around_verdict = nullcontext
+    conclude(lab)
+    story.report()
+
+
+def outcome_so_far(lab: OpenLab) -> Outcome:
+    """Return the programs' sessions and their harm, for a command that only looks."""
+    recording = current_recording(lab, parse_with_clients)
+    state = Consequences(start_state(recording))
+    for record in recording.records:
+        state.update(record)
+    return Outcome((), state, ())
+
+
+def add_to_screen(lab: OpenLab) -> None:
+    """Make a command on servers tell what it does to the programs, from now on."""
+    if names := program_names(lab.folder):
+        lab.console.fit_rows(len(lab.topology.sids), names)
+        lab.told_elsewhere = names
+        lab.around_verdict = partial(_reporting, lab, clock.now_ms())
+
+
+@contextmanager
+def _reporting(lab: OpenLab, since_ms: float) -> Iterator[bool]:
+    lab.console.gap()
+    story = Story(lab, (), since_ms)
+    with closing(story.monitor):
+        story.await_survivors()
+        story.end_rows()
+    yield story.has_server_news
+    story.report()

@@ -9,7 +9,7 @@ from labctl.base.system.program_files import program_names
 from labctl.core.config.selectors import is_node_selector
 from labctl.core.faults.client_targets import named_client_path, resolve_client
 from labctl.core.lab.open_lab import OpenLab
-from labctl.core.lab.session_names import read_sessions
+from labctl.core.lab.session_names import read_owners
 
 PROGRAMS_MAX = 50  # in one lab
 _NAME_PATTERN = re.compile(r"[A-Za-z][A-Za-z0-9]{0,19}")
@@ -36,7 +36,7 @@ def programs_in(folder: Path, targets: Sequence[str]) -> list[str]:
 
 def owning_program(lab: OpenLab, target: str) -> list[str]:
     """Return the program that `owner:/path` selects; nothing for another client."""
-    name = read_sessions(lab.runtime).name_of(resolve_client(lab, target))
+    name = read_owners(lab.runtime).name_of(resolve_client(lab, target))
     return [name] if name in program_names(lab.folder) else []
 
 

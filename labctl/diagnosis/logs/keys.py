@@ -139,5 +139,7 @@ CONSEQUENCES = frozenset(
 )
 # Why a serving server closes a connection that it accepted.
 REFUSALS = frozenset(
-    "too-many client-ahead not-tls length.tls length.large tls-trust".split()
+    """
+    too-many too-many-in-all client-ahead not-tls length.tls length.large tls-trust
+    """.split()
 )

@@ -5,12 +5,13 @@ Each runs as a `labctl` subprocess, so it is validated and recorded like a typed
 
 import asyncio
 import json
+import os
 import re
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 
 from labctl.base.i18n.text import LANGUAGES, Text, text
-from labctl.base.shipped import our_environment, python
+from labctl.base.shipped import SHIPPED, python
 from labctl.core.execution.declaration import all_commands
 from labctl.web.live.answers import is_narration
 from labctl.web.live.refusals import refusal_receipt
@@ -19,6 +20,12 @@ COMMAND_TIMEOUT_S = 90.0
 _CONCURRENT_COMMANDS_MAX = 4
 _REMEMBERED_COMMANDS_MAX = 100
 _OUTPUT_MAX = 20_000  # characters
+# Not through PYTHONPATH: a program that `start` runs would import our packages.
+_LABCTL_CODE = """
+import runpy, sys
+sys.path.insert(0, sys.argv.pop(1))
+runpy.run_module("labctl", run_name="__main__", alter_sys=True)
+"""
 
 
 class CommandRequest(NamedTuple):
@@ -78,14 +85,14 @@ class CommandRunner:
     async def _execute(self, request: CommandRequest) -> dict[str, object]:
         """Return a command's exit code and output; it is killed on timeout."""
         options = ("--lab", self.lab, "--lang", request.lang, "--yes")
-        argv = python("-m", "labctl", *request.args, *options)
+        argv = python("-c", _LABCTL_CODE, str(SHIPPED), *request.args, *options)
         async with self.slots:
             process = await asyncio.create_subprocess_exec(
                 *argv,
                 stdin=asyncio.subprocess.DEVNULL,
                 stdout=asyncio.subprocess.PIPE,
                 stderr=asyncio.subprocess.PIPE,
-                env={**our_environment(), "NO_COLOR": "1"},
+                env={**os.environ, "PYTHONIOENCODING": "utf-8", "NO_COLOR": "1"},
             )
             try:
                 async with asyncio.timeout(COMMAND_TIMEOUT_S):

@@ -25,6 +25,7 @@ from labctl.core.events.cluster_state import (
 )
 from labctl.core.events.lab_events import NodeAdded
 from labctl.core.events.recording import Recording
+from labctl.core.events.sessions import Sessions
 from labctl.web.pictures.entries import Entries, blank_entry
 from labctl.web.pictures.html import diagram
 from labctl.web.pictures.spacetime import full_scope, layout
@@ -48,11 +49,14 @@ class _Archived(NamedTuple):
 class Chunk:
     """Consecutive entries, with the scene and cluster state before the first."""
 
-    def __init__(self, before: int, scene: str, state: ClusterState) -> None:
+    def __init__(
+        self, before: int, scene: str, state: ClusterState, sessions: Sessions
+    ) -> None:
         """`before` is the number of the entry just before this chunk."""
         self.before = before
         self.scene = scene
         self.state = state
+        self.sessions = sessions
         self.entries: list[str] = []
         self.records: list[Record] = []
 
@@ -74,7 +78,7 @@ class Feed:
         self.boot = secrets.token_hex(4)  # identifies this numbering of the entries
         state = initial_state(voters, observers)
         self.entries = Entries(state, causes_max=_CAUSE_RECORDS_MAX)
-        self.chunks: deque[Chunk] = deque([Chunk(0, "{}", state)])
+        self.chunks: deque[Chunk] = deque([Chunk(0, "{}", state, Sessions())])
         self.file = SpooledTemporaryFile(max_size=1 << 16)  # noqa: SIM115
         self.archived: list[_Archived] = []
         self.waiting = ""  # what step mode holds back, as JSON
@@ -130,7 +134,8 @@ class Feed:
             chunk.records
         ):
             scene = _compact_json(self.entries.frames.scene)
-            self.chunks.append(Chunk(self.newest, scene, self.entries.state))
+            state, sessions = self.entries.state, self.entries.sessions.fork()
+            self.chunks.append(Chunk(self.newest, scene, state, sessions))
             self._archive_old_chunks()
         return self.chunks[-1]
 
@@ -214,7 +219,7 @@ class Feed:
                 self.voters,
                 self.observers,
                 before=chunk.state,
-                names=self.entries.clients.sessions.names,
+                sessions=chunk.sessions,
             )
             diagram_data = diagram(layout(run, full_scope(run)), lang, chunk.before)
             self.diagram_cache = (key, _compact_json(diagram_data))
@@ -246,7 +251,8 @@ def entry_number(text: str) -> int:
 
 
 def _merge_chunks(chunks: list[Chunk]) -> Chunk:
-    merged_chunk = Chunk(chunks[0].before, chunks[0].scene, chunks[0].state)
+    first = chunks[0]
+    merged_chunk = Chunk(first.before, first.scene, first.state, first.sessions)
     for chunk in chunks:
         merged_chunk.entries += chunk.entries
         merged_chunk.records += chunk.records

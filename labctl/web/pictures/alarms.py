@@ -14,7 +14,7 @@ from labctl.core.events.requests import request_of
 from labctl.core.events.states import LEADING
 from labctl.core.narration.guarantees import guarantee_text
 from labctl.web.pictures.write_captions import Caption, caption, named
-from labctl.web.pictures.writes import Write, Writes, acknowledged_zxid, label_of
+from labctl.web.pictures.writes import Write, Writes, label_of
 from node import events
 from node.client_events import ClientDid
 
@@ -168,14 +168,14 @@ class Alarms:
         return "", voters
 
     def _on_reply(self, reply: ClientDid, state: ClusterState, writes: Writes) -> None:
-        if write := writes.by_zxid.get(acknowledged_zxid(reply)):
+        if write := writes.by_zxid.get(reply.written_zxid):
             self._remember([write])
             self.saved = [*self.saved, write][-_REMEMBERED_MAX:]
             self.acknowledged[reply.path] = (write, reply.began_ms + reply.took_ms)
             for path in list(self.acknowledged)[:-_REMEMBERED_MAX]:
                 del self.acknowledged[path]
             self.broken = self.stale = None
-        elif reply.op == "get" and reply.result.startswith("ok 0x"):
+        elif reply.op == "get" and reply.outcome.is_ok:
             label = label_of(f"{request_of(reply)} {reply.value}")
             if diverged := _divergence(reply.node, label, state, writes):
                 self.raised = self.broken = diverged
@@ -196,7 +196,7 @@ class Alarms:
         if is_lost:
             is_stale = all(w.zxid < newest.zxid for w in held if w.path == reply.path)
         else:
-            is_stale = int(reply.result.split()[1], 16) < newest.zxid
+            is_stale = reply.outcome.zxid < newest.zxid
         if not is_stale:
             return None
         why = "lost" if is_lost else ""

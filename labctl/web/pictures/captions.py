@@ -51,7 +51,7 @@ class Captions:
         self.state = state
         event = record.event
         if isinstance(event, lab_events.VerbGiven):
-            self.killed = event.nodes if event.verb == "kill" else ()
+            self.killed = event.nodes if event.verb in ("kill", "stop") else ()
         if isinstance(event, lab_events.ConfigEdited):
             changes = " · ".join(event.changes)
             return caption("edited", node=event.sid, file=event.file, changes=changes)

@@ -9,9 +9,10 @@ from typing import Any
 
 from labctl.core.events.lab_events import NodeEnded
 from labctl.core.events.requests import client_of, request_of
+from labctl.core.events.session import Session
 from labctl.core.events.sessions import Sessions
 from labctl.web.pictures.alarms import Alarm
-from labctl.web.pictures.writes import Write, acknowledged_zxid, label_of
+from labctl.web.pictures.writes import Write, label_of
 from node.client_events import WRITE_OPS, ClientDid, ClientUnrecorded
 from node.events import Record
 from node.zxid import epoch_of
@@ -29,14 +30,15 @@ class Clients:
     def __init__(self) -> None:
         self.receipts: list[Receipt] = []
         self.sent = 0  # messages; their numbers are negative, unlike the servers'
-        self.sessions = Sessions()
+        self._sessions = Sessions()
         # A real server may publish a proposal after the client has the reply.
         self.unproposed_zxids: list[int] = []
 
     def update(
-        self, number: int, record: Record, proposed: list[Write]
+        self, number: int, record: Record, proposed: list[Write], sessions: Sessions
     ) -> list[Message]:
         """Apply record `number`, after `sessions`; return the clients' messages."""
+        self._sessions = sessions
         self._stop_waiting(record.event)
         messages = []
         for write in proposed:
@@ -49,15 +51,14 @@ class Clients:
 
     def _stop_waiting(self, event: object) -> None:
         """Settle the receipts whose replies no server will record."""
-        sessions = self.sessions
+        sessions = self._sessions
         if isinstance(event, NodeEnded):
-            keys = [key for key, sid in sessions.servers.items() if sid == event.sid]
-            status = "unknown"
+            affected, status = self._last_on(event.sid), "unknown"
         elif isinstance(event, ClientUnrecorded) and event.what == "requests":
-            keys, status = [event.session], "unrecorded"
+            affected, status = [sessions.get(event.session)], "unrecorded"
         else:
             return
-        names = {sessions.name_of(key) for key in keys if key in sessions.outside}
+        names = {sessions.name_of(it.id) for it in affected if it.is_outside}
         self.receipts = [
             receipt | {"status": status}
             if receipt["status"] == "waiting" and receipt["client"] in names
@@ -85,19 +86,21 @@ class Clients:
 
     def _sender_of(self, event: ClientDid) -> str:
         """Return who got a reply; without a session, it is the server's newest."""
-        servers = self.sessions.servers
-        sessions = [session for session, sid in servers.items() if sid == event.node]
-        is_known = sessions and event.client in ("do", "sh")
-        session = event.session or (sessions[-1] if is_known else 0)
-        return client_of(event) or self.sessions.name_of(session)
+        session = event.session
+        if not session and event.client in ("do", "sh"):
+            session = next((it.id for it in reversed(self._last_on(event.node))), 0)
+        return client_of(event) or self._sessions.name_of(session)
+
+    def _last_on(self, sid: int) -> list[Session]:
+        return [it for it in self._sessions.open() if it.last_server == sid]
 
     def _request(
         self, number: int, write: Write, via_sid: int, leader: int
     ) -> list[Message]:
-        is_recorded = write.session not in self.sessions.unrecorded
+        is_recorded = not self._sessions.get(write.session).is_unrecorded
         status = "waiting" if is_recorded else "unrecorded"
         receipt = new_receipt(write.label, status, write.zxid, write.path)
-        receipt |= {"client": self.sessions.name_of(write.session), "node": via_sid}
+        receipt |= {"client": self._sessions.name_of(write.session), "node": via_sid}
         self.receipts = [*self.receipts, receipt]
         hops = [(CLIENT, via_sid)]
         if via_sid != leader:
@@ -107,7 +110,7 @@ class Clients:
 
     def _reply_messages(self, number: int, event: ClientDid) -> list[Message]:
         label = label_of(request_of(event._replace(path=event.created or event.path)))
-        zxid = acknowledged_zxid(event)
+        zxid = event.written_zxid
         status = _reply_status(event)
         if event.op == "get" and status == "read":
             label = label_of(f"get {event.path} {event.value}")
@@ -175,11 +178,11 @@ def _vouches_for(receipt: Receipt, told: str, write: Write) -> bool:
 
 
 def _reply_status(event: ClientDid) -> str:
-    if event.result.startswith("ok"):
+    if event.outcome.is_ok:
         return "ok" if event.op in WRITE_OPS else "read"
-    if event.result == "unknown":
+    if event.outcome.is_unknown:
         return "unknown"
-    is_missing = event.op not in WRITE_OPS and event.result == "NO_NODE"
+    is_missing = event.op not in WRITE_OPS and event.outcome.error == "NO_NODE"
     return "missing" if is_missing else "error"
 
 

@@ -10,7 +10,7 @@ from collections.abc import Iterable
 from typing import NamedTuple
 
 from labctl.base.console.glyphs import escape_controls
-from labctl.core.events.lab_events import FaultHealed
+from labctl.core.events.cluster_state import ClusterState
 from labctl.core.events.recording import Recording
 from labctl.core.events.requests import (
     client_of,
@@ -18,10 +18,9 @@ from labctl.core.events.requests import (
     format_reply,
     shortened,
 )
-from labctl.core.events.sessions import Sessions
-from labctl.core.narration.timeline import start_state
+from labctl.core.events.session import SessionChange
+from labctl.core.narration.timeline import fold, start_sessions
 from labctl.web.pictures.messages import Arrow
-from labctl.web.pictures.writes import acknowledged_zxid
 from node import client_events, events, fault_events
 from node.client_events import WRITE_OPS, ClientDid
 from node.events import Record
@@ -68,8 +67,8 @@ class _Proposal(NamedTuple):
 def client_lanes(run: Recording) -> ClientLanes:
     """Return the clients' part of the diagram of a whole run."""
     builder = _Builder(run)
-    for number, record in enumerate(run.records, start=1):
-        builder.apply(number, record)
+    for number, (record, cluster) in enumerate(fold(run), start=1):
+        builder.apply(number, record, cluster)
     return builder.finish()
 
 
@@ -79,25 +78,20 @@ class _Builder:
     def __init__(self, run: Recording) -> None:
         self.records = run.records
         self.sids = {*run.voters, *run.observers}
-        self.sessions = Sessions(run.names)
-        for peer in start_state(run).peers.values():
-            self.sessions.servers |= dict.fromkeys(peer.sessions, peer.sid)
+        self.sessions = start_sessions(run)
         self.lanes: dict[str, int] = {}  # by name
         self.session_lanes: dict[int, int] = {}  # also of sessions that have ended
         self.opened: dict[int, int] = {}  # by open named session: its first record
-        self.expired: set[int] = set()
-        self.isolated: dict[int, str] = {}  # by session: the fault
         self.proposals: dict[int, list[_Proposal]] = {}  # by zxid, which may be reused
         self.proposals_at: dict[int, list[_Proposal]] = {}  # by record
         self.answered: set[_Proposal] = set()
         self.replies: list[tuple[int, int, ClientDid]] = []  # record, lane, event
         self.result = ClientLanes({}, [], [], [])
 
-    def apply(self, number: int, record: Record) -> None:
+    def apply(self, number: int, record: Record, cluster: ClusterState) -> None:
         event = record.event
-        if isinstance(event, events.SessionClosed):
-            self._end_session(number, event)
-        self.sessions.update(record)
+        for change in self.sessions.update(record, cluster):
+            self._apply_change(number, change, cluster)
         match event:
             case events.TxnsProposed():
                 self._add_proposals(number, record)
@@ -107,17 +101,6 @@ class _Builder:
                     lane = self._lane(self.sessions.name_of(event.session))
                     self.session_lanes[event.session] = lane
                 self.replies.append((number, lane, event))
-            case events.SessionOpened(session=session, reattached=False):
-                if session in self.sessions.named or session in self.sessions.outside:
-                    name = self.sessions.name_of(session)
-                    self.session_lanes[session] = self._lane(name)
-                    self.opened[session] = number
-            case events.SessionExpired() | fault_events.SessionRevoked():
-                self.expired.add(event.session)
-            case fault_events.ClientIsolated():
-                self.isolated[event.session] = event.fault
-            case FaultHealed(fault=healed):
-                self.isolated = {s: f for s, f in self.isolated.items() if f != healed}
             case _ if hasattr(event, "session"):
                 self._add_server_view(number, record)
             case _:
@@ -147,25 +130,44 @@ class _Builder:
         event = record.event
         requests = zip(event.requests, event.sessions, strict=False)
         for zxid, (request, session) in enumerate(requests, start=event.first):
-            if session in self.sessions.servers:
-                server = self.sessions.servers[session]
+            server = self.sessions.get(session).last_server
+            if server is not None and not self.sessions.get(session).is_over:
                 lane = self.session_lanes.get(session, SHARED_LANE)
                 proposal = _Proposal(number, zxid, record.node, server, lane, request)
                 self.proposals.setdefault(zxid, []).append(proposal)
                 self.proposals_at.setdefault(number, []).append(proposal)
 
-    def _end_session(self, number: int, event: events.SessionClosed) -> None:
-        """Mark the first report of a session's end, unless nobody would notice it."""
-        session = event.session
-        if session not in self.sessions.servers:
-            return
-        is_expired = session in self.expired
-        if is_expired or event.ephemerals or session in self.opened:
-            lane = self.session_lanes.get(session, SHARED_LANE)
-            state = "expired" if is_expired else "closed"
-            self.result.marks.append(ClientMark(number, lane, state))
-        if session in self.opened:
-            self._add_session(session, self.opened.pop(session), number)
+    def _apply_change(
+        self, number: int, change: SessionChange, cluster: ClusterState
+    ) -> None:
+        record, session = change.record, change.after
+        lane = self.session_lanes.get(session.id, SHARED_LANE)
+        match event := record.event:
+            case events.SessionOpened(reattached=True):
+                self._request(number, (lane, record.node), "reconnect")
+            case events.SessionOpened() if self.sessions.is_lasting(session):
+                name = self.sessions.name_of(session.id)
+                self.session_lanes[session.id] = self._lane(name)
+                self.opened[session.id] = number
+            case events.SessionClosed() if session.timeout_ms:
+                # Nobody would notice the end of a single command's session.
+                if session.has_expired or event.ephemerals or session.id in self.opened:
+                    state = "expired" if session.has_expired else "closed"
+                    self.result.marks.append(ClientMark(number, lane, state))
+                if session.id in self.opened:
+                    self._add_session(session.id, self.opened.pop(session.id), number)
+            case client_events.WatchFired():
+                sent = self._commit_after(number, record.node) or number
+                faults = session.faults(cluster).values()
+                is_cut_off = any(fault.action == "isolate" for fault in faults)
+                news = event.change.removeprefix("NODE_").lower().replace("_", " ")
+                label, numbers = (
+                    f"{event.path} {news}",
+                    (sent, 0 if is_cut_off else sent),
+                )
+                self._send("EVENT", (record.node, lane), label, numbers)
+            case _:
+                pass
 
     def _add_session(self, session: int, first: int, last: int) -> None:
         if self.session_lanes[session] != SHARED_LANE:
@@ -177,34 +179,26 @@ class _Builder:
         lane = self.session_lanes.get(event.session, SHARED_LANE)
         inward, outward = (lane, record.node), (record.node, lane)
         match event:
-            case events.SessionOpened():
-                self._request(number, inward, "reconnect")
-            case events.SessionRefused():
+            case events.SessionRefused(is_abandoned=False):
                 self._request(number, inward, "connect")
                 answer = "SESSION_EXPIRED" if event.why == "expired" else "refused"
                 self._send("REPLY", outward, answer, (number, number))
             case fault_events.RequestLost():
                 self._send("REQUEST", inward, f"{event.op} {event.path}", (number, 0))
             case fault_events.ReplyLost():
-                if event.op not in WRITE_OPS or event.result not in ("OK", "unknown"):
+                if event.op not in WRITE_OPS or event.outcome.error:
                     self._request(number, inward, f"{event.op} {event.path}")
                 sent = self._commit_after(number, record.node) or number
-                answer = "ok" if event.result == "OK" else event.result
-                self._send("REPLY", outward, answer, (sent, 0))
+                self._send("REPLY", outward, event.outcome.name, (sent, 0))
             case client_events.ClientUnrecorded(is_over=False):
                 self.result.marks.append(ClientMark(number, lane, "unrecorded"))
-            case client_events.WatchFired():
-                sent = self._commit_after(number, record.node) or number
-                received = 0 if event.session in self.isolated else sent
-                change = event.change.removeprefix("NODE_").lower().replace("_", " ")
-                self._send("EVENT", outward, f"{event.path} {change}", (sent, received))
             case _:
                 pass
 
     def _add_exchange(self, number: int, lane: int, event: ClientDid) -> None:
         """Add a request and its reply."""
-        if event.result in ("unknown", "SESSION_EXPIRED"):  # it may not have been sent
-            state = "unanswered" if event.result == "unknown" else "failed"
+        if event.outcome.is_unknown or event.outcome.error == "SESSION_EXPIRED":
+            state = "unanswered" if event.outcome.is_unknown else "failed"
             self.result.marks.append(ClientMark(number, lane, state))
             return
         began = self._first_record_of(number, event)
@@ -238,7 +232,7 @@ class _Builder:
     def _proposal_of(self, event: ClientDid, began: int, end: int) -> _Proposal | None:
         """Return the proposal of a write; the reply to a refused one has no zxid."""
         candidates: Iterable[_Proposal] = ()
-        if zxid := acknowledged_zxid(event):
+        if zxid := event.written_zxid:
             candidates = self.proposals.get(zxid, ())
         elif event.op in WRITE_OPS:
             candidates = (

@@ -17,6 +17,8 @@ from labctl.core.events.cluster_state import (
     with_nodes,
     with_voter_count,
 )
+from labctl.core.events.session import SessionChange
+from labctl.core.events.sessions import Sessions
 from labctl.core.events.topics import topic_of
 from labctl.core.narration.narrator.narrate import narrate
 from labctl.web.pictures.alarms import Alarm, Alarms, with_code_advice
@@ -55,6 +57,7 @@ class _Step(NamedTuple):
     line: Line | None
     caption: Caption | None
     messages: list[dict[str, Any]]
+    changes: list[SessionChange]
 
 
 class Entries:
@@ -66,6 +69,7 @@ class Entries:
         self.number = 0
         self.began_ms = 0.0
         self.causes = CauseTracker(causes_max)
+        self.sessions = Sessions()
         self.frames = Frames()
         self.captions = Captions(state)
         self.messages = Messages()
@@ -80,10 +84,9 @@ class Entries:
         fork = copy(self)
         for name in _COPIED_PARTS:
             setattr(fork, name, _copy_part(getattr(self, name)))
-        fork.clients.sessions = _copy_part(self.clients.sessions)
+        fork.sessions = self.sessions.fork()
         view = fork.client_view = _copy_part(self.client_view)
-        view.trees = _copy_part(view.trees)
-        view.sessions = _copy_part(view.sessions)
+        view.cards = _copy_part(view.cards)
         fork.messages = deepcopy(self.messages)
         return fork
 
@@ -93,7 +96,7 @@ class Entries:
         step = self._apply(record, is_drawn=True)
         record, line, caption = step.record, step.line, step.caption
         client_caption = self.client_view.update(
-            record, self.state, self.writes, self.clients.sessions, caption
+            record, step.changes, self.state, self.sessions, caption
         )
         optional_fields = {
             "changes": self._scene_changes(record),
@@ -118,7 +121,7 @@ class Entries:
         for index, record in enumerate(records, start=1):
             step = self._apply(record, is_drawn=False)
             messages += [m for m in step.messages if m["number"] in drawn_messages]
-            inputs = step.record, self.state, self.writes, self.clients.sessions
+            inputs = step.record, step.changes, self.state, self.sessions
             is_last = index == len(records)
             if is_last:
                 self.clients.receipts = []  # the gap hides what became of them
@@ -144,21 +147,24 @@ class Entries:
     def _apply(self, record: Record, *, is_drawn: bool) -> _Step:
         """Bring the servers, their writes and their messages up to a record."""
         record = with_voter_count(self.state, with_nodes(self.state, record))
-        self.clients.sessions.update(record)
-        before = self.state
-        name_of = self.clients.sessions.name_of
-        line = narrate(before, record, name_of) if is_drawn else None
-        self.state = advance(before, record)
-        self.writes.update(record, before, self.state)
+        record = self.sessions.as_received(record)
+        before, self.state = self.state, advance(self.state, record)
+        changes = self.sessions.update(record, self.state)
+        line = narrate(before, record, self.sessions.name_of) if is_drawn else None
+        self.writes.update(record, before, self.state, self.sessions)
         self.rows.update(self.state, self.writes)
         caption = self.captions.update(record, line, self.state, self.writes)
-        messages = self.clients.update(self.number, record, self.writes.proposed)
+        if not self.sessions.confirms(record):
+            caption = None
+        messages = self.clients.update(
+            self.number, record, self.writes.proposed, self.sessions
+        )
         self.alarms.update(record, self.state, self.writes)
         self.clients.mark(self.alarms.raised, self.alarms.returned)
         caption = self.alarms.caption_beside_banner(record, caption)
         for number, arrow in self.messages.update(self.number, record, self.state):
             messages.append(self._message_to_json(number, arrow))
-        return _Step(record, line, caption, messages)
+        return _Step(record, line, caption, messages, changes)
 
     def _scene_changes(self, record: Record) -> Scene:
         alarm = self.alarms.shown and with_code_advice(self.alarms.shown, self.state)

@@ -3,7 +3,7 @@
 import base64
 import json
 import zlib
-from typing import Any
+from typing import Any, NamedTuple
 
 from labctl.base.i18n.text import LANGUAGES, Text, text
 from labctl.core.events.recording import Recording
@@ -19,13 +19,19 @@ from labctl.web.pictures.thinning import notice, thin_for
 Names = tuple[str, str]  # in English, in 简体中文
 
 
+class Heading(NamedTuple):
+    """What a page says above its picture, in place of the run's name."""
+
+    title: Names
+    failure: str = ""  # why a test has failed
+
+
 def html(
-    run: Recording, scope: Scope, lang: str, at: int = 0, name: Names = ("", "")
+    run: Recording, scope: Scope, lang: str, at: int = 0, heading: Heading | None = None
 ) -> str:
     """Return the page for this part of a run, open at record `at`.
 
-    With `at` 0, it opens at the last moment when the cluster was settled. `name` is an
-    optional title in both languages.
+    With `at` 0, it opens at the last moment when the cluster was settled.
     """
     run = run._replace(records=run.records[: scope.last])
     thinned = thin_for(run.records, *scope, at)
@@ -53,9 +59,9 @@ def html(
         "diagram": _compress_json(diagram(layout(run, scope, thinned=thinned), lang)),
     }
     title = text(Text("page.title", {"name": run.name}), lang)
-    if name[0]:
-        title = name[LANGUAGES.index(lang)]
-        document["title"] = name
+    if heading:
+        title = heading.title[LANGUAGES.index(lang)]
+        document |= heading._asdict()
     return page("export", document, title)
 
 

@@ -13,13 +13,15 @@ from typing import NamedTuple
 from labctl.base.i18n.text import Text
 from labctl.core.events.lab_events import ProgramPrinted
 from labctl.core.events.routine import ROUTINE, WRITE_STEPS
-from labctl.web.pictures.client_view.session import SetWatch
+from labctl.core.events.session import Watch, spent_by
 from node.client_events import (
     WRITE_OPS,
     ClientDid,
     ClientUnrecorded,
     WatchFired,
+    WatchRemoved,
     WatchRequested,
+    WatchRestored,
 )
 from node.events import Record, TxnsProposed
 
@@ -28,7 +30,6 @@ NEWEST_KEPT = 1000  # records
 _CONTEXT = 100  # records on each side of one that is not routine
 _GAP_MIN = 200  # records
 _SUMMED_MAX = 5000  # records at a time: the trees remember only so many proposals
-_WATCH_OPS = ("get", "exists", "children")  # a notification ends such a watch
 
 
 class Gap(NamedTuple):
@@ -182,10 +183,13 @@ def _lasting_traffic(records: Sequence[Record], stretches: Sequence[range]) -> s
         event = record.event
         ended: Sequence[str] = ()
         if isinstance(event, WatchRequested):
-            begun[event.session, event.path, event.op] = index
+            begun[event.session, event.path, Watch.set_by(event).kind] = index
+        elif isinstance(event, WatchRestored):
+            begun[event.session, event.path, event.kind] = index
+        elif isinstance(event, WatchRemoved):
+            ended = [event.kind]
         elif isinstance(event, WatchFired):
-            watches = (SetWatch(event.path, op, None) for op in _WATCH_OPS)
-            ended = [watch.op for watch in watches if watch.is_fired_by(event)]
+            ended = [watch.kind for watch in spent_by(event)]
         elif isinstance(event, ProgramPrinted):
             latest[place(index), event.client] = index
         elif isinstance(event, ClientUnrecorded):
@@ -194,7 +198,7 @@ def _lasting_traffic(records: Sequence[Record], stretches: Sequence[range]) -> s
             latest[place(index), event.session] = index
             if event.ephemeral and event.created:
                 begun[event.session, event.created, "create"] = index
-            elif event.op == "delete" and event.result.startswith("ok"):
+            elif event.op == "delete" and event.outcome.is_ok:
                 ended = ["create"]
         for op in ended:
             start = begun.pop((event.session, event.path, op), None)

@@ -12,7 +12,7 @@ from labctl.core.events.requests import (
     shortened,
 )
 from labctl.core.events.states import LEADING
-from labctl.web.pictures.writes import Write, Writes, acknowledged_zxid, label_of
+from labctl.web.pictures.writes import Write, Writes, label_of
 from node import client_events, events
 from node.client_events import WRITE_OPS
 from node.zxid import counter_of, epoch_of, show
@@ -178,28 +178,28 @@ def _reply_caption(event: client_events.ClientDid, writes: Writes) -> Caption:
     params = {"node": event.node, "request": shortened(request, _TEXT_MAX)}
     reply = shortened(format_reply(event), _TEXT_MAX)
     generic_caption = caption("client", reply=reply, **params)
-    succeeded = event.result.startswith("ok")
+    succeeded = event.outcome.is_ok
     if event.op == "children" and succeeded:
         generic_caption = generic_caption._replace(why=Text("caption.client.children"))
     if client := client_of(event):
         what = Text("caption.client.named", {"client": client, **params})
-        if zxid := acknowledged_zxid(event):
+        if zxid := event.written_zxid:
             parts = {"epoch": epoch_of(zxid), "counter": counter_of(zxid)}
             why = Text("caption.client.zxid", {"zxid": show(zxid), **parts})
             return Caption(what, why)
         return generic_caption._replace(what=what)
     if event.op in WRITE_OPS and event.op != "delete" and succeeded:
         label = label_of(request)
-        write = writes.by_zxid.get(acknowledged_zxid(event))
+        write = writes.by_zxid.get(event.written_zxid)
         if event.op == "create" and write and write.path:
             label = write.label  # the request lacks a sequential znode's number
         return caption("acknowledged", node=event.node, write=label)
-    if event.op in WRITE_OPS and event.result == "unknown":
+    if event.op in WRITE_OPS and event.outcome.is_unknown:
         return caption("unanswered", write=label_of(request))
     if event.op == "get" and succeeded:
         value = label_of(f"{request} {event.value}")
         return caption("read", node=event.node, write=value)
-    if event.op == "get" and event.result == "NO_NODE":
+    if event.op == "get" and event.outcome.error == "NO_NODE":
         return caption("missing", node=event.node, write=label_of(request))
     return generic_caption
 

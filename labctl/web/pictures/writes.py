@@ -19,8 +19,9 @@ from labctl.core.events.log_comparison import (
     stored,
 )
 from labctl.core.events.requests import request_of, shortened
+from labctl.core.events.sessions import Sessions
 from node import events
-from node.client_events import WRITE_OPS, ClientDid
+from node.client_events import ClientDid
 from node.zxid import epoch_of
 
 BLOCKS_MAX = 5  # per server and per message; the newest
@@ -72,7 +73,11 @@ class Writes:
         self.version = 0  # changes whenever a block does
 
     def update(
-        self, record: events.Record, before: ClusterState, state: ClusterState
+        self,
+        record: events.Record,
+        before: ClusterState,
+        state: ClusterState,
+        sessions: Sessions,
     ) -> None:
         """Apply one record, which led from `before` to `state`."""
         event = record.event
@@ -80,11 +85,12 @@ class Writes:
         self.dropped = []
         self.newly_safe_writes = []
         if isinstance(event, events.TxnsProposed):
-            self.proposed = list(_writes_in(event, state))
+            self.proposed = list(_writes_in(event, sessions))
             self._set_aside(event, record.node, state)
             self._add(self.proposed)
         elif isinstance(event, events.SyncReceived) and record.node in state.peers:
             held = self.held_by(record.node, before)
+            self.snapshots = dict(sessions.trees.snapshots)
             self._adopt_history(event, record.node, state)
             kept = self.held_by(record.node, state)
             self.dropped = [write for write in held if not write.is_among(kept)]
@@ -212,14 +218,7 @@ class Writes:
         leader = state.peers[sid].leader
         if leader is None or leader not in state.peers:
             return
-        kept_zxid = min(event.was, event.zxid)
-        if event.mode == "SNAP":
-            kept_zxid = 0
-            source = state.peers[leader]
-            on_disk = stored(source.log, self.snapshots.get(leader, state.agreed))
-            self.snapshots[sid] = (*on_disk, *source.unlogged)
-            if not source.log.last:  # its log is not known, as on a Java server
-                del self.snapshots[sid]
+        kept_zxid = 0 if event.mode == "SNAP" else min(event.was, event.zxid)
         for holder, zxid in list(self.replaced):
             if holder == sid and zxid > kept_zxid:
                 del self.replaced[sid, zxid]
@@ -229,7 +228,7 @@ class Writes:
         self.version += 1
 
     def _add_acknowledged_write(self, event: ClientDid, state: ClusterState) -> None:
-        zxid = acknowledged_zxid(event)
+        zxid = event.written_zxid
         if zxid and zxid not in self.by_zxid:
             self._add([_new_write(zxid, request_of(event), event.node)])
             self._mark_safe(state)
@@ -264,14 +263,6 @@ def blocks(writes: list[Write]) -> list[Block]:
     return [write.block() for write in writes[-BLOCKS_MAX:]]
 
 
-def acknowledged_zxid(event: ClientDid) -> int:
-    """Return the zxid of a write that succeeded; 0 for any other reply."""
-    status, _, zxid = event.result.partition(" ")
-    if event.op in WRITE_OPS and status == "ok" and zxid.startswith("0x"):
-        return int(zxid, 16)
-    return 0
-
-
 def label_of(request: str) -> str:
     """Return a block's label: `x=1` for `set /x 1`, `x` for `create /x`."""
     op, _, arguments = request.partition(" ")
@@ -288,16 +279,14 @@ def label_of(request: str) -> str:
     return label if len(label) <= _LABEL_MAX else label[: _LABEL_MAX - 1] + "…"
 
 
-def _writes_in(event: events.TxnsProposed, state: ClusterState) -> Iterator[Write]:
+def _writes_in(event: events.TxnsProposed, sessions: Sessions) -> Iterator[Write]:
     if event.txns > _SMALL_BATCH_MAX:
         yield Write(event.last, "", f"×{event.txns}", None)
     for index, (request, session) in enumerate(
         zip(event.requests, event.sessions, strict=False)
     ):
         if request and request != "reconfig":  # a change of members is not a write
-            peers = state.peers.values()
-            servers = [peer.sid for peer in peers if session in peer.sessions]
-            via_sid = servers[0] if len(servers) == 1 else None
+            via_sid = sessions.get(session).server
             write = _new_write(event.first + index, request, via_sid)
             yield write._replace(session=session)
 

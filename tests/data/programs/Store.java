@@ -8,8 +8,11 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.apache.zookeeper.CreateMode;
@@ -19,6 +22,7 @@ import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 
 public class Store {
+    static final Comparator<String> BY_AGE = Comparator.comparing(child -> child.substring(child.length() - 10));
     static final Map<String, String> data = new ConcurrentHashMap<>();
     static ZooKeeper zk;
     static volatile String own, role = "";
@@ -37,26 +41,60 @@ public class Store {
         BlockingQueue<WatchedEvent> news = new LinkedBlockingQueue<>();
         zk = new ZooKeeper(args[0], 4000, news::add);
         try {
-            zk.create("/store", new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
-        } catch (KeeperException.NodeExistsException e) {
-            // Another replica came first.
+            own = join(zk, String.valueOf(server.getLocalPort()));
+            while (true) {
+                look();
+                news.take();
+            }
+        } catch (KeeperException.SessionExpiredException e) {
+            System.out.println("EXPIRED");
         }
+    }
 
-        byte[] port = String.valueOf(server.getLocalPort()).getBytes();
-        own = zk.create("/store/n-", port, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL_SEQUENTIAL).substring("/store/".length());
+    static void look() throws Exception {
+        String primary = Collections.min(retry(() -> zk.getChildren("/store", true)), BY_AGE);
+        if (role.isEmpty() && !primary.equals(own)) {
+            String dump = askMember(primary, "DUMP");
+            if (dump.isEmpty()) return; // the primary has left, so the watch has fired
+            String[] words = dump.split(" ");
+            for (int i = 1; i < words.length; i += 2) data.putIfAbsent(words[i], words[i + 1]);
+        }
+        String newRole = primary.equals(own) ? "PRIMARY" : "BACKUP";
+        if (!newRole.equals(role)) System.out.println(role = newRole);
+    }
+
+    /** Returns this session's new znode. A create whose reply is lost may have worked. */
+    static String join(ZooKeeper zk, String data) throws Exception {
+        try {
+            retry(() -> zk.create("/store", new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT));
+        } catch (KeeperException.NodeExistsException e) {
+            // Somebody else came first.
+        }
+        String prefix = Long.toHexString(zk.getSessionId()) + "-";
         while (true) {
             try {
-                String primary = Collections.min(zk.getChildren("/store", true));
-                if (role.isEmpty() && !primary.equals(own)) {
-                    String[] words = askMember(primary, "DUMP").split(" ");
-                    for (int i = 1; i < words.length; i += 2) data.putIfAbsent(words[i], words[i + 1]);
-                }
-                String newRole = primary.equals(own) ? "PRIMARY" : "BACKUP";
-                if (!newRole.equals(role)) System.out.println(role = newRole);
+                String path = zk.create("/store/" + prefix, data.getBytes(), ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL_SEQUENTIAL);
+                return path.substring("/store/".length());
             } catch (KeeperException.ConnectionLossException e) {
-                // It looks again when it is connected.
+                List<String> children = retry(() -> {
+                    zk.sync("/store", (code, path, context) -> {}, null);
+                    return zk.getChildren("/store", false);
+                });
+                for (String child : children) {
+                    if (child.startsWith(prefix)) return child;
+                }
             }
-            news.take();
+        }
+    }
+
+    /** Repeats a request until it gets a reply. */
+    static <T> T retry(Callable<T> request) throws Exception {
+        while (true) {
+            try {
+                return request.call();
+            } catch (KeeperException.ConnectionLossException e) {
+                // The next attempt waits for the connection.
+            }
         }
     }
 
@@ -73,7 +111,7 @@ public class Store {
             }
             if (!role.equals("PRIMARY")) return "NOT_PRIMARY";
             if (words[0].equals("GET")) return data.containsKey(words[1]) ? "VALUE " + data.get(words[1]) : "NONE";
-            for (String member : zk.getChildren("/store", false)) {
+            for (String member : retry(() -> zk.getChildren("/store", false))) {
                 if (!member.equals(own)) askMember(member, "COPY " + words[1] + " " + words[2]);
             }
             data.put(words[1], words[2]);

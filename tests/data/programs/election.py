@@ -1,7 +1,9 @@
 """A solution of the assignment leader-election."""
 
 import queue
+import secrets
 import sys
+from contextlib import suppress
 
 from kazoo.client import KazooClient, KazooState
 from kazoo.exceptions import ConnectionLoss, NoNodeError, SessionExpiredError
@@ -10,10 +12,25 @@ connect, name = sys.argv[1:]
 news = queue.SimpleQueue()
 
 
+def join(zk):
+    """Return a new znode of its own. A create whose reply is lost may have worked."""
+    prefix = f"{secrets.token_hex(4)}-"
+    zk.retry(zk.ensure_path, "/election")
+    while True:
+        with suppress(ConnectionLoss):
+            path = f"/election/{prefix}"
+            path = zk.create(path, name.encode(), ephemeral=True, sequence=True)
+            return path.rpartition("/")[2]
+        zk.retry(zk.sync, "/election")  # its new server may not have the create yet
+        for child in zk.retry(zk.get_children, "/election"):
+            if child.startswith(prefix):
+                return child
+
+
 def look(zk, own):
     """Return this candidate's role, and watch the candidate just ahead of it."""
     while True:
-        candidates = sorted(zk.get_children("/election"))
+        candidates = sorted(zk.get_children("/election"), key=lambda it: it[-10:])
         place = candidates.index(own)
         if place == 0:
             return "LEADER"
@@ -26,16 +43,13 @@ def look(zk, own):
 
 def take_part(zk):
     """Be a candidate until the session expires."""
-    zk.ensure_path("/election")
-    path = zk.create("/election/n-", name.encode(), ephemeral=True, sequence=True)
-    own = path.rpartition("/")[2]
-    role = ""
+    own, role = join(zk), ""
     while True:
         try:
             new_role = look(zk, own)
         except ConnectionLoss:
             new_role = role  # it looks again when it is connected
-        except (SessionExpiredError, ValueError):
+        except ValueError:
             return
         if new_role != role:
             role = new_role
@@ -49,7 +63,8 @@ while True:
     client.start(timeout=None)
     news = queue.SimpleQueue()
     client.add_listener(news.put)
-    take_part(client)
+    with suppress(SessionExpiredError):
+        take_part(client)
     print("EXPIRED")
     client.remove_listener(news.put)
     client.stop()

@@ -2,6 +2,7 @@
 
 import json
 import queue
+import secrets
 import socket
 import socketserver
 import sys
@@ -9,7 +10,7 @@ import threading
 from contextlib import suppress
 
 from kazoo.client import KazooClient, KazooState
-from kazoo.exceptions import ConnectionLoss, NoNodeError
+from kazoo.exceptions import ConnectionLoss, NoNodeError, SessionExpiredError
 
 data = {}
 lock = threading.Lock()  # the primary's writes, and the copies that it hands out
@@ -31,6 +32,32 @@ def ask(member, request):
         threading.Event().wait(0.1)
 
 
+def join(port):
+    """Return a new znode of its own. A create whose reply is lost may have worked."""
+    prefix = f"{secrets.token_hex(4)}-"
+    zk.retry(zk.ensure_path, "/store")
+    while True:
+        with suppress(ConnectionLoss):
+            path = f"/store/{prefix}"
+            path = zk.create(path, port.encode(), ephemeral=True, sequence=True)
+            return path.rpartition("/")[2]
+        zk.retry(zk.sync, "/store")  # its new server may not have the create yet
+        for child in zk.retry(zk.get_children, "/store"):
+            if child.startswith(prefix):
+                return child
+
+
+def role_among(members):
+    """Return this replica's role; a new backup first copies the primary's data."""
+    primary = min(members, key=lambda member: member[-10:])
+    if not role and primary != own:
+        if not (dump := ask(primary, "DUMP")):
+            return ""  # the primary has left, so the watch has fired
+        for key, value in json.loads(dump).items():
+            data.setdefault(key, value)  # a COPY is at least as new
+    return "PRIMARY" if primary == own else "BACKUP"
+
+
 def answer(request):
     match request.split():
         case ["COPY", key, value]:
@@ -43,7 +70,10 @@ def answer(request):
             return "NOT_PRIMARY"
         case ["PUT", key, value]:
             with lock:
-                for member in set(zk.retry(zk.get_children, "/store")) - {own}:
+                members = set(zk.retry(zk.get_children, "/store"))
+                if own not in members:
+                    return "NOT_PRIMARY"
+                for member in members - {own}:
                     ask(member, f"COPY {key} {value}")
                 data[key] = value
             return "OK"
@@ -67,20 +97,13 @@ news = queue.SimpleQueue()
 zk = KazooClient(hosts=sys.argv[1], timeout=4)
 zk.add_listener(news.put)
 zk.start()
-zk.ensure_path("/store")
-own_port = str(server.server_address[1]).encode()
-path = zk.create("/store/n-", own_port, ephemeral=True, sequence=True)
-own = path.rpartition("/")[2]
-
-while True:
-    with suppress(ConnectionLoss):
-        primary = min(zk.get_children("/store", watch=news.put))
-        if not role and primary != own:
-            for key, value in json.loads(ask(primary, "DUMP") or "{}").items():
-                data.setdefault(key, value)  # a COPY is at least as new
-        new_role = "PRIMARY" if primary == own else "BACKUP"
+with suppress(SessionExpiredError):
+    own = join(str(server.server_address[1]))
+    while own in (members := zk.retry(zk.get_children, "/store", watch=news.put)):
+        new_role = role_among(members)
         if new_role != role:
             role = new_role
             print(role)
-    if news.get() == KazooState.LOST:
-        sys.exit("the session has expired")
+        if news.get() == KazooState.LOST:
+            break
+print("EXPIRED")

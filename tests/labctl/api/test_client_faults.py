@@ -51,7 +51,7 @@ def test_expire_deletes_the_ephemeral_znode_and_undo_restores_it(lab):
 def test_disconnect_keeps_the_session(lab):
     hold_ephemeral(lab, "/member")
     with lab.disconnect("owner:/member"):
-        assert says(lab.why("clients").text, "ClientDisconnected")
+        assert says(lab.why("clients").text, "story.ClientDisconnected")
     assert exists(lab, "/member")
     lab.expire("owner:/member")
 

@@ -35,6 +35,10 @@ def make_events(name: str, count: int) -> list[Record]:
     first = library.find(NAME).steps[0].id
     begin = (StepBegan(NAME, first, ""), LabOpened((1, 2, 3), (), "sim"))
     samples = [kind(**values(kind, number)) for number in range(count)]
+    if name == "FaultSet":  # none may run out before the last is set
+        samples = [sample._replace(for_ms=count) for sample in samples]
+    if name == "SessionOpened":  # an abandoned attempt to reconnect opens nothing
+        samples = [sample._replace(is_abandoned=False) for sample in samples]
     return [
         Record(
             f"e{index}",

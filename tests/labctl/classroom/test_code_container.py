@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from labctl.base.console.console import Console
-from labctl.base.errors import DONE, ENVIRONMENT, USAGE, LabError
+from labctl.base.errors import DONE, ENVIRONMENT, INCONCLUSIVE, USAGE, LabError
 from labctl.classroom.grader import code_container, code_process
 from labctl.core.runtimes.docker import engine
 from tests.support.desk import Desk
@@ -123,6 +123,25 @@ def test_a_failure_of_the_engine_is_no_students_zero(desk, monkeypatch):
     assert (result.code, (desk.folder / "grades.csv").exists()) == (ENVIRONMENT, False)
 
 
+@pytest.mark.docker
+@pytest.mark.usefixtures("containers")
+def test_a_container_that_is_killed_from_outside_gives_no_score(desk, monkeypatch):
+    wait = code_container.Container.wait
+
+    def kill_a_check(container, **options):
+        if options:  # compiling labctl has no time limit
+            container.kill()
+        return wait(container, **options)
+
+    monkeypatch.setattr(code_container.Container, "wait", kill_a_check)
+    (desk.folder / "in" / "ada.py").write_text(
+        f"import select\nselect.select([], [], [])\n{COUNTER}"
+    )
+    result = desk.run("grade in --run-code --json")
+    (row,) = json.loads(result.out)["submissions"]
+    assert (result.code, row["student"], row["score"]) == (INCONCLUSIVE, "ada", None)
+
+
 @pytest.mark.parametrize(
     ("options", "typed", "code"),
     [("", "\n", USAGE), ("", "y\n", DONE), ("--yes", "", DONE), ("", "", USAGE)],
@@ -131,7 +150,7 @@ def test_without_an_engine_a_terminal_is_asked(desk, monkeypatch, options, typed
     monkeypatch.setenv("DOCKER_HOST", "unix:///nonexistent/docker.sock")
     monkeypatch.setattr(Console, "is_interactive", bool(typed))  # or it is redirected
     keyboard = io.StringIO(typed)
-    keyboard.isatty = lambda: True
+    keyboard.isatty = lambda: bool(typed)  # as under xargs
     marker = desk.folder / "marker"
     source = f"open({str(marker)!r}, 'w').close()\ndef increment(zk, name): return 1\n"
     (desk.folder / "in" / "ada.py").write_text(source)

@@ -32,6 +32,13 @@ def gradebook(desk, export, options="", code=0):
     return result.out, [row[-3] for row in rows], [row[-1] for row in rows]
 
 
+def replacements(desk):
+    """Return the scores in Canvas's file of replacements."""
+    path = desk.folder / "grades-replacements.csv"
+    lines = path.read_text("utf-8-sig").splitlines() if path.exists() else []
+    return [row[-3] for row in csv.reader(lines[2:])]
+
+
 def canvas(heading, maximum, *cells):
     names = ("Ada", "Bo", "Cy", "Di")
     rows = [
@@ -151,7 +158,7 @@ def test_moodle_percentages_reveal_the_maximum(desk, cells, score):
     ],
 )
 def test_scores_that_do_not_fit_the_column_come_with_a_warning(desk, export, remedy):
-    warning = gradebook(desk, export, code=9)[0].splitlines()[-3]
+    warning = gradebook(desk, export, code=9)[0].splitlines()[-1]
     assert "do not import" in warning
     assert remedy in warning
 
@@ -174,14 +181,57 @@ def test_a_grade_known_only_as_a_percentage_is_not_erased(desk):
         ("90", "--regrade", ["80"], 0),
     ],
 )
-def test_only_a_regrade_lowers_a_grade(desk, cell, options, written, kept):
+def test_a_grade_is_replaced_by_another_file_and_lowered_by_a_regrade(
+    desk, cell, options, written, kept
+):
     export = canvas(f"{NAME} (77)", "100", cell, "EX", "99")
     output, cells, _ = gradebook(desk, export, options)
-    assert cells[2:] == written
-    lowered = len(written) if options else 0
-    assert says(
-        output, "book.sum.compared", new=len(written), lowered=lowered, kept=kept
+    assert (cells[2:], replacements(desk)) == ([], written)
+    assert bool(says(output, "book.sheet", path="grades-replacements.csv")) == bool(
+        written
     )
+    assert bool(says(output, "book.sum.kept")) == bool(kept)
+    assert bool(says(output, "book.sum.differing")) == bool(written)
+
+
+def test_replacements_are_not_printed_with_the_new_scores(desk):
+    (desk.folder / "export.csv").write_text(canvas(f"{NAME} (77)", "100", "0"))
+    result = desk.run("grade in --roster export.csv")
+    assert (result.code, "Ada" in result.out) == (9, False)
+    assert says(result.err, "book.replacements.unwritten")
+
+
+def test_no_file_of_canvas_undoes_another(tmp_path):
+    desk, other = Desk(tmp_path / "desk"), "kill-leader"
+    for student in ("Ada", "Bo"):
+        hand_in(desk.folder / "in", NAME, student, solved(NAME, student))
+        hand_in(desk.folder / "in", other, student, idle_records(other))
+    (desk.folder / "export.csv").write_text(
+        f"Student,ID,Section,{NAME} (1),{other} (2)\nPoints Possible,,,10,6\n"
+        "Ada,1,A,3,\nBo,2,A,,\n"
+    )
+    desk.ok("grade in --roster export.csv -o out.csv")
+    cells = [
+        (row["Student"], cell)
+        for path in desk.folder.glob("out*")
+        for row in csv.DictReader(path.read_text("utf-8-sig").splitlines())
+        if (cell := row.get(f"{NAME} (1)")) is not None and row["ID"]
+    ]
+    assert sorted(cells) == [("Ada", "10"), ("Bo", "10")]
+
+
+def test_only_our_own_files_of_an_earlier_round_are_removed(desk):
+    gradebook(desk, canvas(f"{NAME} (77)", "100", "0"))
+    earlier = (desk.folder / "grades-replacements.csv").read_bytes()
+    files = {"kill-leader": earlier, "week-1": earlier, "observers": b"my notes"}
+    for name, content in files.items():
+        (desk.folder / f"grades-{name}.csv").write_bytes(content)
+    output, _, _ = gradebook(desk, canvas(f"{NAME} (77)", "100", "80"))
+    left = sorted(desk.folder.glob("grades-*"))
+    assert [path.stem for path in left] == ["grades-observers", "grades-week-1"]
+    assert says(output, "book.stale.foreign", path="grades-observers.csv")
+    for path in left:
+        path.unlink()
 
 
 def test_a_stray_file_changes_no_grade_in_a_worksheet(desk):
@@ -274,9 +324,9 @@ def test_every_change_of_a_filled_cell_is_listed(desk, cell):
 @pytest.mark.parametrize(
     ("cell", "key", "written"),
     [
-        ("7", "book.replaced.likely", ["8", "0", "0"]),
-        ("9", "book.left-out", ["0", "0"]),
-        ("EX", "book.left-out", ["0", "0"]),
+        ("7", "book.replaced.likely", ["8"]),
+        ("9", "book.left-out", []),
+        ("EX", "book.left-out", []),
     ],
 )
 def test_a_guessed_column_is_protected_too(desk, cell, key, written):
@@ -284,7 +334,7 @@ def test_a_guessed_column_is_protected_too(desk, cell, key, written):
         hand_in(desk.folder / "idle", NAME, student, idle_records(NAME))
     export = canvas("Lab 1 (77)", "10", cell, "", "")
     output, cells, _ = gradebook(desk, export, "idle", code=9)
-    assert cells[2:] == written
+    assert (cells[2:], replacements(desk)) == (["0", "0"], written)
     assert says(output, key, column="Lab 1 (77)", cell=cell, score=8)
 
 

@@ -29,13 +29,15 @@ class Moodle:
         self.now = 1_800_000_000
         self._graded_at = {}
         self._time_heading = time_heading
+        self.added = ("", "")  # the heading and the cell of a column of the teacher's
 
     def export(self):
         lines = [f"Name,{FIRST} (Real),{SECOND} (Real),{self._time_heading}"]
+        lines[0] += self.added[0]
         for student in STUDENTS:
             grades = (self.grades[student, name] for name in (FIRST, SECOND))
             cells = ["-" if grade is None else f"{grade:.2f}" for grade in grades]
-            lines.append(",".join([student, *cells, str(self.now)]))
+            lines.append(",".join([student, *cells, str(self.now)]) + self.added[1])
         return "\n".join(lines)
 
     def set_grade(self, key, grade):
@@ -71,8 +73,6 @@ def desk(tmp_path_factory):
 
 
 def graded_files(desk, moodle, *, has_new_scores=True):
-    for path in desk.folder.glob("grades-*.csv"):
-        path.unlink()
     (desk.folder / "export.csv").write_text(moodle.export(), encoding="utf-8")
     result = desk.run(f"grade {FIRST} {SECOND} --roster export.csv -o grades.csv")
     assert result.code == (9 if has_new_scores else 0), result  # it gives no maximum
@@ -91,7 +91,11 @@ def test_an_import_raises_grades_and_touches_nothing_else(desk, seed):
         if before[key] is None or before[key] < score
     }
     moodle = Moodle(before, "Last downloaded from this course")
-    for expected in (raised, {}):
+    filled = {key: score for key, score in raised.items() if before[key] is None}
+    files = graded_files(desk, moodle)
+    assert all(moodle.import_file(x) for x in files if "replacements" not in x.name)
+    assert (moodle.grades, moodle.overridden) == (before | filled, set(filled))
+    for expected in (raised.keys() - filled.keys(), {}):
         moodle.overridden.clear()
         files = graded_files(desk, moodle, has_new_scores=bool(expected))
         assert all(map(moodle.import_file, files))
@@ -101,9 +105,11 @@ def test_an_import_raises_grades_and_touches_nothing_else(desk, seed):
 @pytest.mark.parametrize(
     "heading", ["Last downloaded from this course", "Dernier téléchargement"]
 )
-def test_a_grade_given_after_the_export_is_safe(desk, heading):
+@pytest.mark.parametrize("added", [("", ""), (",Notes", ",late")])
+def test_a_grade_given_after_the_export_is_safe(desk, heading, added):
     empty = {(student, name): None for student in STUDENTS for name in (FIRST, SECOND)}
     moodle = Moodle(empty, heading)
+    moodle.added = added
     files = graded_files(desk, moodle)
     moodle.set_grade(("Bo", FIRST), 10)
     assert [moodle.import_file(path) for path in files].count(False) == 1

@@ -190,7 +190,7 @@ def test_a_name_edited_into_the_file_earns_nothing(desk):
     path.write_bytes(gzip.decompress(path.read_bytes()).replace(b"Bo Wu", b"Cy Li"))
     result, cells, remarks = gradebook(desk)
     assert (cells[:3], "changed after" in remarks[2]) == (["0", "-", "-"], True)
-    assert "1 damaged or refused" in result.out
+    assert says(result.out, "book.sum.damaged", count=1)
 
 
 @pytest.mark.parametrize(

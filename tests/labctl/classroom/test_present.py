@@ -2,6 +2,7 @@
 
 import io
 import re
+import shlex
 from collections.abc import Sequence
 from pathlib import Path
 
@@ -20,12 +21,15 @@ from labctl.classroom.projector.present import (
     Position,
     Talk,
 )
+from labctl.classroom.projector.slides import slides_of
+from labctl.classroom.projector.talk import prepare_talk
 from labctl.core.execution.sandbox import Sandbox
 from tests.labctl.classroom.handing_in import hand_in, idle_records, solved
 from tests.support.messages import says
 
 COLUMNS, ROWS = 80, 23  # and one for what is typed
 NAME = "first-quorum"
+ONE_SHOT = Path(__file__).parents[2] / "data" / "one-shot.yaml"  # a teacher's own
 
 
 def terminal(lang: str = "en") -> tuple[Console, io.StringIO]:
@@ -69,7 +73,7 @@ def test_every_presentation_page_fits_on_one_terminal_screen(
 ) -> None:
     """Includes the longest slide, on which every misconception has received votes."""
     exercise = library.find(name, variant)
-    talk = present.prepare_talk(exercise, Path("/srv/class"))
+    talk = prepare_talk(exercise, Path("/srv/class"))
     tallies: dict[str, dict[str, int]] = {}
     for misconception in exercise.misconceptions:
         answer = fill(misconception.answer, talk.variables)
@@ -125,7 +129,7 @@ def test_predictions_are_counted_before_the_answer_is_shown(
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_pages_have_the_rows_that_the_commands_print(lang, monkeypatch):
     monkeypatch.setenv("COLUMNS", "200")
-    talk = present.prepare_talk(library.find("even-numbers"), None)
+    talk = prepare_talk(library.find("even-numbers"), None)
     (cue,) = [cue for cue in talk.cues["four"] if cue.command == "labctl kill 1"]
     cells = [
         f"n{row.nodes[0]} {text(row.line.what, lang)} {text(row.line.why, lang)}"
@@ -177,7 +181,7 @@ def test_damaged_position_file_restarts_the_presentation(
 def test_exercise_without_simulation_is_presented_without_narration() -> None:
     exercise = library.find(NAME)
     step = exercise.steps[0]._replace(do=("labctl clock 1 +30s",))
-    talk = present.prepare_talk(exercise._replace(steps=(step,)), None)
+    talk = prepare_talk(exercise._replace(steps=(step,), runtimes=("process",)), None)
     assert talk.narration(step.id) == []
     pages = present.pages_of(talk)
     assert "story" not in [page.kind for page in pages]
@@ -190,10 +194,50 @@ def test_exercise_without_simulation_is_presented_without_narration() -> None:
 
 
 def test_misconception_heading_shows_the_randomized_exercise_values():
-    talk = present.prepare_talk(library.find("stale-read"), None)
+    talk = prepare_talk(library.find("stale-read"), None)
     new_leader = talk.variables["new"]
     console, output = terminal()
     position = Position("", 0, {"held/shown": {str(new_leader): 3}})
     present._show_page(talk, Page("reveal", 0, 1), position, console)
     heading = console.text(Text("present.who-said", {"said": new_leader}))
     assert heading.strip() in output.getvalue()
+
+
+@pytest.mark.parametrize("lang", LANGUAGES)
+def test_answer_page_has_the_evidence_of_the_answer_slide(lang: str) -> None:
+    talk = prepare_talk(library.find(str(ONE_SHOT)), None)
+    slide = next(x for x in slides_of(talk) if x.kind == "answer")
+    console, output = terminal(lang)
+    present._show_page(talk, Page("reveal", 0), Position("", 0, {}), console)
+    page = "".join(output.getvalue().split())
+    assert any(row.is_cited for row in slide.evidence)
+    for row in slide.evidence:
+        what = row.what[0 if lang == "en" else -1]
+        cells = f"{'→' if row.is_cited else ''} {row.time} {row.who} {what}"
+        assert "".join(cells.split()) in page
+
+
+def test_crowded_answer_page_keeps_the_cited_evidence() -> None:
+    talk = prepare_talk(library.find(str(ONE_SHOT)), None)
+    hands = {"twice/told": {str(answer): 1 for answer in range(12)}}
+    console, output = terminal()
+    present._show_page(talk, Page("reveal", 0), Position("", 0, hands), console)
+    lines = output.getvalue().splitlines()
+    assert len(lines) <= ROWS - 3  # a gap, a remark and the prompt follow
+    assert any(line.startswith("  → ") for line in lines)
+
+
+def test_hint_for_resuming_repeats_the_folder_and_the_variant(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    name, variant = next(pair for pair in all_variants() if pair[1])
+    folder = Path("Ann's $class")
+    monkeypatch.chdir(tmp_path)
+    folder.mkdir()
+    monkeypatch.setattr("sys.stdin", io.StringIO("q\n"))
+    console, output = terminal()
+    present.present(name, variant, folder, console, again=True)
+    hint = re.findall(
+        r"labctl ex present (.*?)(?:  |$)", output.getvalue(), re.MULTILINE
+    )[-1]
+    assert shlex.split(hint) == [name, "--variant", variant, "--from", str(folder)]

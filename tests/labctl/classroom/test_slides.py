@@ -12,16 +12,16 @@ from labctl.base.i18n.text import Text, translations
 from labctl.classroom.exercises import library
 from labctl.classroom.projector import show
 from labctl.classroom.projector.polls import Polls
-from labctl.classroom.projector.slides import slides_of
+from labctl.classroom.projector.slides import Slide, slides_of
 from labctl.classroom.projector.talk import prepare_talk
 from labctl.classroom.projector.tally import OTHER
 from labctl.core.events.lab_events import RecipeDone
+from labctl.core.execution.sandbox import Sandbox
 from labctl.web.live.http import HttpRequest
 from labctl.web.live.served_site import announcing
 from labctl.web.pictures.frames import apply_changes
-from node.client_events import ClientDid
-from node.events import LeaderEstablished
-from tests.labctl.classroom.test_present import all_variants
+from tests.labctl.classroom.test_present import ONE_SHOT, all_variants
+from tests.support.messages import says
 
 
 @cache
@@ -67,52 +67,28 @@ def spoiled(talk, slides):
     return names
 
 
-def unproven(talk, slides):
-    """Return the answers whose picture lacks the event that decides them.
-
-    That is the last request of the evidence, or else its last event in the first
-    command that has any. A request is in view by its receipt and its client's card.
-    """
+def misplaced(talk, slides):
+    """Return the answers whose picture does not rest on the last cited event."""
+    asked = {x.poll: x.shot for x in slides if x.kind == "ask"}
     shots = {x.poll: x.shot for x in slides if x.kind == "answer" and x.shot}
     names = []
     for step, question in ((s, q) for s in talk.exercise.steps for q in s.questions):
         name = f"{step.id}/{question.id}"
-        shot = shots.get(f"{talk.exercise.id}/{name}")
+        poll = f"{talk.exercise.id}/{name}"
         evidence = [
             *talk.evidence.get(name, ()),
             *talk.evidence.get(f"{step.id}/{question.basis}", ()),
         ]
         played = [
-            (position, record, cue.start)
+            position
             for cue in talk.cues[step.id]
             for position, record in enumerate(cue.records, cue.start + 1)
-            if shot and position > shot.start and record in evidence
+            if asked.get(poll) and position > asked[poll].rest and record in evidence
             if not isinstance(record.event, RecipeDone)  # the summary of a whole run
         ]
-        requests = [x for x in played if isinstance(x[1].event, ClientDid)]
-        deciding = requests or [x for x in played if x[2] == played[0][2]]
-        if not deciding:
-            continue
-        position, record, _ = deciding[-1]
-        is_election = isinstance(record.event, LeaderEstablished)
-        has_crown = is_election and str(record.node) in leaders(shot)
-        is_reached = has_crown or position <= shot.rest
-        if not (is_reached and all(is_in_view(shot, x[0]) for x in requests[-2:])):
+        if played and shots[poll].rest != played[-1]:
             names.append(name)
     return names
-
-
-def is_in_view(shot, position):
-    then, at_rest = scene_of(shot._replace(rest=position, keeps={})), scene_of(shot)
-    if shot.recording["subject"] == "servers":
-        receipt, shown = then["receipts"][-1], at_rest["receipts"][-2:]
-        is_sync = any(x["label"] == "sync 6 s" for x in shown)
-        return receipt in shown or (is_sync and "=" not in receipt["label"])
-    frame = then["clients"]
-    calls = [x["lastCall"] for x in frame["clients"] if x["name"] == frame["actor"]]
-    shown = [x["lastCall"] for x in at_rest["clients"]["clients"]]
-    was_refused = then["receipts"][-1]["status"] == "error"
-    return not (was_refused or position == shot.rest) or set(calls) <= set(shown)
 
 
 def changed_step(name, **fields):
@@ -126,7 +102,7 @@ def changed_step(name, **fields):
 def test_questions_come_before_their_proof_and_have_one_answer(name, variant):
     talk = prepare_talk(library.find(name, variant), None)
     slides = slides_of(talk)
-    assert spoiled(talk, slides) == unproven(talk, slides) == []
+    assert spoiled(talk, slides) == misplaced(talk, slides) == []
     is_watchable = talk.exercise.can_be_simulated and not talk.exercise.tracks
     for slide in slides:
         assert slide.shot or slide.sheets or not is_watchable
@@ -144,6 +120,41 @@ def test_questions_come_before_their_proof_and_have_one_answer(name, variant):
                 assert slide.right[0] in leaders(slide.shot), slide.poll
 
 
+@pytest.mark.parametrize(
+    ("old", "new", "key"),
+    [
+        ("labctl kill 1", "labctl kill 7", "stage.refused"),
+        ("labctl kill 1", "labctl kil 1", "stage.no-verb"),
+        ("{event: WatchFired, path: /cfg}", "{event: NodeEnded}", "present.unproven"),
+    ],
+)
+def test_an_exercise_that_fails_is_not_presented(tmp_path, old, new, key):
+    file, slides = tmp_path / ONE_SHOT.name, tmp_path / "slides.html"
+    file.write_text(ONE_SHOT.read_text("utf-8").replace(old, new), "utf-8")
+    with Sandbox() as box:
+        result = box.run(["ex", "present", str(file), "-o", str(slides)])
+    assert result.error.message.key == key
+    assert result.code != 0
+    assert not slides.exists()
+
+
+def test_a_link_outlasts_a_restart_and_then_says_that_it_has_expired(tmp_path):
+    def start():
+        return Polls([Slide("tell", ("", ""))], "en", tmp_path / "votes.json", Counter)
+
+    def get(polls, secret):
+        return asyncio.run(polls.respond(HttpRequest("GET", f"/{secret}", {}, b"")))
+
+    first = start()
+    first.keep_secret()
+    second = start()
+    assert get(second, first.secret).status == 200
+    second.forget()
+    refusal = get(second, first.secret)
+    assert refusal.status == 404
+    assert says(refusal.body.decode(), "slides.expired")
+
+
 def test_a_question_that_is_asked_too_late_is_noticed():
     talk = changed_step("stale-read", ask_after=5)
     assert spoiled(talk, slides_of(talk)) == ["held/acked", "held/shown"]
@@ -153,7 +164,7 @@ def test_an_answer_that_stops_before_its_evidence_is_noticed():
     talk = prepare_talk(library.find("stale-read"), None)
     *slides, last = slides_of(talk)
     early = last._replace(shot=last.shot._replace(rest=last.shot.rest - 1))
-    assert unproven(talk, [*slides, early]) == ["slow/read"]
+    assert misplaced(talk, [*slides, early]) == ["slow/read"]
 
 
 @pytest.mark.system
@@ -161,7 +172,7 @@ def test_answers_without_a_request_show_two_leaders_and_no_old_tick():
     slides = slides_of(prepare_talk(library.find("paused-leader"), None))
     assert leaders(slides[6].shot) == ["3", "4"]
     slides = slides_of(prepare_talk(library.find("no-majority"), None))
-    assert [len(scene_of(x.shot)["receipts"]) for x in slides[2:4]] == [1, 0]
+    assert [len(scene_of(x.shot)["receipts"]) for x in slides[1:4]] == [1, 0, 0]
 
 
 def test_a_teacher_s_explanation_gets_a_slide(tmp_path):

@@ -16,7 +16,9 @@ from labctl.classroom.attempts import submission
 from labctl.classroom.attempts.submission import Refused, read
 from labctl.classroom.grader import grading
 from labctl.classroom.grader.grading import grade
-from tests.labctl.classroom.handing_in import hand_in, solved
+from labctl.classroom.journal import CommandGiven
+from labctl.core.events.lab_events import ProgramTyped
+from tests.labctl.classroom.handing_in import hand_in, solved, with_valid_hash_chain
 
 NAME = "first-quorum"
 FileWriter = Callable[[Path, list[str]], object]
@@ -228,3 +230,29 @@ def test_oversized_submission_is_not_written(tmp_path: Path) -> None:
             submission.pack(submission.Submission(NAME, "", "ada", too_many_records)),
         )
     assert list(tmp_path.iterdir()) == []
+
+
+@pytest.mark.parametrize("is_old_file", [False, True])
+def test_what_a_program_was_given_stays_out_of_a_submission(is_old_file: bool):
+    records = with_valid_hash_chain(solved(NAME, "ada"), "ada", NAME)
+    last = records[-1]
+    given = [
+        CommandGiven(("run", "A,B", "--", "java", "Node", "--password=hunter2")),
+        CommandGiven(("run", "A", "./login", "hunter2")),
+        CommandGiven(("send", "A", "hunter2")),
+        ProgramTyped("A", "hunter2"),
+    ]
+    records += [last._replace(id=f"0.x.{n}", event=it) for n, it in enumerate(given)]
+    with pytest.MonkeyPatch.context() as patch:
+        if is_old_file:
+            patch.setattr(submission, "_without_secrets", lambda record: record)
+        content = submission.pack(submission.Submission(NAME, "", "ada", records))
+    assert (b"hunter2" in gzip.decompress(content)) == is_old_file
+    work = submission.parse(content)
+    assert work.intact
+    assert [record.event for record in work.records[-4:]] == [
+        CommandGiven(("run", "A,B", "--", "…")),
+        CommandGiven(("run", "A", "…")),
+        CommandGiven(("send", "A", "…")),
+        ProgramTyped("A", "…"),
+    ]

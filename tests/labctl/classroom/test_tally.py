@@ -14,8 +14,8 @@ from labctl.classroom.exercises.exercise import case_of, seed_of
 from labctl.classroom.grader.grading import grade
 from labctl.classroom.projector.polls import Polls
 from labctl.classroom.projector.slides import Slide
-from labctl.classroom.projector.talk import prepare_talk
-from labctl.classroom.projector.tally import OTHER, count_predictions
+from labctl.classroom.projector.talk import find_talk, prepare_talk
+from labctl.classroom.projector.tally import OTHER, count_predictions, folder_report
 from labctl.classroom.reports.histograms import histograms
 from labctl.core.execution.sandbox import Sandbox
 from labctl.web.live.http import HttpRequest
@@ -55,6 +55,41 @@ def test_students_with_other_cases_count_as_on_the_class_page(tmp_path):
         [bar.students for bar in histogram.bars if bar.passed] == [counts["3"]] == [2]
     )
     assert set(counts) <= {"1", "2", "3", OTHER}
+
+
+@pytest.mark.system
+def test_submissions_of_a_presented_file_count_and_others_are_named(tmp_path):
+    file, folder = tmp_path / "mine.yaml", tmp_path / "class"
+    folder.mkdir()
+
+    def submit(name, student, *predictions):
+        with Sandbox() as box:
+            box.run(["ex", "start", str(name), "--student", student])
+            for prediction in predictions:
+                box.run(f"ex predict {prediction}")
+            assert box.run(f"ex submit -o {folder / student}.sub.gz").code == 0
+
+    with Sandbox() as box:
+        box.run(["ex", "new", str(file)])
+    for student, prediction in (("Ada", 2), ("Bo", 3), ("Cy", 3)):
+        submit(file, student, prediction)
+    submit(file, "idle")
+    submit(NAME, "other", 3)
+    (folder / "noise.sub.gz").write_bytes(b"noise")
+    (folder / "notes.txt").write_text("notes")
+    talk = find_talk(str(file), "", folder)
+    assert count_predictions(talk, "one-of-three", "leader") == {"2": 1, "3": 2}
+    total, *left_out = folder_report([talk])
+    assert (total.params["used"], total.params["left"]) == (3, 4)
+    reasons = {x.params["file"]: x.params["why"].key for x in left_out}
+    assert reasons.pop("noise.sub.gz").startswith("sub.")
+    assert reasons == {
+        "idle.sub.gz": "present.from.unpredicted",
+        "other.sub.gz": "present.from.other",
+        "notes.txt": "present.from.unread",
+    }
+    (missing,) = folder_report([talk._replace(folder=tmp_path / "typo")])
+    assert missing.key == "present.from.missing"
 
 
 def test_a_window_opens_and_closes_only_what_it_turns_to_and_from(tmp_path):

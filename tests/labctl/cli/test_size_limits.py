@@ -102,7 +102,7 @@ def test_pipe_is_refused_before_its_end(line, message, tmp_path, monkeypatch):
     assert written.result() < FILE_BYTES / 2
 
 
-@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16", "gb18030"])
+@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16", "utf-32"])
 def test_yaml_within_the_limit_is_read_to_its_end_in_any_encoding(encoding, tmp_path):
     path = tmp_path / "lab.yaml"
     path.write_text("#" + "注" * (BYTES_MAX - 20) + "\nnodes: [\n", encoding=encoding)

@@ -4,6 +4,7 @@ import pytest
 
 from labctl.base.console.console import Console
 from labctl.base.i18n.text import LANGUAGES, text
+from labctl.core.config.config_files import IMAGE
 from labctl.diagnosis.doctor import report
 from labctl.diagnosis.doctor.finding import FINE, FIX
 from labctl.diagnosis.doctor.forms.environment import parse_dotenv
@@ -313,8 +314,16 @@ def test_wurstmeister_image_is_not_mistaken_for_the_official_one(tmp_path):
     assert examine({"compose.yaml": {"services": {"zk": service}}}, tmp_path) == []
 
 
-def test_our_image_is_recognized_without_any_variable(tmp_path):
-    service = {"image": "quorumlab:local", "volumes": ["./my.cfg:/conf/zoo.cfg"]}
+@pytest.mark.parametrize(
+    "identity",
+    [
+        {"image": "quorumlab:local"},
+        {"image": IMAGE},
+        {"image": "me/zk", "environment": {"QUORUMLAB_LAB": "default"}},
+    ],
+)
+def test_our_image_is_recognized_without_zookeeper_variables(identity, tmp_path):
+    service = {**identity, "volumes": ["./my.cfg:/conf/zoo.cfg"]}
     files = {"compose.yaml": {"services": {"zk": service}}}
     files["my.cfg"] = "tickTime=2000\ndataDir=/data\n"
     write(files, tmp_path)

@@ -66,6 +66,14 @@ REASONS = {
         "Device or resource busy",
     ],
     events.AdminUnavailable: ["Address already in use"],
+    events.SessionRefused: [
+        "too-many-connections",
+        "not-read-only",
+        "saw-newer-zxid",
+        "expired",
+    ],
+    events.ClientLost: ["", "too-large"],
+    login_events.ClientLoginRefused: ["wrong-password", "not-logged-in"],
 }
 TEXTS = {
     "state": ["LOOKING"],
@@ -73,9 +81,10 @@ TEXTS = {
     "my_state": ["LOOKING"],
     "mode": ["DIFF", "TRUNC", "SNAP"],
     "port_of": ["client", "election", "quorum"],
-    "scheme": ["digest"],
+    "scheme": ["digest", "sasl"],
     "host": ["zoo2"],
     "address": ["172.18.0.3:40000"],
+    "client": ["172.18.0.3:40000"],
 }
 
 
@@ -121,6 +130,39 @@ def test_the_lines_of_every_event_are_understood(kind):
         for later in ((), [PEER_RETURNS])
     ]
     assert sorted({line for log in logs for line in not_understood(log)}) == []
+
+
+@pytest.mark.parametrize("kind", FORMATTERS, ids=lambda kind: kind.__name__)
+def test_attempts_from_new_ports_add_no_problem(kind):
+    for event in sample_events(kind):
+        log = log_of(event)
+        attempts = [log.replace(":40000", f":{port}") for port in range(40000, 40005)]
+        assert len(find(read("".join(attempts)))) == len(find(read(log * 5))), log
+
+
+@pytest.mark.parametrize("host", ["127.0.0.1", "::1"])
+def test_limit_per_address_is_logged_without_the_port(host):
+    server = Standalone(SETTINGS._replace(max_client_cnxns=1))
+    for port in range(5000, 5004):
+        server.service.connect(f"{host}:{port}", 0)
+    log = log_of(*server.service.notes)
+    assert log.count(f"Too many connections from /{host} - max is 1\n") == 3
+    (finding,) = find(read(log))
+    assert (finding.key, finding.params["host"]) == ("too-many", host)
+
+
+def test_total_limit_is_not_blamed_on_one_address(tmp_path):
+    text = f"dataDir={tmp_path.as_posix()}\nclientPort=2181\nmaxCnxns=2\n"
+    server = Standalone(SETTINGS._replace(max_cnxns=2))
+    for number in range(1, 6):
+        server.service.connect(f"192.0.2.{number}:5000", 0)
+    out = io.StringIO()
+    log = ZkLog(log_context(read_config("/conf/zoo.cfg", text)), out)
+    for refusal in server.service.notes:
+        log.note(note(refusal))
+    assert out.getvalue().count("Too many connections max allowed is 2\n") == 3
+    (finding,) = find(read(out.getvalue()))
+    assert (finding.key, finding.params["most"]) == ("too-many-in-all", "2")
 
 
 def test_read_finds_why_our_server_refuses_clients():

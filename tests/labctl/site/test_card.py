@@ -121,7 +121,7 @@ def test_suggested_guide_command_shows_the_list_or_the_step(tab):
 def test_list_is_that_of_the_terminal_and_includes_the_code_screen_s_attempts(tab):
     run(tab, "ex start first-quorum --student Ada", "ex predict 3", "up --nodes 4")
     run(tab, "ex next", "ex predict 1", DOWN, "up --nodes 3 --together")
-    ask(tab, "exercise", check=True)
+    ask(tab, "check-if-solved")
     files = ask(tab, "save")["files"]
     attempts = {name: files[name] for name in files if "/first-quorum/" in name}
     lines = tab.box.run("ex ls").out.splitlines()
@@ -160,9 +160,14 @@ def test_corrected_name_is_noted_only_if_it_draws_another_case(tab, other, name)
     due = other.box.run("ex solve --yes").out
     run(tab, "ex start kill-leader --student Mai", "ex predict 1")
     drawn = tab.box.run("ex solve --yes").out
-    assert not ask(tab, "correct-name", corrections={"Bo": name})
-    assert ask(tab, "correct-name", corrections={"Mai": "Typo"})
-    assert ask(tab, "correct-name", corrections={"Typo": name})
+    for former, corrected, signed in (
+        ("Bo", name, "Mai"),
+        ("Mai", "Typo", "Typo"),
+        ("Typo", name, name),
+    ):
+        names = {"student": name, "corrections": {former: corrected}, "partners": None}
+        ask(tab, "do", line="ex show", names=names)
+        assert ask(tab, "exercise")["student"] == signed
     assert tab.box.run("ex solve --yes").out == drawn
     run(tab, "ex submit -o work.sub.gz")
     graded = grade(tab.work_dir / "work.sub.gz", Console("en"))

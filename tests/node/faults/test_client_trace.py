@@ -4,7 +4,14 @@ from types import SimpleNamespace
 
 import pytest
 
-from node.client_events import ClientDid, ClientUnrecorded, WatchFired, WatchRequested
+from node.client_events import (
+    ClientDid,
+    ClientUnrecorded,
+    WatchFired,
+    WatchRemoved,
+    WatchRequested,
+    WatchRestored,
+)
 from node.events import SessionOpened
 from node.faults.client_trace import RATES, REQUESTS, ClientTraces
 from node.faults.trace_limits import SINGLE_REPEATS
@@ -14,12 +21,14 @@ from node.wire.client import (
     MULTI_HEADER,
     RECORDS_ITSELF,
     AuthPacket,
+    CheckWatchesRequest,
     CreateRequest,
     DeleteRequest,
     Id,
     Op,
     PathRequest,
     SetACLRequest,
+    SetWatches2,
     Xid,
 )
 from node.wire.jute import pack
@@ -38,6 +47,7 @@ class TracedServer(Standalone):
         self.traces = ClientTraces(
             self, lambda: self.now_ms / 1000, lambda: self.now_ms
         )
+        self.has_hung_up = False
         self._xid = 0
 
     def publish_aside(self, event_note):
@@ -45,7 +55,9 @@ class TracedServer(Standalone):
 
     def connect(self, **fields):
         conn = self.service.connect("127.0.0.1:5000", 0)
-        self.traces.connected(SimpleNamespace(conn=conn))
+        self.traces.connected(
+            SimpleNamespace(conn=conn, has_hung_up=lambda: self.has_hung_up)
+        )
         self.service.feed(conn, connect_request(**fields), 0)
         self.flush()
         return conn
@@ -109,8 +121,39 @@ def test_client_of_labctl_names_itself_and_has_only_its_watches_recorded(server)
     assert (opened.recorded_by, opened.name) == ("client", "A")
     assert server.events == [
         WatchRequested(conn.session, "exists", "/a"),
-        WatchFired(conn.session, "NODE_CREATED", "/a"),
+        WatchFired(
+            conn.session, "NODE_CREATED", "/a", server.service.tree.processed_zxid
+        ),
     ]
+
+
+def test_watch_that_is_set_again_at_once_is_recorded_after_its_notification(server):
+    conn = server.connect(protocol_version=RECORDS_ITSELF)
+    watch = Op.EXISTS, read_request("/a", watch=True)
+    server.send(conn, watch, (Op.CREATE, create("/a")), watch)
+    kinds = [type(event) for event in server.events]
+    assert kinds == [WatchRequested, WatchFired, WatchRequested]
+
+
+def test_each_restored_and_removed_watch_is_recorded_with_its_kind(server):
+    conn = server.connect(protocol_version=RECORDS_ITSELF)
+    lists = SetWatches2(1 << 40, ("/",), (), ("/",), (), ("/app",))
+    server.send(conn, (Op.SET_WATCHES2, pack(lists)))
+    server.send(conn, (Op.REMOVE_WATCHES, pack(CheckWatchesRequest("/", 1))))
+    assert server.events == [
+        WatchRestored(conn.session, "data", "/"),
+        WatchRestored(conn.session, "children", "/"),
+        WatchRestored(conn.session, "recursive", "/app"),
+        WatchRemoved(conn.session, "children", "/"),
+    ]
+
+
+def test_client_that_has_hung_up_is_not_recorded_as_answered(server):
+    conn = server.connect()
+    server.has_hung_up = True
+    server.send(conn, (Op.EXISTS, read_request("/")))
+    conn.trace.closed()
+    assert [it.outcome.is_unknown for it in server.events] == [True]
 
 
 def test_unanswered_request_is_recorded_when_its_connection_closes(server):

@@ -5,14 +5,21 @@ import fcntl
 import os
 import subprocess
 import sys
+from contextlib import suppress
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 
 from labctl.diagnosis.doctor.data_folder import check_data_folder
 from node.config import Config, load_config
 from node.settings import config_warnings
-from node.shell.data_folders import FolderError, expects_data, locked_data_folders
+from node.shell.data_folders import (
+    LOG_LOCATION_FILE,
+    FolderError,
+    expects_data,
+    locked_data_folders,
+)
 from node.system.folder_lock import LOCK_FILE
 
 
@@ -119,13 +126,72 @@ def test_changing_data_log_dir_without_moving_the_logs_is_rejected(
         pass
 
 
-def test_missing_data_log_dir_produces_a_warning(tmp_path: Path) -> None:
-    split_config = config(tmp_path, f"dataLogDir={tmp_path}/log")
-    with locked_data_folders(split_config):
-        (tmp_path / "log/version-2/log.1").touch()
+def start(settings: Config) -> None:
+    with locked_data_folders(settings) as warnings:
+        assert warnings == ()
+
+
+@pytest.mark.parametrize("now", ["log", "earlier", "new", "data"])
+def test_server_without_its_log_refuses_until_told(tmp_path: Path, now: str) -> None:
+    for name in ("earlier", "log"):
+        start(config(tmp_path, f"dataLogDir={tmp_path}/{name}"))
+    (tmp_path / "log/version-2/log.1").touch()
     (tmp_path / "log").rename(tmp_path / "unmounted")
-    with locked_data_folders(split_config) as (warning,):
-        assert f"cfg:2: the log was in {tmp_path}/log/version-2, and that is" in warning
+    (tmp_path / "new/version-2").mkdir(parents=True)
+    settings = config(tmp_path, f"dataLogDir={tmp_path}/{now}")
+    for _ in range(2):  # a refusal changes nothing, so a restart policy gets no further
+        with pytest.raises(FolderError) as raised:
+            start(settings)
+    assert f"cfg:2: the log was in {tmp_path}/log/version-2, and" in str(raised.value)
+    Path(str(raised.value).rpartition(", delete ")[2]).unlink()
+    start(settings)
+    start(settings)
+
+
+def test_member_without_its_log_starts_once_it_is_back(tmp_path: Path) -> None:
+    member = member_config(tmp_path)
+    start(member)
+    (tmp_path / "log").rename(tmp_path / "unmounted")
+    with pytest.raises(FolderError, match="If the other servers have a leader"):
+        start(member)
+    (tmp_path / "unmounted").rename(tmp_path / "log")
+    start(member)
+
+
+def test_server_that_has_no_log_yet_starts_wherever_it_is_moved(tmp_path: Path) -> None:
+    """That is also its state after a SNAP, which deletes every log file."""
+    for name in ("a", "b", "c"):
+        folder = tmp_path / name
+        for earlier in tmp_path.glob("[ab]"):
+            earlier.rename(folder)
+        folder.mkdir(exist_ok=True)
+        start(config(folder, f"dataLogDir={folder}/log"))
+        start(config(folder, f"dataLogDir={folder}/log"))
+
+
+def test_log_folder_of_an_earlier_release_needs_no_record(tmp_path: Path) -> None:
+    settings = config(tmp_path, f"dataLogDir={tmp_path}/log")
+    start(settings)
+    (tmp_path / "log/version-2" / LOG_LOCATION_FILE).unlink()
+    start(settings)
+
+
+@pytest.mark.parametrize("was_moved", [False, True])
+@pytest.mark.parametrize("syncs_before", range(8))
+def test_start_that_crashes_at_any_sync_can_be_repeated(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, syncs_before: int, was_moved: bool
+) -> None:
+    if was_moved:
+        start(config(tmp_path, f"dataLogDir={tmp_path}/old"))
+        (tmp_path / "old").rename(tmp_path / "log")
+    settings = config(tmp_path, f"dataLogDir={tmp_path}/log")
+    sync = Mock(side_effect=[*[None] * syncs_before, SystemExit])
+    with monkeypatch.context() as patch, suppress(SystemExit):
+        patch.setattr(os, "fsync", sync)
+        patch.setattr(os, "fdatasync", sync, raising=False)
+        start(settings)
+    assert was_moved or sync.call_count == syncs_before + 1
+    start(settings)
 
 
 def test_moving_logs_into_the_data_dir_updates_the_recorded_location(

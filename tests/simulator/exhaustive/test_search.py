@@ -14,6 +14,7 @@ FINAL_HISTORIES = {(), (0x100000001,), (0x200000001,)}
 
 
 @pytest.mark.sim
+@pytest.mark.smoke
 def test_guarantees_hold_in_every_order_of_one_write_and_one_crash():
     assert Search(all_vote_orders=True).run(CRASH_BUDGET).histories == FINAL_HISTORIES
 

@@ -9,6 +9,8 @@ import fcntl
 import os
 import sys
 
+import psutil
+
 OUR_PACKAGES = ("node", "labctl", "simulator")
 MISSING_ATTRIBUTES = frozenset(os.environ.get("QUORUMLAB_MISSING", "").split())
 PROXIED_MODULES = {
@@ -16,7 +18,9 @@ PROXIED_MODULES = {
     "psutil",
     *(name.partition(".")[0] for name in MISSING_ATTRIBUTES),
 }
+SHELLS = ("sh", "dash", "bash", "zsh")
 real_import = builtins.__import__
+real_environ = psutil.Process.environ
 
 
 class MacModuleProxy:
@@ -54,6 +58,11 @@ def import_on_mac(name, *options, **kwargs):
     )
 
 
+def environ_on_mac(process):
+    """macOS hides the environment of its shells from other processes."""
+    return {} if process.name() in SHELLS else real_environ(process)
+
+
 def hide_proc(event, arguments):
     reads = event in ("open", "os.listdir", "os.scandir")
     if reads and str(arguments[0]).startswith("/proc"):
@@ -65,5 +74,6 @@ def hide_proc(event, arguments):
 
 
 builtins.__import__ = import_on_mac
+psutil.Process.environ = environ_on_mac
 sys.addaudithook(hide_proc)
 fcntl.F_FULLFSYNC = 51  # Linux answers EINVAL, as some of a Mac's drives do

@@ -22,7 +22,7 @@ IS_IDLE_JS = "document.body.dataset.busy === '0' && !document.querySelector('#lo
 TIMELINE_JS = "quorumlab.player.timeline"
 _TERMINAL_SCREEN_JS = "quorumlab.lab.terminal.screen"
 # Scrolls to an element and returns its middle, unless something covers it.
-_CLICK_POINT_JS = """(selector, index) => {
+CLICK_POINT_JS = """(selector, index) => {
   const part = document.querySelectorAll(selector)[index];
   part.scrollIntoView({block: "center", behavior: "instant"});
   const box = part.getBoundingClientRect();
@@ -108,7 +108,7 @@ class Reader:
     def click(self, selector: str, index: int = 0) -> None:
         """Click with the mouse: unlike a scripted event, that also moves the focus."""
         point = self.page.evaluate(
-            f"({_CLICK_POINT_JS})({json.dumps(selector)}, {index})"
+            f"({CLICK_POINT_JS})({json.dumps(selector)}, {index})"
         )
         if self.page.pointer_type == "touch":
             self._avoid_double_tap(point)

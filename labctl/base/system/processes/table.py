@@ -56,11 +56,30 @@ def all_processes() -> Iterator[tuple[int, str]]:
 def start_time(pid: int) -> str:
     """Return a process's start time, used to detect pid reuse."""
     with suppress(psutil.Error, OSError):
-        created = psutil.Process(pid).create_time()
         if sys.platform == "linux":  # in ticks since boot: the clock may be set
-            return str(round((created - psutil.boot_time()) * os.sysconf("SC_CLK_TCK")))
-        return str(created)
+            booted = psutil.boot_time()  # first, since psutil caches it
+            since_boot_s = psutil.Process(pid).create_time() - booted
+            return str(round(since_boot_s * os.sysconf("SC_CLK_TCK")))
+        return str(psutil.Process(pid).create_time())
     return ""
+
+
+def has_exited(pid: int) -> bool:
+    """Return whether a process is gone, or only waits for its parent to notice."""
+    with suppress(psutil.Error, OSError):
+        process = psutil.Process(pid)
+        if process.status() != psutil.STATUS_ZOMBIE:
+            return False
+        return process.num_threads() <= 1  # Linux says zombie once the first has ended
+    return True
+
+
+def cpu_seconds(pid: int) -> float:
+    """Return the processor time that a process has used; 0 if that is hidden."""
+    with suppress(psutil.Error, OSError):
+        times = psutil.Process(pid).cpu_times()
+        return times.user + times.system
+    return 0.0
 
 
 def working_folder(pid: int) -> str:

@@ -30,7 +30,7 @@ def failed_request(cited: Sequence[Record], run: Run, step: str) -> ClientDid | 
     requests = events_of(ClientDid, step_records(run, {step}))
     replies = {_reply(request) for request in requests}
     for request in events_of(ClientDid, cited):
-        if request.result.startswith("ok") and _reply(request) not in replies:
+        if request.outcome.is_ok and _reply(request) not in replies:
             return request
     return None
 
@@ -76,4 +76,4 @@ def _story(records: Sequence[Record]) -> object:
 
 def _reply(request: ClientDid) -> tuple[str, str, str, str]:
     value = "" if request.watch else request.value  # the watch is what matters
-    return request.op, request.path, value, request.result.partition(" ")[0]
+    return request.op, request.path, value, request.outcome.name

@@ -22,11 +22,11 @@ def _narrate_message_delayed(event: fault_events.MessageDelayed) -> Narration:
 
 
 def _narrate_reply_lost(event: fault_events.ReplyLost) -> Narration:
-    if event.result == "unknown":
+    if event.outcome.is_unknown:
         return turning("ReplyLost", "ReplyLost.unknown")
     if event.op not in WRITE_OP_NAMES.values():
         return turning("ReplyLost", "ReplyLost.read")
-    reason_key = "ReplyLost.committed" if event.result == "OK" else "ReplyLost.refused"
+    reason_key = "ReplyLost.committed" if event.outcome.is_ok else "ReplyLost.refused"
     return turning("ReplyLost", reason_key)
 
 

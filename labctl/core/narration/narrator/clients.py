@@ -1,8 +1,11 @@
 """Narrates how a server treats its clients: sessions, logins, limits."""
 
+from labctl.core.events.cluster_state import ClusterState
+from labctl.core.events.session import UNSEEN
 from labctl.core.narration.narrator.narration import (
     Narration,
     Narrators,
+    StatefulNarrator,
     detail,
     story,
     turning,
@@ -11,14 +14,32 @@ from node import events, login_events, service_events
 
 
 def _narrate_session_opened(event: events.SessionOpened) -> Narration:
+    if event.reattached and event.is_abandoned:
+        return detail("SessionOpened.abandoned")
     if event.reattached:
         return story("SessionOpened.resumed", "SessionOpened.resumed.why")
     return detail("SessionOpened")
 
 
+def _narrate_refusal(event: events.SessionRefused) -> Narration:
+    if event.limit:
+        host = event.client.rpartition(":")[0]
+        return story("SessionRefused.host", "SessionRefused.host.why", host=host)
+    level = detail if event.is_abandoned else story
+    return level("SessionRefused", "SessionRefused.{why}")
+
+
+def _narrate_expiry(cluster: ClusterState, sid: int, _event: object) -> Narration:
+    if cluster.peers[sid].state == "LEADING" and cluster.verdict().committer != sid:
+        return story("SessionExpired.stuck", "SessionExpired.stuck.why")
+    return story("SessionExpired", "SessionExpired.why")
+
+
 def _narrate_client_lost(event: events.ClientLost) -> Narration:
     if not event.why:
         return detail("ClientLost", "ClientLost.why")
+    if event.why in UNSEEN:
+        return detail("ClientLost.unseen", "ClientLost.{why}")
     level = story if event.why == "too-large" else detail
     return level("ClientLost.closed", "ClientLost.{why}")
 
@@ -35,8 +56,8 @@ def _quota_exceeded(event: service_events.QuotaExceeded) -> Narration:
 
 NARRATORS: Narrators = {
     events.SessionOpened: _narrate_session_opened,
-    events.SessionRefused: story("SessionRefused", "SessionRefused.{why}"),
-    events.SessionExpired: story("SessionExpired", "SessionExpired.why"),
+    events.SessionRefused: _narrate_refusal,
+    events.SessionExpired: StatefulNarrator(_narrate_expiry),
     events.SessionClosed: detail("SessionClosed", "SessionClosed.why"),
     events.ClientLost: _narrate_client_lost,
     login_events.ClientLoggedIn: detail("ClientLoggedIn", "ClientLoggedIn.why"),

@@ -8,13 +8,13 @@ from node import fault_events
 
 def _narrate_link_fault_set(event: fault_events.LinkFaultSet) -> Narration:
     key = "LinkFaultSet.{action}.from" if event.from_type else "LinkFaultSet.{action}"
-    return detail(key, fault=event.fault.partition(">")[0])
+    return detail(key, fault=fault_events.fault_id_of(event.fault))
 
 
 def _narrate_link_fault_cleared(event: fault_events.LinkFaultCleared) -> Narration:
     """Narrate a restored link, at the detail level if the user healed it."""
     level = detail if event.why == "asked" else story
-    fault = event.fault.partition(">")[0]
+    fault = fault_events.fault_id_of(event.fault)
     return level("LinkFaultCleared", "LinkFaultCleared.{why}", fault=fault)
 
 

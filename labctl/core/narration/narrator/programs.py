@@ -21,11 +21,20 @@ def _narrate_change(event: lab_events.ProgramChanged) -> Narration:
     return turning(what, why, signal=-event.code, text=one_line(event.last_error))
 
 
+def _narrate_connection(event: lab_events.ProgramConnected) -> Narration:
+    if event.unnamed_on:
+        return story("ProgramConnected.unnamed", "ProgramConnected.unnamed.why")
+    return detail("ProgramConnected")
+
+
 NARRATORS: Narrators = {
     lab_events.ProgramChanged: _narrate_change,
-    lab_events.ProgramConnected: detail("ProgramConnected"),
+    lab_events.ProgramConnected: _narrate_connection,
     lab_events.ProgramPrinted: lambda event: detail(
         "ProgramPrinted", line=one_line(event.line)
+    ),
+    lab_events.ProgramTyped: lambda event: detail(
+        "ProgramTyped", line=one_line(event.line)
     ),
     lab_events.OutputUnrecorded: lambda event: detail(
         "OutputUnrecorded", "OutputUnrecorded.why", name=event.client

@@ -38,6 +38,7 @@ _IMAGES = (
     (CONFLUENT, r"cp-zookeeper"),
     (OFFICIAL, r"(?:^|^docker\.io/|library/|31z4/|arm64v8/)zookeeper(?:[:@]|$)"),
 )
+_OUR_IMAGE = re.compile(r"quorumlab(?:[^/]*|/node(?:[:@].*)?)$")
 _START_COMMAND = re.compile(r"zkServer\.sh|zookeeper-server-start|QuorumPeerMain")
 _STOCK_SCRIPT = re.compile(  # the scripts that the images bring along
     rf"{_START_COMMAND.pattern}|/docker-entrypoint\.sh|/entrypoint\.sh /run\.sh"
@@ -61,7 +62,9 @@ def is_zookeeper(server: Server) -> bool:
         return True
     if _TOOL_NAME.search(name) or re.search("zkCli|zookeeper-shell", server.script):
         return False
-    return bool(re.search("zookeeper|k8szk|quorumlab", name)) or any(
+    if re.search("zookeeper|k8szk", name) or _is_our_image(server):
+        return True
+    return any(
         image.my_id in server.variables
         or re.search(r":\d+:\d+", server.variable(image.servers).text)
         or (not name and {image.client_port, *image.keys} & server.variables.keys())
@@ -69,11 +72,19 @@ def is_zookeeper(server: Server) -> bool:
     )
 
 
+def _is_stock_image(server: Server) -> bool:
+    return any(re.search(pattern, server.image) for _, pattern in _IMAGES)
+
+
+def _is_our_image(server: Server) -> bool:
+    has_opted_in = "QUORUMLAB_LAB" in server.variables and not _is_stock_image(server)
+    return has_opted_in or bool(_OUR_IMAGE.search(server.image))
+
+
 def configure(server: Server, init_script: str = "") -> Server:
     """Derive a server's config and id; `init_script` is the init containers' code."""
-    is_stock = any(re.search(pattern, server.image) for _, pattern in _IMAGES)
-    has_opted_in = "QUORUMLAB_LAB" in server.variables and not is_stock
-    server.is_ours = has_opted_in or "quorumlab" in server.image
+    is_stock = _is_stock_image(server)
+    server.is_ours = _is_our_image(server)
     server.dialect = _detect_dialect(server)
     release = re.search(r":v?(\d{1,3})\.(\d{1,3})[^/]*$", server.image)
     if release and not server.is_ours:

@@ -25,6 +25,7 @@ export function clientCard(client, frame, { harm, nowMs, control }) {
   const attributes = {
     "data-card": name, "data-status": status, "data-link": link, "data-acting": frame.actor === name, "data-harmed": isHarmed,
     "data-claim": claim && (claim.isOutdated ? "outdated" : claim.kind), "data-notified": Boolean(notice), ...inColourOf(name),
+    "data-end": client.program?.end || null,
   };
   const session = status && !client.lease ? recipeSessionTags(client) : recordedSessionTags(client, nowMs);
   return el("li", attributes,
@@ -40,8 +41,9 @@ function pauseTag({ program, status }) {
   return program?.isPaused && !status ? el("span", { class: "tag trouble" }, t("clients.paused")) : null;
 }
 
-/** @param {Client} client The last line that a program has printed. */
+/** @param {Client} client A program's error, or the last line that it has printed. */
 function outputRow({ program, status }) {
+  if (program?.error) return el("div", { class: "news error" }, el("code", { class: "trouble", title: program.error }, program.error));
   if (!program?.lastLine || status) return null;
   return el("div", { class: "news output" }, el("code", { title: program.lastLine }, `› ${program.lastLine}`));
 }
@@ -63,7 +65,8 @@ function claimTag({ claim, program }) {
  * @param {Client} client
  * @param {string} harm
  */
-function statusTag({ name, status, claim, isHarmed, waitsFor }, harm) {
+function statusTag({ name, status, claim, isHarmed, waitsFor, program }, harm) {
+  if (program?.end) return el("span", { class: "tag status" }, t(`clients.end.${program.end}`, { code: program.code ?? 0 }));
   if (isHarmed && hasPhrase(`clients.harm.${harm}`)) return el("span", { class: "tag harm" }, t(`clients.harm.${harm}`));
   if (waitsFor) return el("span", { class: "tag status waits" }, icon("clock"), t("clients.waits-for", { waitsFor }));
   const isPlain = status === "running" || status === "returned";

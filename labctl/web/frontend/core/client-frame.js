@@ -19,8 +19,9 @@
  * @property {boolean} isUnanswered
  * @property {number | null} staleOn
  * @property {string[]} faults
- * @property {{name: string, isPaused: boolean, lastLine: string} | null} [program]
- * @property {{target: string, cutBy: string, release: string, look: string} | null} [handle]
+ * @property {{name: string, isPaused: boolean, lastLine: string, end?: string, code?: number, error?: string} | null} [program]
+ * @property {{target: string, cutBy: string, release: string, look: string, kill?: string, start?: string} | null} [handle]
+ * @property {boolean} [isOutside]
  */
 
 /**

@@ -15,6 +15,10 @@ const stage = new Stage();
 const { player } = stage;
 const events = new EventList(stage);
 byId("main").append(stage.element, el("section", { id: "panel", "data-label": "story" }, events.element));
+if (data.failure) {
+  const [rule, ...details] = data.failure.split("\n");
+  byId("main").before(el("section", { id: "failure", tabindex: 0, "data-label": "failure" }, el("b", {}, rule), details.join("\n")));
+}
 onLanguageChange(() => setTitle(data.title ? local(data.title) : t("title", data)));
 setLanguage(data.lang);
 

@@ -9,6 +9,8 @@ import { standardMoves } from "../stage/moves.js";
 import { Stage } from "../stage/stage.js";
 import { expose, setTitle, startPage } from "./shell.js";
 
+const BAD_REQUEST = 400;
+const FORBIDDEN = 403;
 const RETRY_MS = 1000;
 const BATCH_MS = 60; // a busy lab sends more often than a page can draw
 const limits = { entries: 6000 }; // older ones are forgotten here; the server still has them
@@ -32,7 +34,7 @@ async function fetchJson(path) {
   return response.ok ? response.json() : null;
 }
 
-/** @param {string} status connecting, on or lost; without a lab, none, over or starting */
+/** @param {string} status connecting, on, lost or expired; without a lab, none, over or starting */
 function setStatus(status) {
   document.body.dataset.status = status;
   byId("status").textContent = t(`link.${status}`);
@@ -57,7 +59,9 @@ async function connect() {
   stream?.close();
   const awaitedLab = ["none", "over", "starting"].includes(document.body.dataset.status ?? "");
   try {
-    const recent = await fetchJson("window");
+    const response = await fetch("window");
+    if (response.status === FORBIDDEN) return retry("expired"); // the new link's cookie will serve this tab too
+    const recent = await response.json();
     received = [];
     Object.assign(data, { boot: recent.boot, voters: recent.voters, observers: recent.observers }); // it may be another lab
     fill(node, ...[...data.voters, ...data.observers].map((sid) => el("option", { value: sid }, `n${sid}`)));
@@ -67,9 +71,14 @@ async function connect() {
     else player.end();
     listen();
   } catch {
-    setStatus("lost");
-    setTimeout(connect, RETRY_MS);
+    retry("lost");
   }
+}
+
+/** @param {string} status */
+function retry(status) {
+  setStatus(status);
+  setTimeout(connect, RETRY_MS);
 }
 
 function listen() {
@@ -138,7 +147,7 @@ async function run(args) {
   const before = player.timeline.latest;
   try {
     const response = await postCommand(args);
-    const text = await response.text();
+    const text = response.status === BAD_REQUEST ? t("hands.invalid") : await response.text();
     const { code, answer, refusal } = response.ok ? JSON.parse(text) : { code: response.status, answer: text, refusal: null };
     const reason = stage.showRefusal(refusal, before);
     output.textContent = prompt + (reason || answer || (code ? `(exit ${code})` : "✓"));
@@ -149,16 +158,19 @@ async function run(args) {
 
 /**
  * @param {string} submitPhrase
- * @param {() => string[]} args
- * @param {HTMLElement[]} fields
+ * @param {() => string[]} args The command, up to the typed text.
+ * @param {HTMLInputElement} input
+ * @param {HTMLElement[]} before
  */
-function form(submitPhrase, args, ...fields) {
+function form(submitPhrase, args, input, ...before) {
   /** @param {Event} event */
   const onsubmit = (event) => {
     event.preventDefault();
-    run(args());
+    const typed = input.value.trim();
+    if (typed) run([...args(), typed]);
+    else output.textContent = t(`${input.dataset.label}.empty`);
   };
-  return el("form", { onsubmit }, ...fields, el("button", { "data-text": submitPhrase }));
+  return el("form", { onsubmit }, ...before, input, el("button", { "data-text": submitPhrase }));
 }
 
 /** A client for any request, step mode, and the exercise that was begun in a terminal. */
@@ -168,11 +180,11 @@ function controls() {
   const answer = el("input", { ...field, "data-label": "hands.answer" });
   const exercise = el("details", { id: "exercise", ontoggle: (event) => event.target.open && run(["ex", "show"]) },
     el("summary", { "data-text": "hands.exercise" }),
-    form("do.ex.predict", () => ["ex", "predict", answer.value], answer),
+    form("do.ex.predict", () => ["ex", "predict"], answer),
     el("div", { class: "buttons" }, ...["show", "check", "hint", "next"].map((name) =>
       button({ "data-text": `do.ex.${name}` }, () => run(["ex", name])))));
   return el("div", { id: "controls" },
-    form("hands.send", () => ["do", "--node", node.value, request.value], node, request),
+    form("hands.send", () => ["do", "--node", node.value], request, node),
     button({ id: "step-mode", "data-text": "do.step-mode" }, () => run(["step", "0"])),
     exercise, output);
 }
@@ -182,7 +194,8 @@ byId("main").append(stage.element, el("section", { id: "panel", "data-label": "s
 player.addEventListener("change", () => {
   earlier.hidden = player.timeline.first === 0;
   const clients = player.timeline.latest.clients?.clients ?? [];
-  if (clients.some((client) => client.program)) stage.suggestSubject("clients", data.boot);
+  const hasOutsiderActed = clients.some(({ program, isOutside, lastCall }) => program || (isOutside && lastCall));
+  if (hasOutsiderActed && !stage.isViewChosen) stage.suggestSubject("clients", data.boot);
 });
 onLanguageChange(() => {
   setTitle(t("title.live", data));

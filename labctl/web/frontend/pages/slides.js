@@ -4,10 +4,11 @@ import { button, byId, el, fill, icon, openDialog } from "../core/dom.js";
 import { local, onLanguageChange, setLanguage, t, toggleLanguage } from "../core/i18n.js";
 import { Viewer } from "../slides/viewer.js";
 import { Votes } from "../slides/votes.js";
-import { fitText, notesOf, wordsOf } from "../slides/words.js";
+import { evidenceElement, fitText, notesOf, overflows, wordsOf } from "../slides/words.js";
 import { expose, startPage } from "./shell.js";
 
 const FRAME = { width: 1920, height: 1080 }; // slides.css is written for this size
+const TEXT_MIN_PX = 28;
 const REFRESH_MS = 300;
 
 /** @type {{lang: string, slides: Slide[], recordings: Film[], invitation: {code?: string, link?: string} | null}} */
@@ -17,9 +18,10 @@ const { player } = viewer;
 const votes = new Votes(drawVotes);
 const tally = el("p", { id: "tally" });
 const words = el("div", { id: "words" });
+const evidence = el("ul", { id: "evidence" });
 const place = el("span", { id: "place" });
 const progress = el("div", { id: "progress" });
-const frame = el("section", { class: "slide", onclick: onClick }, byId("name").parentElement, viewer.element, words, progress);
+const frame = el("section", { class: "slide", onclick: onClick }, byId("name").parentElement, viewer.element, words, evidence, progress);
 const printout = el("div", { id: "printout" });
 let index = 0;
 let isCounting = false; // the poll has closed, and its histogram is shown
@@ -32,16 +34,18 @@ let notesWindow = null;
 function wordedSlide() {
   const slide = slides[index];
   if (!player.playing || slide.kind === "ask") return slide;
-  if (slide.kind === "answer") return { ...slide, kind: /** @type {const} */ ("ask"), title: slide.asked, asked: [], rule: [], poll: "" };
+  if (slide.kind === "answer") return { ...slide, kind: /** @type {const} */ ("ask"), title: slide.asked, asked: [], rule: [], evidence: [], poll: "" };
   return slides[index - 1]?.kind === "ask" ? { ...slides[index - 1], poll: "" } : slide;
 }
 
 function draw() {
   const slide = wordedSlide();
-  viewer.draw(slides[index]);
   const wanted = [index, slide.kind, isCounting, document.documentElement.lang].join();
-  if (wanted === drawnWords) return;
+  const isNew = wanted !== drawnWords;
   drawnWords = wanted;
+  if (isNew) drawEvidence(slide); // first, since the picture gets the room that is left
+  viewer.draw(slides[index]);
+  if (!isNew) return;
   const isVoting = invitation && slide.kind === "ask" && slide.poll && !isCounting;
   const code = invitation?.code && el("img", { src: invitation.code, alt: invitation.link });
   const join = isVoting && el("div", { id: "join" }, code, el("div", {}, el("b", {}, invitation.link ?? t("slides.by-hand")), tally));
@@ -52,7 +56,29 @@ function draw() {
   place.textContent = `${index + 1} / ${slides.length}`;
   progress.style.width = `${(100 * (index + 1)) / slides.length}%`;
   drawVotes();
+  makeRoom();
   drawNotes();
+}
+
+/** While anything is cut off or too small, the oldest row of mere context goes. */
+function makeRoom() {
+  const boxes = [words, evidence, ...frame.querySelectorAll(".client-picture")];
+  for (const row of evidence.querySelectorAll("[data-context]")) {
+    const names = [...viewer.picture.element.querySelectorAll("b")].filter((name) => name.offsetParent);
+    const isCramped = names.some((name) => parseFloat(getComputedStyle(name).fontSize) < TEXT_MIN_PX);
+    if (!isCramped && !boxes.some(overflows)) return;
+    row.remove();
+    viewer.draw(slides[index]);
+    fitText(words);
+  }
+}
+
+/** @param {Slide} slide */
+function drawEvidence(slide) {
+  fill(evidence, ...slide.evidence.map(evidenceElement));
+  evidence.hidden = !slide.evidence.length;
+  evidence.toggleAttribute("data-beside", slide.sheets.length > 0);
+  fitText(evidence);
 }
 
 function drawVotes() {

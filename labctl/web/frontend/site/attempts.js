@@ -39,10 +39,13 @@ export const savedAttempt = (exercise) => savedLab(idOf(exercise));
  * @param {SavedLab} lab
  * @param {SavedLab | null} previous
  * @param {boolean} hasWork False if every tab makes this change by itself, so that it needs no copy.
+ * @returns {Promise<boolean>} Whether it has become a copy.
  */
 export async function saveAttempt(lab, previous, hasWork = true) {
   const isSaved = await updateLab(previous, lab);
-  if (!isSaved && hasWork) await saveLab(asCopy(lab), null);
+  if (isSaved || !hasWork) return false;
+  await saveLab(asCopy(lab), null);
+  return true;
 }
 
 /**

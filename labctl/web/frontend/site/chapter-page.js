@@ -1,10 +1,11 @@
 // One chapter as a scrolling document. It knows which block is being read, and tells the screen.
 /** @import {Block, Chapter, LabPicture, Prediction} from "./chapter-types.js" */
 /** @import {CourseScreen} from "./course-screen.js" */
-import { button, el } from "../core/dom.js";
+import { button, el, fill } from "../core/dom.js";
 import { t } from "../core/i18n.js";
 import { StepView } from "./chapter-step.js";
 import { addressOf, viewOf } from "./chapter-views.js";
+import { studentLine } from "./student-view.js";
 
 /** There the window scrolls instead of the chapter, and the stage stands in the text. */
 export const phone = matchMedia("screen and (max-width: 860px)");
@@ -27,6 +28,7 @@ export class ChapterPage {
   #stopNotice = el("div", { id: "chapter-stop" }, this.#stopReason, this.#skipQuestion,
     button({ id: "show-chapter", class: "plain skip" }, () => this.#skip(this.chapter.blocks), t("course.show-all")));
   #score = el("p", { id: "chapter-finished", class: "finished" });
+  #student = el("div");
   #ending;
 
   /**
@@ -49,7 +51,7 @@ export class ChapterPage {
       button({ id: "next-chapter", class: "primary" }, () => screen.app.navigate(onward), t(next ? "course.next-chapter" : "course.to-levels")),
       button({}, () => window.print(), t("course.print"))));
     this.element = el("article", { id: "chapter", class: "prose", tabindex: 0, onscroll: () => this.onScroll(), onkeydown: (event) => this.#onTab(event) },
-      el("h2", {}, chapter.title), ...this.views.map(({ element }) => element), this.#stopNotice, this.#ending);
+      el("h2", {}, chapter.title), this.#student, ...this.views.map(({ element }) => element), this.#stopNotice, this.#ending);
     this.draw();
   }
 
@@ -84,6 +86,7 @@ export class ChapterPage {
 
   draw() {
     this.stop = this.progress.stopIn(this.chapter, this.#passed);
+    fill(this.#student, studentLine());
     const shown = this.#shownViews;
     for (const view of this.views) {
       view.element.classList.toggle("withheld", !shown.includes(view));
@@ -114,6 +117,12 @@ export class ChapterPage {
     if (index) this.views[index].element.scrollIntoView();
     else this.#scroller.scrollTo(0, 0);
     this.attendTo(blocks[index]);
+  }
+
+  /** @param {string} section Where the reader left off. Unlike a link, that leads past no prediction. */
+  reopenAt(section) {
+    const isShown = this.#shownViews.some(({ block }) => block.section === section);
+    this.openAt(isShown ? section : this.stop?.section ?? "", null);
   }
 
   /** Return to the current block, after the page was out of sight. */

@@ -2,13 +2,12 @@
 /** @import {Translated} from "../core/types.js" */
 import { button, el, singleClick } from "../core/dom.js";
 import { local, t } from "../core/i18n.js";
-import { partnerOptions, partnersField } from "./partners.js";
-import { studentButton } from "./student.js";
 
 /**
  * As labctl/site/code.py describes it.
  * @typedef {object} Step
  * @property {string} student
+ * @property {string} partners
  * @property {string} track
  * @property {number} step
  * @property {number} steps
@@ -24,20 +23,19 @@ import { studentButton } from "./student.js";
 /**
  * @param {Step} step
  * @param {object} screen
- * @param {string} screen.exercise
  * @param {string} screen.track The one in the editor.
  * @param {boolean} screen.hasFailed Its latest check failed.
  * @param {string} screen.submission The name of the file that was just saved, if any.
  * @param {(...args: string[]) => void} screen.run Runs `labctl ex` with these arguments.
  * @param {() => void} screen.showReference
  */
-export function stepView(step, { exercise, track, hasFailed, submission, run, showReference }) {
+export function stepView(step, { track, hasFailed, submission, run, showReference }) {
   const done = step.marks.every(([passed]) => passed);
   const isLast = step.step === step.steps;
   /** @type {(args: string[], label: string, style?: string) => HTMLElement} */
   const action = (args, label, style) => button({ id: `code-${args.join("")}`, class: style }, singleClick(() => run(...args)), label);
   const skip = () => confirm(t("code.skip.sure")) && run("next", "--skip");
-  const submit = () => run("submit", ...partnerOptions(exercise));
+  const submit = () => run("submit");
   return [
     el("p", {}, local(done ? step.explanation : step.text)),
     step.track !== track && el("p", {}, el("a", { href: `#code=${step.track}` }, t("code.other-track", { file: fileOf(step.track) }))),
@@ -54,8 +52,6 @@ export function stepView(step, { exercise, track, hasFailed, submission, run, sh
       button({ id: "code-submit", class: done && isLast ? "primary" : undefined }, singleClick(submit), t("do.ex.submit")),
       done && isLast && track === "rules" && button({ id: "code-reference" }, showReference, t("code.reference")),
       !done && !isLast && button({ id: "code-skip", class: "plain" }, skip, t("code.skip"))),
-    studentButton(step.student),
-    partnersField("code-partners", exercise),
   ];
 }
 

@@ -17,7 +17,8 @@ import { lessonView, markStep } from "./code-lesson.js";
 import { RecipeReplay, RulesReplay } from "./code-replay.js";
 import { base64Of, download } from "./files.js";
 import { onSettingChange, readSetting, requestPersistence, writeSetting } from "./storage.js";
-import { nameCorrections, nameForm, onNameChange } from "./student.js";
+import { namesForPython, onStudentChange } from "./student.js";
+import { startForm, studentLine } from "./student-view.js";
 
 /** @param {Span[]} spans */
 const plainText = (spans) => spans.map(([text]) => text).join("").trimEnd();
@@ -69,7 +70,9 @@ export class CodeScreen {
   #exerciseTitle = el("summary");
   #exerciseBody = el("div");
   #exercise = el("details", { id: "code-exercise" }, this.#exerciseTitle, this.#exerciseBody);
+  #student = el("div", { id: "code-working" });
   panel = el("div", { class: "code" },
+    this.#student,
     this.#exercise,
     this.editor.element,
     el("div", { class: "code-bar" },
@@ -90,7 +93,10 @@ export class CodeScreen {
     onSettingChange((name) => {
       if (app.screen === this && name === `code ${this.track}`) this.#followOtherTab();
     });
-    onNameChange(() => app.screen === this && this.#refreshStep());
+    onStudentChange(() => {
+      this.#submission = ""; // the saved file has the former names
+      this.#draw();
+    });
     document.addEventListener("visibilitychange", () => {
       if (app.screen !== this || document.hidden) return;
       this.#followOtherTab();
@@ -260,17 +266,17 @@ export class CodeScreen {
 
   /**
    * @param {Job} job
-   * @param {"open" | "check"} action
+   * @param {"open" | "check" | "save"} action "save" follows a command. "open" stores nothing, so it cannot undo another tab's work.
    */
   async #request(job, action, body = {}) {
-    const request = { action, track: this.track, corrections: nameCorrections(), ...body };
+    const request = { action, track: this.track, ...body };
     let answer;
     do {
       if (this.#isBehindAnotherTab) await this.#restoreAttempts(job);
       answer = await job.request("code", request);
     } while (this.#isBehindAnotherTab); // saving now would erase what that tab did meanwhile
     this.starters = answer.starters ?? this.starters;
-    if (answer.attempts) writeSetting("code attempts", answer.attempts);
+    if (answer.attempts && action !== "open") writeSetting("code attempts", answer.attempts);
     this.#attempts = storedAttempts();
     if (!job.isCurrent()) return answer;
     if (answer.spans) {
@@ -317,13 +323,18 @@ export class CodeScreen {
     this.#queue(async (job) => {
       if (this.#isBehindAnotherTab) {
         await this.#request(job, "open");
-        if (this.step?.step !== shownStep) return; // the click was meant for another step
+        if (this.step?.step !== shownStep) { // the click was meant for another step
+          this.error = t("ex.elsewhere");
+          return;
+        }
       }
-      const { spans, code, files } = await job.request("do", { line: commandLine(["ex", ...args]), columns: OUTPUT_COLUMNS });
+      const request = { line: commandLine(["ex", ...args]), columns: OUTPUT_COLUMNS, names: namesForPython(this.exercise) };
+      const { spans, code, files } = await job.request("do", request);
       this.error = code ? plainText(spans) : "";
+      if (this.#isBehindAnotherTab) this.error = t("ex.elsewhere");
       for (const [name, content] of Object.entries(files ?? {})) download(name, content);
       this.#submission = Object.keys(files ?? {})[0] ?? "";
-      await this.#request(job, "open");
+      await this.#request(job, "save");
       if (!job.isCurrent() || !["start", "next"].includes(args[0])) return;
       if (this.lesson?.status === "passed") this.#clearLesson();
       if (this.step && this.step.track !== this.track) this.app.navigate(`code=${this.step.track}`);
@@ -396,16 +407,17 @@ export class CodeScreen {
     this.#error.textContent = this.error;
     this.#exerciseTitle.textContent = step ? t("ex.step", step) : t("code.exercise");
     this.#exercise.hidden = !this.exercise;
+    const work = { id: this.exercise, student: step?.student, partners: step?.partners };
+    fill(this.#student, studentLine(work));
     fillKeepingFocus(this.#exerciseBody, ...(step
       ? stepView(step, {
-        exercise: this.exercise,
         track,
         hasFailed: lesson?.status === "failed" || lesson?.status === "error",
         submission: this.#submission,
         run: (...args) => this.#runExercise(args),
         showReference: () => this.#showReference(),
       })
-      : [nameForm({ field: "code-student", button: "code-start", why: t("code.exercise.why") }, (student) => this.#runExercise(["start", this.exercise, `--student=${student}`]), () => this.exercise)]));
+      : [startForm({ field: "code-student", button: "code-start", why: t("code.exercise.why") }, work, (student) => this.#runExercise(["start", this.exercise, `--student=${student}`]))]));
   }
 
   #introduction() {

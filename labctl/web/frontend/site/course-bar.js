@@ -37,7 +37,7 @@ function openContents({ chapters, page, progress }) {
   if (!page) return;
   const headings = page.chapter.blocks.filter((block) => block.kind === "heading");
   openDialog(t("course.contents"),
-    el("div", { id: "chapters" }, ...chapters.map(({ id, title }) => linkTo(`course=${id}`, progress.finished.has(id) ? `${title} ✓` : title))),
+    el("div", { id: "chapters" }, ...chapters.map(({ id, title }) => linkTo(id === page.chapter.id ? `course=${id}&section=` : `course=${id}`, progress.finished.has(id) ? `${title} ✓` : title))),
     el("h3", {}, page.chapter.title),
     el("div", { id: "sections" }, ...headings.map(({ section, text }) => linkTo(addressOf({ chapter: page.chapter.id, section }), text))),
     el("h3", {}, t("course.index")),

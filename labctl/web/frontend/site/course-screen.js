@@ -16,6 +16,7 @@ import { releasedPlace } from "./course-released.js";
 import { Lab } from "./lab.js";
 import { savedLabs } from "./saved-labs.js";
 import { readSetting, writeSetting } from "./storage.js";
+import { onStudentChange } from "./student.js";
 import { Workbench } from "./workbench.js";
 
 /** @returns {Promise<Place>} */
@@ -59,6 +60,7 @@ export class CourseScreen {
     this.drawer = this.lab.terminal.element;
     this.tools = this.bench.tools;
     onLanguageChange(() => this.lab.isOnStage && this.page && this.#show(this.#placeOf(this.page)));
+    onStudentChange(() => this.page?.draw());
     phone.addEventListener("change", () => this.lab.isOnStage && !this.isExperimenting && this.returnToChapter());
     this.lab.addEventListener("change", () => this.isExperimenting && history.replaceState({ experiment: { link: this.lab.link } }, ""));
     window.addEventListener("popstate", () => {
@@ -83,7 +85,7 @@ export class CourseScreen {
     return route.has("course");
   }
 
-  /** @param {URLSearchParams} route Without a chapter, the reading goes on where it was left. */
+  /** @param {URLSearchParams} route Without a section, the reading goes on where it was left. */
   open(route) {
     this.opened = this.#open(route);
   }
@@ -95,7 +97,10 @@ export class CourseScreen {
     this.progress.load();
     this.app.remember("course");
     if (chapter) {
+      const left = readSetting("course section");
+      const isExact = route.has("section") || history.state; // Back and a reload return to the same place
       this.#show({ chapter, section: route.get("section") ?? "" }, route.get("term"));
+      if (!isExact && left?.chapter === chapter) this.page?.reopenAt(left.section);
       if (history.state?.experiment) this.startExperiment();
     } else if (this.page && this.chapters.includes(this.page.chapter)) {
       this.returnToChapter();
@@ -120,7 +125,7 @@ export class CourseScreen {
     const place = this.#placeOf(page);
     if (addressOf(place) !== this.#address && !history.state?.experiment) {
       this.#address = addressOf(place);
-      this.app.setAddress(this.#address);
+      this.app.setAddress(this.#address, { isRead: true });
       writeSetting("course section", place);
     }
     document.title = `${page.chapter.title} · quorumlab`;

@@ -4,20 +4,19 @@
 import { commandLine } from "../core/commands.js";
 import { button, el, singleClick } from "../core/dom.js";
 import { t } from "../core/i18n.js";
-import { partnerOptions, partnersField } from "./partners.js";
 import { storageNotice } from "./storage.js";
-import { studentButton } from "./student.js";
+import { namesIn, studentLine } from "./student-view.js";
 import { printout } from "./terminal.js";
 
-/** @typedef {{id: string, ask: string, options: string[], choices: string[]}} Question */
+/** @typedef {{id: string, kind: string, ask: string, options: string[], choices: string[]}} Question */
 /** @typedef {{passed: boolean, title: string, score: number, most: number, details: string, reply: string}} Mark */
 /**
  * As labctl/site/card.py describes a step.
  * @typedef {object} Card
  * @property {string} id
  * @property {number} attempt
- * @property {string} student
- * @property {string} names The student, and the partners in the last submission.
+ * @property {string} student With `partners`, as the attempt has them; `namesIn` gives those that count.
+ * @property {string} partners
  * @property {string} title
  * @property {import("../core/types.js").Subject} subject
  * @property {number[]} planned The servers that the step has yet to start.
@@ -45,6 +44,8 @@ import { printout } from "./terminal.js";
  * @property {string} submission The name of its file.
  * @property {boolean} wasSubmitted
  */
+
+const KINDS_WITH_FORMAT = ["number", "nodes", "order"];
 
 /** @param {string} text Its `backticks` mark code. */
 export const prose = (text) => text.split(/`([^`]+)`/).map((part, index) => (index % 2 ? el("code", {}, part) : part));
@@ -81,12 +82,13 @@ export class ExerciseStep {
     const hint = button({ id: "ex-hint", class: "plain" }, this.#runs(["hint"]), t(card.cost ? "ex.hint" : "ex.hint.free", card));
     return [
       pane.heading(card.title, t("ex.step", card)),
+      studentLine(card),
       ...(card.isSolved ? [] : this.#task()),
       ...card.marks.map(markView),
       card.explanation && el("p", { id: "ex-explanation" }, ...prose(card.explanation)),
       isOver && pane.output && printout(pane.output),
       el("div", { id: "ex-action" }, ...(isOver ? this.#action() : [this.#primary("skip", () => pane.lab.playback.skip(), t("skip-playback"))])),
-      pane.savedFile && el("blockquote", { id: "ex-saved", role: "status" }, t(isFinished(card) ? "ex.saved" : "ex.saved.unfinished", { file: pane.savedFile, names: card.names })),
+      pane.hasSavedFile && el("blockquote", { id: "ex-saved", role: "status" }, t(isFinished(card) ? "ex.saved" : "ex.saved.unfinished", { file: card.submission, names: namesIn(card) })),
       isFinished(card) ? storageNotice() : el("div", { id: "ex-more" }, card.cost !== null && hint, this.#menu()),
     ];
   }
@@ -97,6 +99,7 @@ export class ExerciseStep {
       el("p", {}, ...prose(text)),
       ...predictions.map(([ask, answer]) => el("p", { class: "predicted" }, ...prose(ask), " ", el("b", {}, t("predicted", { answer })))),
       question && this.#questionForm(question),
+      question && this.pane.answerError && el("blockquote", { id: "ex-invalid", role: "alert" }, this.pane.answerError),
       ...goal.map(goalView),
       files.length > 0 && el("div", { id: "ex-files", class: "buttons" }, el("b", {}, t("ex.files")),
         ...files.map(([name, line]) => button({}, () => this.pane.run(line), name))),
@@ -120,8 +123,8 @@ export class ExerciseStep {
     const { card } = this;
     const { label, address } = this.pane.onward;
     return [
-      el("p", { id: "ex-result", class: "finished", role: "status" }, t("ex.finished", card), el("small", {}, t("ex.signed", card))),
-      ...this.#handIn(!card.wasSubmitted),
+      el("p", { id: "ex-result", class: "finished", role: "status" }, t("ex.finished", card), el("small", {}, t("ex.signed", { names: namesIn(card) }))),
+      this.#handIn(!card.wasSubmitted),
       button({ id: "ex-onward", class: card.wasSubmitted ? "primary" : "plain" }, singleClick(() => this.pane.lab.app.navigate(address)), label),
     ];
   }
@@ -131,23 +134,15 @@ export class ExerciseStep {
     return el("details", { id: "ex-menu" }, el("summary", {}, t("ex.more")),
       commands.length > 0 && el("pre", {}, commands.join("\n")),
       button({ id: "ex-again" }, singleClick(() => this.pane.enterStep(["retry", "--yes"])), t("ex.retry")),
-      ...this.#handIn(false),
+      this.#handIn(false),
       storageNotice());
   }
 
   /** @param {boolean} isPrimary */
   #handIn(isPrimary) {
-    const { card: { id, student, submission }, pane } = this;
-    /** @param {number} code */
-    const onExit = (code) => {
-      pane.savedFile = code ? "" : submission;
-    };
-    const submit = () => pane.run(commandLine(["ex", "submit", "-o", submission, ...partnerOptions(id)]), { download: true, onExit });
-    return [
-      studentButton(student),
-      partnersField("ex-partners", id),
-      button({ id: "ex-submit", class: isPrimary && "primary" }, singleClick(submit), t("do.ex.submit")),
-    ];
+    const { pane } = this;
+    const submit = () => pane.run("labctl ex submit", { download: true, onExit: (code) => (pane.hasSavedFile = !code) });
+    return button({ id: "ex-submit", class: isPrimary && "primary" }, singleClick(submit), t("do.ex.submit"));
   }
 
   /**
@@ -165,13 +160,18 @@ export class ExerciseStep {
   }
 
   /** @param {Question} question */
-  #questionForm({ id, ask, options, choices }) {
+  #questionForm({ id, kind, ask, options, choices }) {
     const words = ["predict", "--question", id];
     const field = el("input", { type: "text", "aria-label": t("hands.answer"), autocomplete: "off", required: true });
+    /** @param {string} message */
+    const onError = (message) => {
+      this.pane.answerError = KINDS_WITH_FORMAT.includes(kind) ? t(`ex.format.${kind}`) : message;
+    };
     /** @param {Event} event */
     const onsubmit = (event) => {
       event.preventDefault();
-      this.pane.run(commandLine(["ex", ...words, field.value]));
+      const answer = field.value.startsWith("-") ? ["--", field.value] : [field.value];
+      this.pane.run(commandLine(["ex", ...words, ...answer]), { onError });
     };
     const buttons = choices.map((value, index) => button({ value }, this.#runs([...words, value]), options[index] ?? value));
     const typed = [el("ol", {}, ...options.map((option) => el("li", {}, option))), field, el("button", {}, t("do.ex.predict"))];

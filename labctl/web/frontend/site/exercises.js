@@ -11,7 +11,8 @@ import { language, t } from "../core/i18n.js";
 import { filesOfAllAttempts } from "./attempts.js";
 import { addressOf, chapterTitle, listView } from "./exercise-list.js";
 import { ExerciseStep, isFinished, prose } from "./exercise-step.js";
-import { nameCorrections, nameForm, onNameChange, studentButton, studentName } from "./student.js";
+import { onStudentChange, studentName } from "./student.js";
+import { startForm, studentLine } from "./student-view.js";
 import { printout } from "./terminal.js";
 
 const LIST = "exercises=all";
@@ -25,8 +26,10 @@ export class ExercisesPane {
   fromCourse = "";
   /** @type {Span[] | null} What the last button has printed, if the picture does not say it all. */
   output = null;
-  /** The submission that the last button has saved. */
-  savedFile = "";
+  /** The last button has saved the submission. */
+  hasSavedFile = false;
+  /** Why the answer that was just typed was refused. */
+  answerError = "";
   /** @type {Card | null} The step as it is now. */
   #latest = null;
   /** @type {Card | null} The step as it was when the picture had last played to its end. */
@@ -51,9 +54,9 @@ export class ExercisesPane {
       this.#forgetOutput();
       if (this.#isShown) this.refresh();
     });
-    onNameChange(() => {
-      this.#forgetOutput(); // the saved file has the former name
-      if (this.#isShown) this.refresh();
+    onStudentChange(() => {
+      this.#forgetOutput(); // the saved file has the former names
+      if (this.#isShown) this.draw();
     });
     this.lab.playback.addEventListener("end", () => this.#isShown && this.draw());
   }
@@ -88,13 +91,13 @@ export class ExercisesPane {
     lab.queue(async (job) => {
       const attempt = lab.saved?.attempt;
       const isPaused = attempt && !this.#isListing && !(await job.request("exercise"));
-      if (isPaused && job.isCurrent()) await this.#enterStep(job, ["start", this.find(attempt)?.name ?? attempt, "--yes"]);
+      if (isPaused && job.isCurrent()) await this.#enterStep(job, ["start", this.find(attempt)?.name ?? attempt, "--yes"], { isAutomatic: true });
       await this.#update(job, false);
     });
   }
 
   /**
-   * Ask Python for the current step, and draw it.
+   * Ask Python for the current step, and draw it. This saves nothing, since every tab that follows does it too.
    * @param {Job} job
    * @param {boolean} followsCommand It may have begun another exercise.
    */
@@ -103,14 +106,9 @@ export class ExercisesPane {
     const request = { last: lab.terminal.history.at(-1), columns: lab.terminal.columnsIn(this.#settled ? this.bench.stage.overlay : undefined) };
     /** @type {Card | null} */
     let card = await job.request("exercise", request);
-    if (card && Object.hasOwn(nameCorrections(), card.student)) {
-      await job.request("correct-name", { corrections: nameCorrections() });
-      await lab.save(job, { hasWork: false });
+    if (card?.isSolved && !card.isChecked) { // as a release may have left it
+      await job.request("check-if-solved", request);
       card = await job.request("exercise", request);
-    }
-    if (card?.isSolved && !card.isChecked) {
-      card = await job.request("exercise", { ...request, check: true }); // from now on, playing on costs no points
-      await lab.save(job);
     }
     if (!job.isCurrent()) return;
     const hasSwitched = followsCommand && card?.attempt !== this.#latest?.attempt;
@@ -144,7 +142,8 @@ export class ExercisesPane {
 
   #forgetOutput() {
     this.output = null;
-    this.savedFile = "";
+    this.hasSavedFile = false;
+    this.answerError = "";
   }
 
   /**
@@ -169,10 +168,13 @@ export class ExercisesPane {
   /**
    * @param {Job} job
    * @param {string[]} words
+   * @param {RunOptions} options
    */
-  async #enterStep(job, words) {
-    await this.lab.execute(job, commandLine(["ex", ...words]), { quiet: true });
-    if ((await job.request("exercise"))?.needsClearing) await this.lab.execute(job, "labctl down --yes", { quiet: true });
+  async #enterStep(job, words, options = {}) {
+    /** @param {string} line */
+    const execute = (line) => this.lab.execute(job, line, { quiet: true, ...options });
+    if (!(await execute(commandLine(["ex", ...words])))) return;
+    if ((await job.request("exercise"))?.needsClearing) await execute("labctl down --yes");
     if (job.isCurrent()) this.lab.playback.skip(); // a lab that was rebuilt has been seen before
   }
 
@@ -203,7 +205,7 @@ export class ExercisesPane {
     } else if (!chosen && (this.#isListing || !(card || lab.saved?.attempt))) {
       const progress = this.#progress ?? { standings: {}, next: studentName() ? null : this.#contents.exercises[0].id };
       const notice = this.#unknown && el("blockquote", { role: "alert" }, t("ex.unknown", { name: this.#unknown }));
-      this.#show("list", "panel", [el("div", { class: "title-row" }, el("h2", {}, t("screen.exercises")), studentButton()), notice, listView(this.#contents, progress), loading]);
+      this.#show("list", "panel", [el("div", { class: "title-row" }, el("h2", {}, t("screen.exercises")), studentLine()), notice, listView(this.#contents, progress), loading]);
     } else if (!card || (chosen && chosen.id !== card.id)) {
       this.#show("waiting", "split", [this.heading((chosen ?? this.find(lab.exercise))?.title ?? lab.exercise, t("loading.saved")), loading]);
       this.bench.offerMoves(false);
@@ -222,8 +224,9 @@ export class ExercisesPane {
     const start = (student) => this.enterStep(["start", name, "--student", student, "--yes"]);
     return [
       this.heading(title, `${chapterTitle(this.#contents.chapters, chapter)} · ${duration}`),
+      studentLine({ id }),
       el("p", {}, ...prose(introduction)),
-      nameForm({ field: "student", button: "ex-begin", why: t("ex.student") }, start, () => id),
+      startForm({ field: "student", button: "ex-begin", why: t("ex.student") }, { id }, start),
     ];
   }
 
@@ -256,7 +259,7 @@ export class ExercisesPane {
     if (isNew) box.replaceChildren();
     const before = new Set(box.children);
     fill(box, ...parts);
-    const news = [...box.querySelectorAll(":scope > :is(.question, .printout, .hint, #ex-saved)")].findLast((part) => !before.has(part));
+    const news = [...box.querySelectorAll(":scope > :is(.question, .printout, .hint, #ex-saved, #ex-invalid)")].findLast((part) => !before.has(part));
     (isNew ? box.firstElementChild : news)?.scrollIntoView({ block: isNew ? "end" : "nearest" });
     if (hadFocus && !box.contains(document.activeElement)) {
       /** @type {HTMLElement} */ (box.querySelector(".primary") ?? this.element).focus({ preventScroll: true });

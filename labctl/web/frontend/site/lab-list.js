@@ -5,6 +5,7 @@ import { t } from "../core/i18n.js";
 import { isCopy } from "./attempts.js";
 import { deleteLab, savedLabs, timeOf } from "./saved-labs.js";
 import { storageNotice } from "./storage.js";
+import { studentLine } from "./student-view.js";
 
 /**
  * @param {object} screen
@@ -15,6 +16,7 @@ import { storageNotice } from "./storage.js";
 export async function listLabs(screen) {
   /** @param {SavedLab | null} saved */
   const choose = (saved) => {
+    if (saved && isCopy(saved) && !confirm(t("labs.copy.sure"))) return;
     closeDialog();
     screen.onChoose(saved);
   };
@@ -36,5 +38,5 @@ export async function listLabs(screen) {
       button({ "aria-label": question }, remove, "✕"));
   };
   const rows = [...await savedLabs(), ...await savedLabs("course")].map(row); // 0.5.0 stored the course's lab
-  openDialog(t("labs"), ...rows, rows.length > 0 && storageNotice(), button({ id: "new-lab" }, () => choose(null), t("labs.new")));
+  openDialog(t("labs"), studentLine(), ...rows, rows.length > 0 && storageNotice(), button({ id: "new-lab" }, () => choose(null), t("labs.new")));
 }

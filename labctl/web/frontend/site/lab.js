@@ -11,6 +11,7 @@ import { base64Of, download } from "./files.js";
 import { Playback } from "./playback.js";
 import { keyOf, saveLab } from "./saved-labs.js";
 import { requestPersistence, setUnsavedCommand, takeUnsavedCommand } from "./storage.js";
+import { adoptTypedNames, namesForPython } from "./student.js";
 import { Terminal } from "./terminal.js";
 
 /**
@@ -18,6 +19,8 @@ import { Terminal } from "./terminal.js";
  * @property {(string | null)[]} [input] The answers to its questions so far; null ends the input.
  * @property {HTMLPreElement} [output]
  * @property {(code: number) => void} [onExit]
+ * @property {(message: string) => void} [onError] Shows its error, in place of the stage.
+ * @property {boolean} [isAutomatic] The student did not ask for it, so it is saved only with the next command.
  * @property {boolean} [download] Download the files that it writes.
  * @property {boolean} [quiet] Its result is shown elsewhere, so the terminal stays folded.
  * @property {Element} [beside] The button that runs it. `onText` gets text of this width, without advice for a terminal.
@@ -55,6 +58,8 @@ export class Lab extends EventTarget {
   #isLoaded = false;
   /** The running job was asked for while this tab still showed an earlier state of the attempt. */
   #isJobOutdated = false;
+  /** How often this tab has shown another tab's work. */
+  #followCount = 0;
 
   /**
    * @param {App} app
@@ -91,14 +96,17 @@ export class Lab extends EventTarget {
   queue(work) {
     /** @param {string} message */
     const onError = (message) => this.terminal.print([[`✗ ${message}`, "red"]]);
+    const followCount = this.#followCount;
     this.idle = this.app.session.queue(async (job) => {
-      this.#isJobOutdated = await this.#selectNewerAttempt();
+      const isBehind = await this.#selectNewerAttempt();
       if (job.fresh || !this.#isLoaded) await this.#load(job);
-      if (this.#isJobOutdated && job.isCurrent()) {
+      if (isBehind && job.isCurrent()) {
         await this.show(job);
         this.playback.skip();
+        this.#followCount++;
         this.dispatchEvent(new Event("follow"));
       }
+      this.#isJobOutdated = isBehind || followCount !== this.#followCount;
       await work(job);
     }, { owner: this.owner, onError });
     return this.idle;
@@ -168,13 +176,14 @@ export class Lab extends EventTarget {
    * @param {Job} job
    * @param {string} line
    * @param {RunOptions} options
+   * @returns {Promise<boolean>} False if another tab's work has come first.
    */
   async execute(job, line, options = {}) {
     const { terminal } = this;
     const { stage } = this.app;
-    if (this.#isJobOutdated) {
-      if (job.isCurrent()) stage.notify(t("ex.elsewhere"));
-      return;
+    if (this.#isJobOutdated && !options.isAutomatic) {
+      openDialog(t("ex.conflict"), el("p", {}, t("ex.elsewhere")));
+      return false;
     }
     const isAboutExercises = EXERCISE_COMMAND.test(line);
     if (isAboutExercises) await this.#enterAttempt(job, await job.request("started-by", { line }));
@@ -187,7 +196,10 @@ export class Lab extends EventTarget {
     const { last: before, latest: sceneBefore } = stage.player.timeline;
     setUnsavedCommand(line);
     const columns = terminal.columnsIn(options.beside);
-    const result = await job.request("do", { line, input, columns, attempts, forCard: Boolean(options.beside) });
+    const names = namesForPython(this.exercise);
+    const result = await job.request("do", { line, input, columns, attempts, names, forCard: Boolean(options.beside) });
+    if (result.typedNames) adoptTypedNames(result.typedNames);
+    let isKept = true;
     await stage.player.holdDuring(async () => {
       await this.show(job);
       if (job.isCurrent()) this.playback.begin();
@@ -199,9 +211,11 @@ export class Lab extends EventTarget {
         const refusal = stage.showRefusal(result.refusal, sceneBefore);
         this.#present({ ...result, error: refusal || result.error }, output, before, options);
       }
-      await this.save(job);
+      if (options.isAutomatic) takeUnsavedCommand();
+      else isKept = await this.save(job);
       this.dispatchEvent(new Event("change"));
     });
+    return isKept;
   }
 
   /**
@@ -222,8 +236,13 @@ export class Lab extends EventTarget {
     });
   }
 
-  /** @param {Job} job */
+  /**
+   * A solved step is checked first, so that a tab that follows has nothing left to save.
+   * @param {Job} job
+   * @returns {Promise<boolean>} False if another tab has saved the attempt meanwhile.
+   */
   async save(job, { hasWork = true } = {}) {
+    if (this.exercise) await job.request("check-if-solved", { last: this.terminal.history.at(-1) });
     const previous = this.saved && keyOf(this.saved) === this.key ? this.saved : null;
     const { voters, observers, latest } = this.app.stage.player.timeline;
     const preview = job.isCurrent() ? { voters, observers, scene: latest } : undefined;
@@ -241,12 +260,19 @@ export class Lab extends EventTarget {
     [this.exercise = ""] = exercisesIn(lab);
     this.saved = this.exercise ? asAttempt(lab, this.exercise) : lab;
     if (job.isCurrent()) this.app.remember(this.owner);
+    let hasLostRace = false;
     if (!this.isExperiment) {
       requestPersistence();
-      const saving = this.exercise ? saveAttempt(this.saved, previous, hasWork) : saveLab(this.saved, previous);
-      await saving.catch(() => this.app.stage.notify(t("unsaved")));
+      try {
+        if (this.exercise) hasLostRace = await saveAttempt(this.saved, previous, hasWork);
+        else await saveLab(this.saved, previous);
+      } catch {
+        this.app.stage.notify(t("unsaved"));
+      }
     }
     takeUnsavedCommand();
+    if (hasLostRace) openDialog(t("ex.conflict"), el("p", {}, t("ex.conflict.kept")));
+    return !hasLostRace;
   }
 
   /** @returns {Promise<boolean>} Whether another tab has begun, changed or deleted this lab's attempt. */
@@ -290,6 +316,7 @@ export class Lab extends EventTarget {
     if (isText && !drawn) terminal.showFromStart(output);
     if (result.waits || (isText && !drawn && !options.quiet && !options.onText)) terminal.unfold();
     if (options.onText && isText) options.onText(result.spans);
+    else if (result.error && options.onError) options.onError(result.error);
     else if (result.error && !drawn && (options.quiet || !terminal.element.open)) stage.notify(result.error);
     if (result.waits) terminal.input.focus();
     if (result.clear) terminal.clear();
@@ -323,7 +350,7 @@ export class Lab extends EventTarget {
     const { notice } = await job.request("restore", saved.state);
     if (!notice) return;
     await this.show(job);
-    await this.save(job);
+    await this.save(job, { hasWork: false });
     openDialog(t("upgraded"), ...notice.split("\n").map((/** @type {string} */ line) => el("p", {}, line)));
   }
 

@@ -4,7 +4,7 @@
 import { el } from "../core/dom.js";
 import { local, t } from "../core/i18n.js";
 import { isImpossible } from "./level-progress.js";
-import { studentButton } from "./student.js";
+import { studentLine } from "./student-view.js";
 
 /**
  * @param {{title: Translated, levels: Level[]}[]} chapters
@@ -19,11 +19,11 @@ export function mapView(chapters, progress) {
   };
   return [
     el("h2", {}, t("level.dare")),
+    studentLine(),
     score.solved === score.all ? ending(score) : el("p", {}, t("level.intro", score), " ", el("a", { href: "#course" }, t("story.course"))),
     ...chapters.map(({ title, levels }) => el("section", {},
       el("h3", {}, local(title)),
       el("div", { class: "tiles" }, ...levels.map((level) => tile(level, all.indexOf(level) + 1, progress))))),
-    studentButton(),
   ];
 }
 

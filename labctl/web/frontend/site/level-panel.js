@@ -4,6 +4,8 @@
 import { button, el, singleClick } from "../core/dom.js";
 import { local, t } from "../core/i18n.js";
 import { isImpossible, solutionForfeitsGoal } from "./level-progress.js";
+import { studentName } from "./student.js";
+import { namesIn, studentLine } from "./student-view.js";
 
 const TRIED_MIN = 2; // moves before a claim that the goal is impossible
 const INTRODUCTORY_LEVELS = 2; // these say how to play
@@ -26,7 +28,9 @@ export class LevelPanel {
     return [
       el("p", { class: "position" }, el("a", { href: "#levels" }, t("level.map")), ` · ${this.number} / ${screen.levels.length}`),
       el("h2", {}, local(level.title)),
-      wasSolved && (screen.handIn ?? this.#action("hand-in", () => screen.openHandIn(), false, t("level.hand-in.earlier"))),
+      studentLine(level),
+      wasSolved && el("div", { class: "hand-in" },
+        this.#points(), this.#action("hand-in", () => screen.handIn(), false, t("level.hand-in.earlier")), this.#handInOutcome()),
       ...this.#premise(),
       isForfeited && el("p", { class: "forfeited" }, el("small", { class: "note" }, t("level.forfeited"))),
       ...(screen.result ? this.#successView() : this.#playingView()),
@@ -37,10 +41,10 @@ export class LevelPanel {
   briefView() {
     const { screen, level } = this;
     if (screen.result) {
-      return [...this.#premise(), button({ id: "level-brief-result", class: "primary" }, () => screen.scrollToResult(), `${t("level.solved")} ↓`)];
+      return [studentLine(level), ...this.#premise(), button({ id: "level-brief-result", class: "primary" }, () => screen.scrollToResult(), `${t("level.solved")} ↓`)];
     }
     const limits = level.moves.filter((name) => level.limits[name]).map((name) => this.#describeMove(name));
-    return [...this.#premise(), this.#undoButton("brief-undo"), limits.length > 0 && el("p", { class: "limits" }, limits.join(" · "))];
+    return [studentLine(level), ...this.#premise(), this.#undoButton("brief-undo"), limits.length > 0 && el("p", { class: "limits" }, limits.join(" · "))];
   }
 
   #premise() {
@@ -119,16 +123,26 @@ export class LevelPanel {
       el("div", { class: "success", role: "status" },
         el("h3", {}, `${hasStar ? "★" : "✓"} ${t(headline)}`),
         !claimed && el("p", { class: "count" }, t(sawSolution ? "level.count.solution" : "level.count", { moves: screen.result, par: level.par })),
-        el("p", { id: "level-points" }, t("level.points", screen.progress.pointsOf(level))),
+        this.#points(),
         sawSolution && el("p", {}, claimed ? local(screen.lastClaim?.text) : el("code", {}, screen.attempt.played.join(" · "))),
         el("p", {}, local(level.explanation))),
       el("div", { class: "actions" },
         this.#nextButton(),
         this.#action("again", () => screen.playAgain()),
         this.#action("share", () => screen.share()),
-        !screen.handIn && this.#action("hand-in", () => screen.openHandIn(), false, t("do.ex.submit"))),
-      screen.handIn ?? el("div"),
+        this.#action("hand-in", () => screen.handIn(), false, t("do.ex.submit"))),
+      this.#handInOutcome(),
     ];
+  }
+
+  #points() {
+    const { screen, level } = this;
+    return el("p", { id: "level-points" }, t("level.points", screen.progress.pointsOf(level)),
+      studentName() && el("small", {}, t("ex.signed", { names: namesIn(level) })));
+  }
+
+  #handInOutcome() {
+    return el("p", { id: "level-saved", role: "status" }, this.screen.handInOutcome);
   }
 
   #nextButton() {

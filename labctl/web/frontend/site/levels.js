@@ -6,14 +6,15 @@
 /** @import {Level} from "./level-progress.js" */
 import { el, fill, keepingFocus } from "../core/dom.js";
 import { local, onLanguageChange, t } from "../core/i18n.js";
-import { handInForm } from "./level-hand-in.js";
+import { download } from "./files.js";
 import { mapView } from "./level-map.js";
 import { hasMoves, levelMoves } from "./level-moves.js";
 import { LevelPanel } from "./level-panel.js";
 import { Progress, isImpossible, newAttempt, resumedAttempt, solutionForfeitsGoal } from "./level-progress.js";
 import { shareLink } from "./share.js";
 import { onSettingChange, readSetting, writeSetting } from "./storage.js";
-import { onNameChange } from "./student.js";
+import { onStudentChange, signatureOf } from "./student.js";
+import { withName } from "./student-view.js";
 
 /** @param {Status} status */
 const triesIn = ({ played, refusals }) => played.length + refusals;
@@ -36,8 +37,8 @@ export class LevelsScreen {
   result = 0;
   /** The number of moves to beat, from a challenge link. */
   challenge = 0;
-  /** @type {HTMLElement | null} The form that asks for the student's name. */
-  handIn = null;
+  /** What the last click on Save submission has done. */
+  handInOutcome = "";
 
   /** @param {App} app */
   constructor(app) {
@@ -50,7 +51,10 @@ export class LevelsScreen {
       this.#finishIfSolved();
     });
     onLanguageChange(() => this.#draw());
-    onNameChange(() => this.#draw());
+    onStudentChange(() => {
+      this.handInOutcome = ""; // the saved file has the former names
+      this.#draw();
+    });
     onSettingChange((name) => name === "levels" && this.#draw());
   }
 
@@ -70,7 +74,8 @@ export class LevelsScreen {
     // In older links to an impossible level, `beat` counts claims. Nobody has beaten par.
     const beat = parseInt(route.get("beat") ?? "", 10);
     this.challenge = level && !isImpossible(level) && beat >= level.par ? beat : 0;
-    this.status = this.handIn = null;
+    this.status = null;
+    this.handInOutcome = "";
     this.result = 0;
     this.playingSolution = false;
     if (level) {
@@ -237,12 +242,22 @@ export class LevelsScreen {
     shareLink(`level=${this.level?.id}${toBeat}`, t("level.share.why"));
   }
 
-  openHandIn() {
-    const { level } = this;
+  /** Download the best attempt for `labctl grade`, with the help that was taken in any attempt. */
+  handIn() {
+    const { level, progress } = this;
     if (!level) return;
-    this.handIn ??= handInForm(this.app.session, level, this.progress);
-    this.#draw();
-    this.handIn.querySelector("input")?.focus();
+    withName(level, () => {
+      const help = { hints: progress.hintsSeen(level), sawSolution: progress.sawSolution(level) };
+      const body = { ...signatureOf(level), ...progress.bestAttempt(level), ...help };
+      this.app.session.queue(async (job) => {
+        const { name, content, error } = await job.request("submit-level", body);
+        if (!error) download(name, content);
+        if (!job.isCurrent()) return;
+        this.handInOutcome = error ?? t("level.handed-in", { name });
+        this.#draw();
+        this.#scrollToLast("#level-saved");
+      });
+    });
   }
 
   #draw() {

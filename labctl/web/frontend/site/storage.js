@@ -23,12 +23,15 @@ function read(key) {
 /**
  * @param {string} key
  * @param {unknown} value
+ * @returns {boolean} Whether the browser has stored it.
  */
 function write(key, value) {
   try {
     localStorage.setItem(key, JSON.stringify(value));
+    return true;
   } catch (error) {
     console.info(error); // the site works without it
+    return false;
   }
 }
 
@@ -53,6 +56,9 @@ function reloadForOtherStudent() {
 
 export function followProfile() {
   window.addEventListener("storage", ({ key }) => key === PROFILE_KEY && reloadForOtherStudent());
+  window.addEventListener("pageshow", ({ persisted }) => { // a page that Back restores has missed all events
+    if (persisted && (read(PROFILE_KEY) ?? 0) !== profile) reloadForOtherStudent();
+  });
 }
 
 /**
@@ -61,7 +67,7 @@ export function followProfile() {
  */
 export const readSetting = (name, owner = profile) => read(`${nameOfProfile(owner)} ${name}`);
 
-/** @type {(name: string, value: unknown, owner?: number) => void} */
+/** @type {(name: string, value: unknown, owner?: number) => boolean} */
 export const writeSetting = (name, value, owner = profile) => write(`${nameOfProfile(owner)} ${name}`, value);
 
 /** @param {(name: string) => unknown} listener Called when another tab has written a setting. */

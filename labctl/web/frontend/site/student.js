@@ -1,113 +1,106 @@
-// The student's name. Exercises, levels and code share it, so it is typed only once.
-// A dialog corrects it, or hands the browser to another student.
-import { button, closeDialog, el, openDialog } from "../core/dom.js";
-import { language, t } from "../core/i18n.js";
-import { setPartners } from "./partners.js";
-import { onSettingChange, profile, profileCount, readSetting, switchProfile, writeSetting } from "./storage.js";
+// Who is working: the student's name and partners. Exercises, levels and code read them here, and keep no copy.
+// student-view.js shows and changes them.
+import { language } from "../core/i18n.js";
+import { onSettingChange, readSetting, switchProfile, writeSetting } from "./storage.js";
+
+/** @typedef {{student: string, partners: string}} Signature The names in a submission. */
+/**
+ * An exercise or a level. An attempt also has the names that Python last wrote into it.
+ * @typedef {{id?: string} & Partial<Signature>} Work
+ */
 
 const CORRECTIONS = "name corrections";
-const NAME_FIELD = { type: "text", autocomplete: "name", required: true, pattern: ".*\\S.*", maxlength: 200 };
+const SETTINGS = ["student", "partners", CORRECTIONS];
 const changes = new EventTarget();
+/** @type {Map<string, unknown>} What the browser refused to store lasts until a reload. */
+const unsaved = new Map();
 
-/** @returns {string} */
-export const studentName = () => readSetting("student") ?? "";
+/** @type {(name: string) => any} */
+const read = (name) => unsaved.get(name) ?? readSetting(name);
 
-/** @returns {Record<string, string>} By former name. An attempt takes its new name when it is next opened. */
-export const nameCorrections = () => readSetting(CORRECTIONS) ?? {};
-
-/** @param {string} name */
-export function rememberStudent(name) {
-  writeSetting("student", name);
-  const corrections = nameCorrections();
-  delete corrections[name];
-  writeSetting(CORRECTIONS, corrections);
+/** @type {(name: string, value: unknown) => void} */
+function write(name, value) {
+  if (writeSetting(name, value)) unsaved.delete(name);
+  else unsaved.set(name, value);
 }
 
-/** @param {() => unknown} listener Called when a name has been corrected, in any tab. */
-export function onNameChange(listener) {
-  changes.addEventListener("change", listener);
-  onSettingChange((name) => name === CORRECTIONS && listener());
+/** @returns {string} */
+export const studentName = () => read("student") ?? "";
+
+/** @returns {Record<string, string>} By former name. */
+const corrections = () => read(CORRECTIONS) ?? {};
+
+/** @param {string} name */
+const corrected = (name) => (Object.hasOwn(corrections(), name) ? corrections()[name] : name);
+
+/**
+ * Releases stored partners for each exercise. Those count until the student next changes the partners.
+ * @param {string} exercise
+ * @returns {string | null} Null if they were never given.
+ */
+const partnersFor = (exercise) => read("partners") ?? read(`partners ${exercise}`) ?? (read("last partners") || null);
+
+/**
+ * The names that a file saved now would have. An attempt that was begun under another student's name keeps it.
+ * @param {Work} work
+ * @returns {Signature}
+ */
+export function signatureOf({ id = "", student = "", partners = "" } = {}) {
+  return { student: corrected(student) || studentName(), partners: partnersFor(id) ?? partners };
 }
 
 /**
- * @param {string} former
- * @param {string} name
+ * Sent with each command, so that labctl/site/names.py arrives at the same signature.
+ * @param {string} exercise
  */
-function correctName(former, name) {
-  const earlier = Object.entries(nameCorrections()).map(([from, to]) => [from, to === former ? name : to]);
-  writeSetting(CORRECTIONS, Object.fromEntries([...earlier, [former, name]]));
-  rememberStudent(name);
+export const namesForPython = (exercise) => ({ student: studentName(), corrections: corrections(), partners: partnersFor(exercise) });
+
+/**
+ * The only way to change the student's name or partners.
+ * @param {Signature} shown
+ * @param {Signature} wanted
+ */
+export function changeSignature(shown, wanted) {
+  if (wanted.partners !== shown.partners) write("partners", wanted.partners);
+  if (wanted.student !== shown.student) rename(corrected(shown.student), wanted.student);
   changes.dispatchEvent(new Event("change"));
 }
 
 /**
+ * @param {string} former None for the first name that is given.
+ * @param {string} name
+ */
+function rename(former, name) {
+  const pairs = Object.entries(corrections()).map(([from, to]) => [from, to === former ? name : to]);
+  if (former) pairs.push([former, name]);
+  write(CORRECTIONS, Object.fromEntries(pairs.filter(([from]) => from !== name)));
+  if (!studentName() || studentName() === former) write("student", name);
+}
+
+/**
+ * Take over `--partner`, or a first name, from a command in the terminal.
+ * @param {Partial<Signature>} typed
+ */
+export function adoptTypedNames({ student, partners }) {
+  if (student && !studentName()) rename("", student);
+  if (partners !== undefined) write("partners", partners);
+  changes.dispatchEvent(new Event("change"));
+}
+
+/** @param {() => unknown} listener Called when a name or the partners have changed, in any tab. */
+export function onStudentChange(listener) {
+  changes.addEventListener("change", listener);
+  onSettingChange((name) => SETTINGS.includes(name) && listener());
+  window.addEventListener("pageshow", ({ persisted }) => persisted && listener());
+}
+
+/**
  * @param {number} number A profile.
- * @param {string} name Of a new student, if it is known.
+ * @param {Partial<Signature>} signature Of a new student, as far as it is known.
  */
-function handOver(number, name = "") {
+export function handOver(number, { student, partners } = {}) {
   if (!readSetting("language", number)) writeSetting("language", language(), number);
-  if (name) writeSetting("student", name, number);
+  if (student) writeSetting("student", student, number);
+  if (partners) writeSetting("partners", partners, number);
   switchProfile(number);
-}
-
-/**
- * @param {string} shownName None if this student has given none yet.
- * @param {string} typedName
- */
-function openStudentDialog(shownName, typedName = shownName) {
-  const others = [...Array(profileCount()).keys()].filter((number) => number !== profile);
-  /** @param {number} number */
-  const nameOf = (number) => readSetting("student", number) ?? t("student.unnamed", { number: number + 1 });
-  const field = el("input", { id: "student-name", ...NAME_FIELD, value: typedName });
-  const isTaken = () => others.some((number) => nameOf(number) === field.value.trim());
-  const newName = () => (field.value.trim() === shownName || isTaken() ? "" : field.value.trim());
-  // Enter does nothing: only the student knows whether this name is a correction, or somebody else's.
-  const correct = () => {
-    field.setCustomValidity(isTaken() ? t("student.taken") : "");
-    if (!field.reportValidity()) return;
-    correctName(shownName, field.value.trim());
-    closeDialog();
-  };
-  openDialog(t("student.title"),
-    shownName && el("div", { class: "student-form" }, el("label", {}, t("code.student"), field)),
-    el("p", {}, t("student.others")),
-    el("div", { id: "students", class: "buttons" },
-      ...others.map((number) => button({}, () => handOver(number), t("student.continue", { name: nameOf(number) }))),
-      button({ id: "student-new" }, () => handOver(profileCount(), newName()), t("student.new"))),
-    shownName && el("p", {}, t("student.same", { name: shownName })),
-    shownName && el("div", { class: "buttons" }, button({ id: "student-correct" }, correct, t("student.correct"))));
-}
-
-/** @param {string} name As the work on the screen is signed. */
-export function studentButton(name = studentName()) {
-  if (!name && profileCount() === 1) return null;
-  return button({ class: "student plain" }, () => openStudentDialog(name), name ? t("student.not", { name }) : t("student.title"));
-}
-
-/**
- * The form that starts an exercise. It offers the last one's names.
- * @param {{field: string, button: string, why: string}} form The first two are ids.
- * @param {(student: string) => unknown} start
- * @param {() => string} exercise Its id.
- */
-export function nameForm({ field, button: buttonId, why }, start, exercise) {
-  const name = el("input", { id: field, ...NAME_FIELD });
-  const partners = el("input", { id: `${field}-partners`, type: "text", autocomplete: "off" });
-  [name.value, partners.value] = [studentName(), readSetting("last partners") ?? ""];
-  /** @param {Event} event */
-  const onsubmit = (event) => {
-    event.preventDefault();
-    const [student, others] = [name.value.trim(), partners.value.trim()];
-    if (!student) return;
-    if (studentName() && student !== studentName()) {
-      openStudentDialog(studentName(), student);
-      return;
-    }
-    rememberStudent(student);
-    writeSetting("last partners", others);
-    if (others) setPartners(exercise(), others);
-    start(student);
-  };
-  return el("form", { onsubmit }, el("p", {}, why), el("label", {}, t("code.student"), name),
-    el("label", {}, t("ex.partners"), partners), el("button", { id: buttonId, class: "primary" }, t("ex.begin")), studentButton());
 }

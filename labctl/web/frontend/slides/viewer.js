@@ -1,6 +1,6 @@
 // The large pane of a slide: a picture that stays from slide to slide, or sheets to read.
 /** @import {Client} from "../core/client-frame.js" */
-/** @import {Entry, Scene} from "../core/types.js" */
+/** @import {Entry} from "../core/types.js" */
 /** @import {Film, Shot, Slide} from "./types.js" */
 import { ClientPicture } from "../clients/picture.js";
 import { serverStrip } from "../clients/strip.js";
@@ -13,18 +13,14 @@ import { fitText, isLong, marked, sheetElement } from "./words.js";
 
 const UNHURRIED_STOPS_MAX = 8; // with more, playback is faster, and takes about as long
 
-/** @param {Client[]} clients If some have names, the story is theirs; whether they know of an expiry may be the next question. */
+/** @param {Client[]} clients If some have names, the story is theirs. */
 function cast(clients) {
   if (clients.every(({ name }) => Number(name))) return clients;
-  const shown = clients.filter(({ name, link }) => !Number(name) || link !== "closed");
-  return shown.map((client) => (client.lease?.state === "expired" ? { ...client, lease: null } : client));
+  return clients.filter(({ name, link }) => !Number(name) || link !== "closed");
 }
 
-/** @type {(entry: Entry, shot: Shot) => Entry} The last entry puts back the evidence that the picture has dropped. */
-function keeping(entry, { keeps }) {
-  const clients = /** @type {Scene["clients"]} */ ({ ...entry.changes?.clients, ...keeps.clients });
-  return { ...entry, changes: { ...entry.changes, ...keeps, clients } };
-}
+/** @type {(entry: Entry, shot: Shot) => Entry} */
+const keeping = (entry, { keeps }) => ({ ...entry, changes: { ...entry.changes, ...keeps } });
 
 export class Viewer {
   player = new Player();

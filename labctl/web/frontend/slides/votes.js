@@ -4,13 +4,15 @@ import { el } from "../core/dom.js";
 import { t } from "../core/i18n.js";
 import { OTHER, marked } from "./words.js";
 
+const UNSENT_KEY = `unsent hands ${location.pathname}`;
+
 /** @param {string} typed Null if it is no number. */
 function handsIn(typed = "") {
   const digits = typed.normalize("NFKC").trim();
   return /^\d{0,4}$/.test(digits) ? Number(digits) : null;
 }
 
-/** @type {(poll: string, answer: string) => string} Each run of `ex present` has its own path. */
+/** @type {(poll: string, answer: string) => string} Each class has its own path, which a restart keeps. */
 const keyOf = (poll, answer) => `${location.pathname} ${poll} ${answer}`;
 
 /**
@@ -23,11 +25,13 @@ const rowsOf = ({ choices }) => (choices.some(([answer]) => answer === OTHER) ? 
 export class Votes {
   /** @type {Record<string, Record<string, number>>} By poll and answer. */
   #phones = {};
-  #isOffline = false;
+  /** @type {"" | "offline" | "expired"} */
+  #trouble = "";
   /** @type {Record<string, string>} As typed, by poll and answer. */
   hands = {};
   /** @type {Map<string, [poll: string, answer: string, typed: string]>} Hands that labctl has yet to get, by key. */
   #unsent = new Map();
+  #isServed = location.protocol !== "file:";
   /** What labctl last heard of this window. */
   #reported = { poll: "", isOpen: false };
 
@@ -35,8 +39,18 @@ export class Votes {
   constructor(onChange) {
     try {
       this.hands = sessionStorage; // outlives a reload, but not the tab
+      this.#unsent = new Map(JSON.parse(localStorage.getItem(UNSENT_KEY) ?? "[]"));
+      for (const [key, [, , typed]] of this.#unsent) this.hands[key] = typed;
     } catch { /* the browser keeps nothing */ }
     this.onChange = onChange;
+  }
+
+  /** Hands that were typed while labctl was stopped must outlive this tab. */
+  #storeUnsent() {
+    try {
+      if (this.#unsent.size) localStorage.setItem(UNSENT_KEY, JSON.stringify([...this.#unsent]));
+      else localStorage.removeItem(UNSENT_KEY);
+    } catch { /* the browser keeps nothing */ }
   }
 
   /**
@@ -47,25 +61,32 @@ export class Votes {
   async refresh(poll, isOpen) {
     const body = new URLSearchParams({ poll });
     const before = this.#reported;
-    if (poll !== before.poll || isOpen !== before.isOpen) {
+    if (poll !== before.poll || isOpen !== before.isOpen || this.#trouble) { // it may have been restarted
       body.set("kind", isOpen ? "ask" : "count");
       if (before.isOpen) body.set("left", before.poll);
     }
     const sent = new Map(this.#unsent);
     if (sent.size) body.set("hands", JSON.stringify([...sent.values()]));
     try {
-      const { votes, hands } = await (await fetch(location.pathname, { method: "POST", body })).json();
+      const response = await fetch(location.pathname, { method: "POST", body });
+      if (response.status === 404) {
+        this.#trouble = "expired";
+        this.onChange();
+        return;
+      }
+      const { votes, hands } = await response.json();
       this.#reported = { poll, isOpen };
       this.#phones[poll] = votes;
       for (const [key, entry] of sent) {
         if (this.#unsent.get(key) === entry) this.#unsent.delete(key);
       }
+      if (sent.size) this.#storeUnsent();
       for (const [answer, typed] of Object.entries(hands)) {
         if (!this.#unsent.has(keyOf(poll, answer))) this.hands[keyOf(poll, answer)] = typed;
       }
-      this.#isOffline = false;
+      this.#trouble = "";
     } catch {
-      this.#isOffline = true;
+      this.#trouble = "offline";
     }
     this.onChange();
   }
@@ -85,6 +106,7 @@ export class Votes {
       const oninput = ({ target }) => {
         this.hands[key] = target.value;
         this.#unsent.set(key, [poll, answer, target.value]);
+        if (this.#isServed) this.#storeUnsent();
         this.onChange();
       };
       return el("label", {}, el("span", {}, ...marked(label)), el("b"), el("input", { inputmode: "numeric", placeholder: "+", value: this.hands[key], oninput }));
@@ -117,6 +139,7 @@ export class Votes {
    * @param {boolean} isCounting
    */
   summary(slide, isCounting) {
+    if (this.#trouble === "expired") return t("slides.expired");
     const counts = this.#countsOf(slide);
     const total = counts.reduce((sum, count) => sum + count, 0);
     if (slide.kind === "answer") {
@@ -125,6 +148,6 @@ export class Votes {
     }
     const typed = slide.choices.map(([answer]) => this.hands[keyOf(slide.poll, answer)]).find((hands) => handsIn(hands) === null);
     if (isCounting) return typed ? t("slides.no-count", { typed }) : t("slides.hands");
-    return this.#isOffline ? t("slides.offline") : t("slides.answers", { total });
+    return this.#trouble ? t("slides.offline") : t("slides.answers", { total });
   }
 }

@@ -1,6 +1,6 @@
 // The texts of a slide. They are never markup, except that backticks mark code.
 /** @import {Translated} from "../core/types.js" */
-/** @import {Sheet, Slide} from "./types.js" */
+/** @import {EvidenceRow, Sheet, Slide} from "./types.js" */
 import { el, icon } from "../core/dom.js";
 import { local, t } from "../core/i18n.js";
 
@@ -56,12 +56,21 @@ export function wordsOf({ kind, asked, title, rule, choices, points, commands },
   ];
 }
 
+/** @param {Element} box */
+export const overflows = (box) => box.scrollHeight > box.clientHeight || box.scrollWidth > box.clientWidth;
+
 /** @param {HTMLElement} box Its text becomes as large as fits. */
 export function fitText(box) {
   for (const size of SIZES) {
     box.style.setProperty("--size", String(size));
-    if (box.scrollHeight <= box.clientHeight && box.scrollWidth <= box.clientWidth) return;
+    if (!overflows(box)) return;
   }
+}
+
+/** @param {EvidenceRow} row */
+export function evidenceElement({ time, who, what, why, is_cited: isCited, is_context: isContext }) {
+  const reason = local(why) && el("span", { class: "why" }, ...marked(why));
+  return el("li", { "data-cited": isCited, "data-context": isContext }, el("span", { class: "time" }, time), el("b", {}, who), el("span", {}, ...marked(what), " ", reason));
 }
 
 /** @param {Sheet} sheet */

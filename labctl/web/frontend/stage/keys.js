@@ -12,6 +12,8 @@ export function showKeys() {
   openDialog(t("help"), el("dl", {}, ...rows));
 }
 
+const VIEW_KEYS = ["1", "2", "3", "4", "c", "d"];
+
 /**
  * @param {Stage} stage
  * @param {KeyboardEvent} event
@@ -57,6 +59,7 @@ export function listenForKeys(stage) {
     const keys = shortcuts(stage, event);
     if (!Object.hasOwn(keys, event.key) || !stage.element.offsetParent) return;
     event.preventDefault();
+    if (VIEW_KEYS.includes(event.key)) stage.isViewChosen = true;
     keys[event.key]();
   });
 }

@@ -77,6 +77,17 @@ function linkMoves(a, b, scene) {
   ];
 }
 
+/**
+ * Programs may elect a leader of their own, so beside them the button names the server.
+ * @param {number} sid
+ * @param {Scene} scene
+ */
+function killLeaderMove(sid, scene) {
+  const kill = move("kill-leader", ["kill", sid]);
+  const hasPrograms = scene.clients.clients.some(({ program }) => program);
+  return hasPrograms ? { ...kill, label: t("do.kill-server", { sid }) } : kill;
+}
+
 /** @type {Moves} */
 export function standardMoves(target, scene, subject) {
   if (target?.kind === "session") {
@@ -90,7 +101,7 @@ export function standardMoves(target, scene, subject) {
   if (target) return requests;
   const showsSessions = subject === "clients" && scene.clients.clients.some(({ handle }) => handle);
   const moves = showsSessions ? [waitMove()] : requests;
-  if (scene.leader !== null) moves.push(move("kill-leader", ["kill", scene.leader]));
+  if (scene.leader !== null) moves.push(killLeaderMove(scene.leader, scene));
   if (sids.some((sid) => serverIn(scene, sid).state === "DOWN" && !scene.removed.includes(sid))) moves.push(move("start-all", ["start", "down"]));
   const awaited = scene.quorum ? [] : sids.filter((sid) => serverIn(scene, sid).state === "PAUSED");
   moves.push(...awaited.map((sid) => move("resume-server", ["resume", sid], { sid })));

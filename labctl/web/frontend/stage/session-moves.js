@@ -16,11 +16,13 @@ const move = (name, ...args) => ({ name, label: t(`do.${name}`, { seconds: WAIT_
  */
 export function sessionMoves({ name, handle, claim, link, notice }, scene) {
   if (!handle) return [];
-  const { target, cutBy, release, look } = handle;
+  const { target, cutBy, release, look, kill, start } = handle;
   const moves = [];
   if (cutBy) moves.push(move("heal-client", "heal", cutBy));
   else if (target) moves.push(move("cut-client", "cut", target));
-  if (target.startsWith("client:")) moves.push(move("kill-client", "disconnect", target, "--crash"));
+  if (start) moves.push(move("start-client", "start", start));
+  else if (kill) moves.push(move("kill-client", "kill", kill));
+  else if (target.startsWith("client:")) moves.push(move("kill-client", "disconnect", target, "--crash"));
   if (target && scene.quorum) moves.push(move("expire", "expire", target));
   if (release && (link === "connected" || link === "lagging")) {
     const isQueued = claim?.kind === "queued";

@@ -53,6 +53,8 @@ export class Stage {
   stepping = { stepping: false, messages: [] };
   /** @type {LogRow[]} */
   logRows = [];
+  /** Whether the reader has picked a view, from the menu or with a key. */
+  isViewChosen = false;
   /** @type {unknown[]} */
   #fetched = [];
   #suggestion = "";
@@ -208,6 +210,7 @@ export class Stage {
 
   /** @param {string} choice One of `VIEWS`. */
   #choose(choice) {
+    this.isViewChosen = true;
     const [name, depth] = choice.split("-");
     if (depth) {
       this.setSubject(/** @type {Subject} */ (name));

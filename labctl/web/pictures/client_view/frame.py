@@ -16,7 +16,6 @@ Unrecorded = Literal[
     "java",
     "watches",
     "old-watches",
-    "reconnected",
     "requests",
     "crowd",
 ]
@@ -67,6 +66,8 @@ class Handle(NamedTuple):
     cut_by: str  # the fault that isolates it
     release: str = ""  # the request that deletes its ephemeral znode
     look: str = ""  # the request that lists that znode's queue
+    kill: str = ""  # its program, while that runs
+    start: str = ""  # its program, once that has ended
 
 
 class Program(NamedTuple):
@@ -75,6 +76,10 @@ class Program(NamedTuple):
     name: str
     is_paused: bool = False
     last_line: str = ""  # of its output
+    is_stopping: bool = False  # it was asked to exit
+    end: str = ""  # finished | stopped | killed | exited (with an error) | signal
+    code: int = 0  # of its exit, or that signal
+    error: str = ""  # from standard error, if it has failed
 
 
 class Client(NamedTuple):
@@ -97,6 +102,7 @@ class Client(NamedTuple):
     faults: tuple[str, ...] = ()  # their kinds
     handle: Handle | None = None
     program: Program | None = None
+    is_outside: bool = False  # it is not labctl's own client
 
 
 class Znode(NamedTuple):

@@ -1,20 +1,20 @@
 """Keeps the picture of clients and its captions in step with a recording."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import Any
 
 from labctl.core.events.cluster_state import ClusterState
-from labctl.core.events.lab_events import JavaStarted, NodeEnded
+from labctl.core.events.lab_events import JavaStarted
+from labctl.core.events.session import SessionChange
 from labctl.core.events.sessions import Sessions
+from labctl.core.events.trees import Tree, Trees, parent_of
 from labctl.web.pictures.client_view import captions
+from labctl.web.pictures.client_view.card import Card
+from labctl.web.pictures.client_view.cards import Cards
 from labctl.web.pictures.client_view.frame import Frame, Message, Outcome, Unrecorded
 from labctl.web.pictures.client_view.scene import Scene
-from labctl.web.pictures.client_view.session import Session
-from labctl.web.pictures.client_view.tracker import SessionTracker
-from labctl.web.pictures.client_view.trees import Tree, Trees, parent_of
 from labctl.web.pictures.json_data import to_json
 from labctl.web.pictures.write_captions import Caption, caption
-from labctl.web.pictures.writes import Writes, acknowledged_zxid
 from node import client_events, fault_events
 from node.client_events import WRITE_OPS, ClientDid
 from node.events import Record, SessionOpened, SessionRefused, TxnsProposed
@@ -28,44 +28,42 @@ class ClientView:
     """The frame after the last record that was applied."""
 
     def __init__(self) -> None:
-        self.trees = Trees()
-        self.sessions = SessionTracker()
+        self.cards = Cards()
         self.frame = _EMPTY_FRAME
         self.fields: dict[str, Any] = {}  # the frame as JSON, once it shows something
-        self.has_coordination = False  # some session has coordinated with others
+        self.has_coordination = False  # some card has coordinated with others
         self._earlier = Tree()
         self._closed: frozenset[int] = frozenset()
         self._values: dict[int, str] = {}
         self._has_watches = False
         self._had_java = False
-        self._gaps: set[int] = set()  # the sessions that have had one
+        self._decided = Tree()
         self._inputs: object = None  # of the frame
 
     def update(
         self,
         record: Record,
+        changes: Sequence[SessionChange],
         state: ClusterState,
-        writes: Writes,
-        names: Sessions,
+        sessions: Sessions,
         usual: Caption | None,
     ) -> Caption | None:
         """Apply a record and return its caption; `usual` is that beside the servers."""
-        before = dict(self.sessions.by_id)
-        has_changed = self.track(record, state, writes, names)
-        after = self.sessions.by_id
-        session = after.get(self.sessions.subject_of(record.event))
-        frame = self._next_frame(state, record.at_ms)
+        before = dict(self.cards.by_id)
+        has_changed = self.track(record, changes, state, sessions)
+        after = self.cards.by_id
+        card = after.get(self.cards.subject_of(record.event))
+        frame = self._next_frame(state, sessions.trees, record.at_ms)
         result = (
-            captions.event_caption(record, session, after, usual)
+            captions.program_caption(record.event, self.cards.programs, card)
+            or captions.event_caption(record, card, after, usual)
             or captions.commit_caption(frame if has_changed else None, before, after)
             or captions.session_caption(before, after)
             or _catch_up_caption(self.frame, frame, state)
         )
         if result:
-            message = _message(record, session, frame)
-            frame = frame._replace(
-                actor=session.name if session else "", message=message
-            )
+            message = _message(record, card, frame)
+            frame = frame._replace(actor=card.name if card else "", message=message)
         if frame != self.frame:
             self.frame = frame
             self.fields = to_json(frame)
@@ -76,53 +74,47 @@ class ClientView:
         return result
 
     def track(
-        self, record: Record, state: ClusterState, writes: Writes, names: Sessions
+        self,
+        record: Record,
+        changes: Sequence[SessionChange],
+        state: ClusterState,
+        sessions: Sessions,
     ) -> bool:
         """Apply a record without drawing it; return whether any znode has changed."""
-        old_tree = self.trees.decided
         self._note(record.event)
-        if record.node not in self.sessions.java:
-            self.trees.update(record, state, writes.snapshots)
-        self.sessions.update(record, state, self.trees, names)
-        tree = self.trees.decided
+        self.cards.update(record, changes, state, sessions)
+        old_tree, tree = self._decided, sessions.trees.decided
+        self._decided = tree
         has_changed = tree is not old_tree and tree.znodes != old_tree.znodes
         if has_changed:
             self._earlier, self._closed = old_tree, old_tree.sessions - tree.sessions
-        session = self.sessions.by_id.get(self.sessions.subject_of(record.event))
-        if session and session.coordinates:
+        card = self.cards.by_id.get(self.cards.subject_of(record.event))
+        if card and card.coordinates:
             self.has_coordination = True
         return has_changed
 
     def _note(self, event: object) -> None:
         match event:
-            case JavaStarted(sid=sid):
-                self.sessions.java.add(sid)
+            case JavaStarted():
                 self._had_java = True
-                self.trees.by_server.pop(sid, None)
-            case NodeEnded(sid=sid):
-                self.sessions.java.discard(sid)
             case client_events.WatchRequested() | client_events.ClientWrote():
                 self._has_watches = True
             case SessionOpened() if event.recorded_by:
                 self._has_watches = True
-            case client_events.ClientUnrecorded():
-                self._gaps.add(event.session)
-            case ClientDid(op="create" | "set") if zxid := acknowledged_zxid(event):
+            case ClientDid(op="create" | "set") if zxid := event.written_zxid:
                 self._values[zxid] = event.value
                 if len(self._values) > _VALUES_MAX:
                     del self._values[next(iter(self._values))]
 
-    def _next_frame(self, state: ClusterState, now_ms: float) -> Frame:
+    def _next_frame(self, state: ClusterState, trees: Trees, now_ms: float) -> Frame:
         """Compute the frame, unless the record has changed nothing that it shows."""
-        sessions = self.sessions.by_id
-        is_counting = any(s.silent_since_ms and not s.end for s in sessions.values())
-        unrecorded = tuple(self._unrecorded(state))
+        cards = self.cards.by_id
+        is_counting = any(s.silent_since_ms and not s.end for s in cards.values())
+        unrecorded = tuple(self._unrecorded(state, trees))
         inputs = (
-            dict(sessions),
-            [
-                tree.znodes
-                for tree in (self.trees.decided, *self.trees.by_server.values())
-            ],
+            dict(cards),
+            dict(self.cards.programs),
+            [tree.znodes for tree in (trees.decided, *trees.by_server.values())],
             state.faults,
             [(peer.serving, peer.phase) for peer in state.peers.values()],
             is_counting and now_ms,
@@ -133,38 +125,38 @@ class ClientView:
         self._inputs = inputs
         scene = Scene(
             state,
-            self.trees,
-            sessions,
-            self.sessions.former_names,
+            trees,
+            cards,
+            self.cards.former_names,
+            self.cards.programs,
             self._earlier,
             self._closed,
             self._values,
             now_ms,
-            has_java=bool(self.sessions.java),
+            has_java=bool(trees.java),
         )
         return scene.frame()._replace(
             actor=self.frame.actor, message=self.frame.message, unrecorded=unrecorded
         )
 
-    def _unrecorded(self, state: ClusterState) -> Iterator[Unrecorded]:
+    def _unrecorded(self, state: ClusterState, trees: Trees) -> Iterator[Unrecorded]:
         """Yield each part of the picture that is missing."""
-        if self.sessions.java or (self._had_java and not self.trees.by_server):
+        if trees.java or (self._had_java and not trees.by_server):
             yield "java"  # that covers the rest
             return
         if any(peer.is_standalone for peer in state.peers.values()):
             yield "writes"
-        elif not self.trees.decided.is_complete:
-            yield "writes" if self.trees.changes else "tree"
-        sessions = self.sessions.by_id
-        if any(key in self._gaps and not s.end for key, s in sessions.items()):
+        elif not trees.decided.is_complete:
+            yield "writes" if trees.changes else "tree"
+        cards = self.cards.by_id
+        if any(card.has_had_gap and not card.end for card in cards.values()):
             yield "requests"
-        if any(s.has_dropped_watches and not s.end for s in sessions.values()):
+        drawn = (card for card in cards.values() if not card.has_crashed)
+        if any(len(card.watches) < len(card.session.live_watches) for card in drawn):
             yield "old-watches"
-        if any(session.has_assumed_watches for session in sessions.values()):
-            yield "reconnected"
-        if self.sessions.skipped:
+        if self.cards.skipped:
             yield "crowd"
-        may_watch = any(s.name and not s.is_named for s in sessions.values())
+        may_watch = any(s.name and not s.is_named for s in cards.values())
         if may_watch and not self._has_watches:
             yield "watches"
 
@@ -179,26 +171,28 @@ def _catch_up_caption(
     return None
 
 
-def _message(record: Record, session: Session | None, frame: Frame) -> Message | None:
+def _message(record: Record, card: Card | None, frame: Frame) -> Message | None:
     """Return the request that this event ends, if a line can show it."""
     outcome: Outcome
-    if session is None:
+    if card is None:
         return None
     match event := record.event:
-        case TxnsProposed() if session.late_write:
-            path, outcome = session.late_write.path, "refused"
+        case TxnsProposed() if card.late_write:
+            path, outcome = card.late_write.path, "refused"
         case SessionRefused(why="saw-newer-zxid"):
             path, outcome = f"n{record.node}", "refused"
         case fault_events.RequestLost(path=path):
             outcome = "lost-request"
         case fault_events.ReplyLost(path=path):
             outcome = "lost-reply"
-        case ClientDid(result=result) if result not in ("unknown", "SESSION_EXPIRED"):
-            path = session.created or event.path
+        case ClientDid(outcome=result) if (
+            not result.is_unknown and result.error != "SESSION_EXPIRED"
+        ):
+            path = card.created or event.path
             failure: Outcome = "refused" if event.op in WRITE_OPS else "error"
-            outcome = "ok" if result.startswith("ok") else failure
+            outcome = "ok" if result.is_ok else failure
         case _:
             return None
     if outcome == "lost-request" and all(znode.path != path for znode in frame.znodes):
         path = parent_of(path)
-    return Message(session.name, path, outcome)
+    return Message(card.name, path, outcome)

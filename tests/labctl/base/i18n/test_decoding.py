@@ -1,6 +1,7 @@
 """Files that people edit are read the same, however they were saved."""
 
 import io
+import os
 import subprocess
 import sys
 import zipfile
@@ -8,12 +9,14 @@ import zipfile
 import pytest
 
 from labctl.base.console.console import Console
+from labctl.base.errors import USAGE, LabError
 from labctl.base.i18n.decoding import decode_code, decode_text
 from labctl.base.usercode.source import read_source
 from labctl.classroom.exercises import template
 from labctl.classroom.exercises.load import load
 from labctl.classroom.grader.downloads import _member_names
 from labctl.classroom.lms.roster import read_roster
+from labctl.core.execution.sandbox import Sandbox
 from labctl.diagnosis.logs import sources
 
 UNICODE = ("utf-8", "utf-8-sig", "utf-16", "utf-16-le", "utf-16-be")
@@ -41,13 +44,48 @@ def test_text_survives_its_encoding_and_line_endings(text, encoding):
         assert decode_text(text.replace("\n", newline).encode(encoding)) == text
 
 
-@pytest.mark.parametrize("encoding", ["utf-16", "gb18030"])
-def test_exercises_rosters_and_code_share_the_decoder(tmp_path, encoding):
+@pytest.mark.parametrize("encoding", [*UNICODE, "utf-32"])
+def test_exercise_is_read_in_any_form_of_unicode(tmp_path, encoding):
     path = tmp_path / "mine.yaml"
-    template.new(str(path), Console("en"))
+    template.new(str(path), Console("zh"))
     exercise = load(path)
     path.write_bytes(path.read_text("utf-8").replace("\n", "\r\n").encode(encoding))
     assert load(path) == exercise
+
+
+@pytest.mark.parametrize(("title", "encoding"), [("继续写入", "gbk"), ("é", "cp1252")])
+def test_exercise_in_a_code_page_is_refused_at_its_line(tmp_path, title, encoding):
+    path = tmp_path / "mine.yaml"
+    path.write_bytes(f"id: mine\r\ntitle: {title}".encode(encoding))
+    with pytest.raises(LabError, match=r"mine.yaml:2: .*Save it as UTF-8"):
+        load(path)
+
+
+@pytest.mark.parametrize("is_pipe", [False, True])
+@pytest.mark.parametrize("encoding", [*UNICODE, "gbk"])
+def test_sh_runs_a_script_in_unicode_and_refuses_any_other(tmp_path, encoding, is_pipe):
+    data = "create /city 北京\r\nget /city\r\n".encode(encoding)
+    if is_pipe:
+        reader, writer = os.pipe()
+        os.write(writer, data)
+        os.close(writer)
+        script = os.fdopen(reader, encoding="utf-8", errors="surrogateescape")
+    else:
+        (tmp_path / "steps.txt").write_bytes(data)
+        script = (tmp_path / "steps.txt").open(encoding="cp1252")  # as on Windows
+    with Sandbox() as box, script:
+        box.run("up", mute=True)
+        result = box.run("sh", stdin=script)
+    if encoding == "gbk":
+        assert result.code == USAGE
+        assert "the input contains bytes that are not UTF-8" in result.err
+    else:
+        assert "/city = 北京 " in result.out
+
+
+@pytest.mark.parametrize("encoding", ["utf-16", "gb18030"])
+def test_rosters_and_code_share_the_decoder(tmp_path, encoding):
+    path = tmp_path / "saved"
     path.write_bytes("姓名\r\n张伟\r\n".encode(encoding))
     assert [student.name for student in read_roster(path).students] == ["张伟"]
     assert read_source(path).text == "姓名\n张伟\n"

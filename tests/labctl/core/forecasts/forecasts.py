@@ -1,6 +1,7 @@
 """What the lab's promises and waits mean: each check makes it happen, and looks."""
 
 import json
+import math
 from itertools import combinations
 
 from tests.labctl.core.forecasts.sentences import find, nodes_in
@@ -8,6 +9,7 @@ from tests.labctl.core.forecasts.sentences import find, nodes_in
 CHECKS = {}  # by catalog key
 _TICKS_S = 4  # timeouts are checked once in a tick, and the last PING may be a tick old
 _BACKOFF_S = 65
+_HANDSHAKE_S = 10
 
 
 def check(*keys):
@@ -51,10 +53,15 @@ def leader_needs_every_follower(lab, _said):
 
 @check("verdict.yes")
 def write_commits(lab, said):
+    """Unless the lab has said that it outlasts a new client's handshake."""
     if find("waiting.SlowHandshakes", said.string):
         session_commits_too_late(lab, said)
         return
-    assert lab.write(_node_for_write(lab, lab.status()["leader"], said.string))
+    if lab.write(_node_for_write(lab, lab.status()["leader"], said.string)):
+        return
+    delay = find("waiting.BriefDelay", said.string)
+    assert delay, "the write has failed"
+    assert float(delay["seconds"]) >= _HANDSHAKE_S, "the write has failed"
 
 
 def _node_for_write(lab, leader, output):
@@ -101,6 +108,65 @@ def write_hangs(lab, _said):
     before = _epochs(lab)
     for sid in sorted(before.keys() - lab.nodes(state="STANDALONE"))[:1]:
         assert not lab.write(sid) or _epochs(lab).items() - before.items()
+
+
+def _left_ms(lab, ending):
+    """Return 0 for a fault that has ended in the last moments of the command."""
+    faults = {fault["id"]: fault["left_ms"] for fault in lab.status()["faults"]}
+    return faults.get(ending.split()[0], 0)
+
+
+def _wait_out(lab, ending, within_s=math.inf):
+    """Let a fault end by itself, and the servers regroup."""
+    left_ms = _left_ms(lab, ending)
+    assert left_ms <= within_s * 1000, f"{ending} is not about to end"
+    assert lab.run(f"wait {left_ms + 1000}ms")[0] == 0
+    assert _left_ms(lab, ending) == 0
+    lab.run(f"wait {_BACKOFF_S}s")
+
+
+@check("short.spare.timed")
+def voter_returns(lab, said):
+    def usable():
+        uncounted = find("waiting.Uncounted", lab.describe())
+        left_out = nodes_in(uncounted["servers"]) if uncounted else set()
+        return lab.nodes(serving=True) - left_out
+
+    if _left_ms(lab, said["ending"]) == 0:
+        return
+    before, paused = usable(), lab.nodes(state="PAUSED")
+    _wait_out(lab, said["ending"])
+    assert usable() - before or paused - lab.nodes(state="PAUSED"), "nobody is back"
+
+
+@check("waiting.BriefDelay")
+def writes_get_faster(lab, said):
+    seconds = float(said["seconds"])
+    _wait_out(lab, said["ending"], 2 * seconds + 1)
+    if slow := find("waiting.SlowCommits", lab.describe()):
+        assert float(slow["seconds"]) < seconds
+        return
+    code, output = lab.run("do --json 'create -s /s'")
+    assert code == 0
+    assert json.loads(output)["answers"][0]["took_ms"] < 1000 * seconds
+
+
+@check("verdict.stalled.brief")
+def write_waits(lab, said):
+    stall = find("waiting.BriefStall", said.string)
+    assert stall
+    assert not lab.status()["can_commit"] or _left_ms(lab, stall["ending"]) == 0
+
+
+@check("waiting.BriefStall")
+def stall_passes(lab, said):
+    """Unless another fault lasts, writes then commit."""
+    _wait_out(lab, said["ending"], float(said["limit"]) + _TICKS_S)
+    status = lab.status()
+    voters = lab.nodes(role="participant")
+    has_majority = 2 * len(voters & lab.nodes(up=True)) > len(voters)
+    if has_majority and not status["faults"] and not lab.is_edited:
+        assert lab.write()
 
 
 @check("waiting.reconfig")

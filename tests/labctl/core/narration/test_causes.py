@@ -45,6 +45,87 @@ def test_why_leaves_out_a_kill_that_was_repaired(lab):
     assert commands(history(lab)) == ["kill 2", "kill 3"]
 
 
+SLOW_DISK = "stop 3; disk 1 --fsync-delay 60s"
+LOST_VOTES = "cut 1-2 --lose vote --out-of-model --count"
+
+
+@pytest.mark.system(in_quick=["cut-*"])
+@pytest.mark.parametrize("target", ["", "1", "2"])
+@pytest.mark.parametrize(
+    ("lines", "heal"),
+    [
+        pytest.param("cut 1-2; stop 3", "heal f1", id="cut"),
+        pytest.param("cut 1-2; stop 3", "heal 1-2", id="link"),
+        pytest.param("partition 1 / rest; stop 3", "heal 1-2", id="part"),
+        pytest.param(f"{SLOW_DISK}; restart 2; wait 30s", "heal f1", id="disk"),
+        pytest.param(f"{LOST_VOTES} 256; stop 3; restart 2", "heal f1", id="votes"),
+        pytest.param("stop 3; hold 1->2 --from ACK", "heal f1", id="stall"),
+    ],
+)
+def test_why_has_the_heal_that_brought_the_quorum_back(lab, lines, heal, target):
+    for line in ("up", *lines.split("; ")):
+        lab.run(line)
+    assert not lab.status()["can_commit"]
+    said(lab, f"{heal}; wait 70s")
+    assert lab.status()["can_commit"]
+    assert commands(history(lab, target))[-1] == heal
+
+
+def test_why_has_the_heal_that_let_a_server_start(lab):
+    said(lab, "up; stop 3; disk 1 --full")
+    assert not lab.write()
+    said(lab, "heal f1; start 1")
+    assert commands(history(lab))[-2:] == ["heal f1", "start 1"]
+
+
+def test_why_has_the_resume_that_ended_a_stall(lab):
+    said(lab, "up --patient; stop 3; pause 1; resume 1")
+    assert lab.status()["epoch"] == 1
+    assert commands(history(lab))[-2:] == ["pause 1", "resume 1"]
+
+
+@pytest.mark.system(in_quick=["disk"])
+@pytest.mark.parametrize(
+    ("lines", "kind"),
+    [
+        pytest.param("cut 1-2 --for 30s; stop 3", "LinkFaultCleared", id="cut"),
+        pytest.param(
+            f"{SLOW_DISK} --for 50s; restart 2", "NodeFaultCleared", id="disk"
+        ),
+        pytest.param("pause 1 --for 30s; stop 3", "NodeResumed", id="pause"),
+        pytest.param(
+            f"{LOST_VOTES} 3; stop 3; restart 2", "LinkFaultCleared", id="count"
+        ),
+    ],
+)
+def test_why_has_the_end_of_a_fault_that_ran_out(lab, lines, kind):
+    said(lab, f"up; {lines}; wait 120s")
+    (answer,) = json.loads(lab.run("why --json")[1])["answers"]
+    assert {kind, "LeaderEstablished"} <= {step["kind"] for step in answer["chain"]}
+
+
+def test_fault_runs_out_while_its_server_is_down(lab):
+    said(lab, "up; stop 3; disk 1 --full --for 60s")
+    assert not lab.write()
+    assert says(said(lab, "why"), "why.disk-still-full")
+    assert not says(said(lab, "wait 60s; why"), "why.disk-still-full")
+    assert says(said(lab, "start 1; why"), "short.why.leads")
+
+
+@pytest.mark.parametrize(
+    "lines",
+    [
+        "cut 1-3; heal f1; kill 2",
+        "partition 1 / 2 / 3; heal f1; kill leader",
+        "kill 1,3; cut 1-3; heal f1; start 1",
+        "kill 1,3; clock 2 +1s; heal f1; start 1",
+    ],
+)
+def test_why_leaves_out_a_heal_that_the_leader_did_not_wait_for(lab, lines):
+    said(lab, f"up; {lines}")
+    assert "heal f1" not in commands(history(lab))
+
+
 def test_why_names_a_wipe_until_a_leader_has_refilled_the_disk(lab):
     said(lab, STALE_WINNER)
     assert says(said(lab, "why"), "why.wiped", nodes=(3,))

@@ -128,6 +128,7 @@ def test_text_used_without_params_has_no_placeholders() -> None:
             assert "{" not in template, f"{path.name}: {key}"
 
 
+@pytest.mark.smoke
 def test_every_lab_error_call_supplies_its_placeholders() -> None:
     calls = [
         call

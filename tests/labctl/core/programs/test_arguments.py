@@ -1,19 +1,21 @@
 """Names, commands, and who may start a program."""
 
 import io
+import json
 import os
 import sys
 
 import pytest
 
 from labctl.base.errors import USAGE, LabError
-from labctl.base.system.processes import family
 from labctl.base.system.program_files import ProgramFile, read_programs, write_program
 from labctl.classroom.attempts.scripted_lab import ScriptedLab
 from labctl.core.execution.context import Caller
 from labctl.core.execution.execute import FINAL_HOOKS, run_command_line
 from labctl.core.execution.sandbox import Sandbox
 from labctl.core.programs.command_line import checked_command, filled
+from labctl.core.programs.launch import windows_command_line
+from labctl.core.programs.listing import program_states
 from labctl.core.programs.targets import new_names, programs_in
 from labctl.web.live.commands import is_allowed
 from tests.support.messages import says
@@ -120,9 +122,11 @@ def test_a_command_that_another_command_runs_starts_no_program(monkeypatch, tmp_
     assert run_command_line(RUN, caller).error.message.key == "lab.none"
     nested = contexts[0].run_nested(RUN, caller)
     assert nested.error.message.key == "program.not-typed"
+    typed = contexts[0].run_nested(["send", "A", "rm -r ."], caller)
+    assert typed.error.message.key == "program.not-typed"
 
 
-@pytest.mark.parametrize("args", [RUN, ["start", "A"], ["restart", "A"]])
+@pytest.mark.parametrize("args", [RUN, ["start", "A"], ["restart", "A"], ["send", "A"]])
 def test_the_live_page_starts_no_program(args):
     assert not is_allowed(args)
 
@@ -136,7 +140,30 @@ def test_a_rerun_starts_no_program(tmp_path):
     assert not trace.exists()
 
 
-def test_a_program_that_never_started_has_no_processes(folder):
-    (program, _) = read_programs(folder)
-    assert not program.is_kept
-    assert family.members(program.marker) == []
+def test_a_program_that_never_started_is_not_called_killed(folder):
+    assert [status.state for status in program_states(folder)] == ["failed"] * 2
+
+
+def test_the_program_files_of_0_10_0_are_read(tmp_path):
+    stored = {"name": "A", "command": ["x", "{connect}"], "cwd": "/w", "marker": "5e1f"}
+    stored |= {"keeper_pid": 9, "keeper_started": "1", "is_killed": True}
+    (tmp_path / "programs").mkdir()
+    (tmp_path / "programs/A.json").write_text(json.dumps(stored | {"resume_at_ms": 0}))
+    assert read_programs(tmp_path) == [
+        ProgramFile("A", ["x", "{connect}"], "/w", 9, "1")
+    ]
+
+
+@pytest.mark.parametrize(
+    ("words", "line"),
+    [
+        (["java.exe", "h:1,h:2", "a b", "A"], 'java.exe "h:1,h:2" "a b" A'),
+        (["x.exe", "a,b\\"], 'x.exe "a,b\\\\"'),
+        (
+            ["C:\\my lab\\RUN.BAT", "h:1,h:2", "a&b", "", "A"],
+            'cmd.exe /d /s /c ""C:\\my lab\\RUN.BAT" "h:1,h:2" "a&b" "" A"',
+        ),
+    ],
+)
+def test_words_stay_whole_on_windows(words, line):
+    assert windows_command_line(words) == line

@@ -23,7 +23,7 @@ def line_of(event, src="node/peer.py:1"):
         (NodeStarted("participant", (1,), (), 1, 2, 3, 4, 5, 6), ["reconfig_enabled"]),
         (
             TxnsProposed(1, 1, 1, ('set /a ,"src":"x",',), (7,)),
-            ["requests", "sessions", "changes"],
+            ["requests", "sessions", "changes", "options"],
         ),
         (ClientLost(7, ',"why":', "too-large", 9, 8), ["why", "length", "limit"]),
         (Audited(7, "bob", operation="create"), []),

@@ -11,6 +11,8 @@ from tests.support.messages import says
     [
         "kill 2",
         "start down",
+        "kill client:A",
+        "start client:A",
         "cut 1->3",
         "hold 2-3",
         "delay 1-2 300ms",
@@ -44,6 +46,9 @@ def test_commands_issued_by_the_page_are_allowed(line: str) -> None:
         "kill 2 --lab other",
         "kill --lab=other",
         "start 2\n",
+        "run A -- true",
+        "start client:A -- true",
+        "send client:A yes",
         "export 1",
         "ex",
         "ex solve",

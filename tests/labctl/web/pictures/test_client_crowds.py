@@ -5,8 +5,9 @@ from random import Random
 
 import pytest
 
+from labctl.core.events import trees
 from labctl.core.execution.sandbox import Sandbox
-from labctl.web.pictures.client_view import scene, session, tracker, trees
+from labctl.web.pictures.client_view import card, cards, scene
 from labctl.web.pictures.client_view.frame import Claim
 from tests.labctl.web.pictures.test_client_view import DrawnLab
 
@@ -61,7 +62,7 @@ def test_holder_is_drawn_among_other_owners_and_uncounted_sessions_are_admitted(
     monkeypatch,
 ):
     monkeypatch.setattr(scene, "CLIENTS_MAX", 1)
-    monkeypatch.setattr(tracker, "_SESSIONS_MAX", 2)
+    monkeypatch.setattr(cards, "_CARDS_MAX", 2)
     with Sandbox(1) as box:
         lab = DrawnLab(box)
         lab.play("up", "do --client A 'create -e /member'")
@@ -73,7 +74,7 @@ def test_holder_is_drawn_among_other_owners_and_uncounted_sessions_are_admitted(
 
 def test_picture_admits_each_thing_that_it_lacks(monkeypatch):
     monkeypatch.setattr(trees, "_ZNODES_MAX", 2)
-    monkeypatch.setattr(session, "_WATCHES_MAX", 1)
+    monkeypatch.setattr(card, "_WATCHES_MAX", 1)
     with Sandbox(1) as box:
         lab = DrawnLab(box)
         lab.play("up", "do --client A 'create /a' 'create /b'")

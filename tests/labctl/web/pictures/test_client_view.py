@@ -1,6 +1,7 @@
 """The picture of clients, compared with what the servers and the clients report."""
 
 import json
+from itertools import groupby
 from pathlib import Path
 from random import Random
 
@@ -14,7 +15,7 @@ from labctl.core.narration.timeline import start_state
 from labctl.web.pictures.client_view.frame import Claim, Notice, Watch
 from labctl.web.pictures.entries import Entries
 from node.clients.connection import OPEN
-from node.events import Record, SessionClosed, SessionExpired, SessionRefused
+from node.events import Record, SessionClosed, SessionExpired
 from tests.labctl.web.pictures.client_runs import CROWD, QUEUE, STALE_READ, TWO_MASTERS
 from tests.support.messages import says
 
@@ -71,6 +72,15 @@ def test_cut_off_master_believes_until_it_is_told(lab):
     assert (a.session, a.last_call) == (2, 'get /master → "B"')
 
 
+def test_watch_of_an_expired_session_is_not_drawn_while_its_server_is_paused(lab):
+    frame = lab.play("up", "do --client A --node 1 'create /x' 'get -w /x'")
+    assert [watch.path for watch in frame.watches] == ["/x"]
+    frame = lab.play("cut client:A", "pause 1", "wait 20s")
+    held = lab.entries.sessions.latest_of("A")
+    assert (held.is_over, held.server, len(held.watches)) == (True, 1, 1)
+    assert (frame.watches, frame.unrecorded) == ((), ())
+
+
 def test_countdown_ends_within_a_ping_and_a_tick_of_the_expiry(lab):
     lease = lab.play(*TWO_MASTERS[:3]).clients[0].lease
     lab.play("wait no-sessions")
@@ -85,7 +95,7 @@ def test_session_outlives_an_expiry_that_a_deposed_leader_never_committed(lab):
     frame = lab.play("cut client:A", "partition 2 / 1,3")
     closes = [r for r in lab.box.records() if isinstance(r.event, SessionClosed)]
     assert [record.node for record in closes] == [2]
-    assert not lab.view.sessions.by_id[closes[0].event.session].end
+    assert not lab.view.cards.by_id[closes[0].event.session].end
     assert frame.clients[0].claim == Claim("owns", "/a")
 
 
@@ -99,6 +109,21 @@ def test_expiry_in_a_queue_wakes_only_the_next_client(lab):
         (Claim("queued", "2"), gone),
     ]
     assert [znode.path for znode in frame.znodes if znode.has_expired] == [gone.path]
+
+
+def test_a_notification_wakes_nobody_who_only_got_an_earlier_one(lab):
+    watches = [f"do --client {name} 'get -w /x'" for name in "NR"]
+    lab.play("up", "do 'create /x'", *watches, "do 'set /x 2'", watches[1])
+    lab.play("do 'set /x 3'")
+    *_, last = (it for it in lab.captions if says(it, "caption.clients.notified"))
+    assert "R" in last
+    assert "N" not in last
+
+
+def test_a_paused_server_serves_nobody(lab):
+    lab.play(*STALE_READ, "pause 1 --for 1s")
+    readers = [copy.readers for frame in lab.frames for copy in frame.copies]
+    assert [it for it, _ in groupby(readers)][-3:] == [("A",), (), ("A",)]
 
 
 def test_stale_read_comes_from_a_copy_that_is_drawn_until_it_catches_up(lab):
@@ -270,8 +295,8 @@ def check_server(lab, frame, sid, names):
     check_tree(lab, frame, sid, names)
     sessions = lab.ask("sessions")["sessions"]
     known = {row["session"] for row in sessions if sid in row["known_to"]}
-    assert {*map(hex, lab.view.trees.on(sid).sessions)} == known
-    clients = {key: s for key, s in lab.view.sessions.by_id.items() if s.name}
+    assert {*map(hex, lab.entries.sessions.trees.on(sid).sessions)} == known
+    clients = {key: s for key, s in lab.view.cards.by_id.items() if s.name}
     # A server that lags keeps the connection and watches of a session that has ended.
     alive = {hex(key) for key, session in clients.items() if not session.end}
     here = {client.name for client in frame.clients if client.server == sid}
@@ -281,11 +306,7 @@ def check_server(lab, frame, sid, names):
     connected &= {hex(c.session) for c in node.service.connections if c.state == OPEN}
     assert here == {names[session] for session in connected & alive}
     if lab.entries.frames.scene["leader"] == sid:
-        # A leader can tell a client of an expiry that it then fails to commit.
-        refused = {
-            hex(e.session) for e in lab.events(SessionRefused) if e.why == "expired"
-        }
-        assert alive == (known & names.keys()) - refused
+        assert alive == known & names.keys()
     watches = {
         (names[session], path)
         for path, watchers in lab.ask("watches")["nodes"][str(sid)].items()
@@ -310,7 +331,7 @@ def test_settled_frames_agree_with_tree_sessions_and_watches(seed):
         for move in ["do --client C --node 3 'stat -w /a'", *moves]:
             frame = lab.play(move)
             names |= lab.view.fields["names"]
-            names |= {hex(k): n for k, n in lab.view.sessions.former_names.items()}
+            names |= {hex(k): n for k, n in lab.view.cards.former_names.items()}
             assert not frame.unrecorded
             for peer in lab.entries.state.alive():
                 if peer.serving:

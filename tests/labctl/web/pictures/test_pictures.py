@@ -7,7 +7,9 @@ from xml.etree import ElementTree as ET
 
 import pytest
 
+from labctl.base.errors import LabError
 from labctl.base.i18n.text import LANGUAGES
+from labctl.cli.reports.export import TimeOptions, draw
 from labctl.core.events.cluster_state import initial_state
 from labctl.core.events.recording import Recording
 from labctl.core.lab.runs import load
@@ -18,6 +20,7 @@ from labctl.web.pictures.html import html
 from labctl.web.pictures.messages import message_arrows
 from labctl.web.pictures.spacetime import full_scope, layout
 from labctl.web.pictures.svg import svg
+from tests.support.messages import says
 
 RECORDINGS_DIR = Path(__file__).parents[3] / "vectors" / "runs"
 NAMES = ("pictures-quorum", "pictures-snap")
@@ -38,6 +41,18 @@ def test_delivered_arrows_point_downward_between_different_nodes(
         assert len(arrow.arrow.label) <= 48
         if arrow.arrow.received:
             assert arrow.y2 > arrow.y1
+
+
+def test_export_may_end_but_not_begin_after_the_run(run: Recording) -> None:
+    def drawn(first: str = "", last: str = "", at: str = "") -> str:
+        times = TimeOptions(first, last, at)
+        return draw(run, times, "text", "en", real_time=False).content
+
+    assert drawn(last="9999") == drawn()
+    for option in ("first", "at"):
+        with pytest.raises(LabError) as raised:
+            drawn(**{option: "9999"})
+        assert says(str(raised.value), "picture.late", moment="9999")
 
 
 def test_layout_is_deterministic(run: Recording) -> None:

@@ -2,6 +2,7 @@
 
 import pytest
 
+from labctl.core.events.sessions import Sessions
 from labctl.site.recording import record
 from labctl.web.pictures.client import Clients
 from labctl.web.pictures.frames import apply_changes
@@ -159,8 +160,10 @@ def test_write_is_not_shown_as_pending_if_its_reply_precedes_its_proposal():
 
     client = Clients()
     reply = ClientDid("do", 1, "create", "/x", "1", "ok 0x5", 0.0, 1.0)
-    client.update(1, record_of(reply), [])
-    client.update(2, record_of(TxnsProposed(5, 5, 1)), [Write(5, "/x", "x=1", 1)])
+    client.update(1, record_of(reply), [], Sessions())
+    client.update(
+        2, record_of(TxnsProposed(5, 5, 1)), [Write(5, "/x", "x=1", 1)], Sessions()
+    )
     assert [receipt["status"] for receipt in client.receipts] == ["ok"]
 
 

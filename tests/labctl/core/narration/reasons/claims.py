@@ -666,7 +666,7 @@ def refuses_an_older_epoch(c, accepted, leader, epoch):
     return is_leaders and epoch < accepted == c.node.accepted_epoch
 
 
-@claim("the client has seen newer data than this server has")
+@claim("the client has seen a newer zxid than this server has")
 def client_is_ahead(c):
     return c.event.why == "saw-newer-zxid"
 
@@ -761,7 +761,7 @@ def stays_out(c, sid):
     return sid in c.facts.running() and not c.facts.nodes[sid].serving
 
 
-@claim("quorum: stalled · no write can commit")
+@claim("quorum: stalled · (?:no write can commit|writes have to wait)")
 def serves_but_cannot_commit(c):
     is_serving = any(c.facts.nodes[sid].serving for sid in c.facts.running())
     return is_serving and not c.facts.can_commit()

@@ -63,9 +63,16 @@ def has_spare_voters(c, spare):
 @claim(
     "No voter to spare: one more failure stops the service",
     "No voter to spare: the leader needs every follower that it still has",
+    "No voter to spare for now",
 )
 def has_no_spare_voter(c):
     return _largest_service(c) == c.facts.majority
+
+
+@claim(r"f<#> \(.+\) ends by itself")
+def fault_is_timed(c, number):
+    fault = c.facts.faults.get(f"f{number}")
+    return fault is not None and fault.for_ms > 0
 
 
 @claim("New leader: <N> → <N>, epoch <#> → <#>")

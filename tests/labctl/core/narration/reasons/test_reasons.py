@@ -69,6 +69,7 @@ def captions(sandbox, voters=(1, 2, 3)):
         OLDER_EPOCH_COMMANDS,
     ],
 )
+@pytest.mark.smoke
 def test_explanation_checker_covers_all_outputs_and_finds_no_errors(commands):
     checker = check(commands)
     assert checker.findings == []

@@ -67,6 +67,7 @@ def assert_contract(scene: str, labctl: LabctlRunner, scratch_dir: Path) -> None
 
 
 @pytest.mark.parametrize("scene", SCENES)
+@pytest.mark.smoke
 def test_commands_give_their_specified_outcomes_in_a_sandbox(
     scene: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -1,0 +1,1 @@
+"""The search for a program's bug: a test is run again with each fault in turn."""
