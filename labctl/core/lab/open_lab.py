@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING, Any
 
 from labctl.base.console.console import Console
 from labctl.base.console.line import STORY, WIRE, Action, Line
+from labctl.base.console.roles import Role
 from labctl.base.console.theme import Mark
 from labctl.base.errors import NO_MATCH, LabError, NoLab
 from labctl.base.i18n.quoting import lab_option
@@ -94,6 +95,11 @@ class OpenLab:
     def at(cls, topology: Topology, folder: Path, console: Console) -> "OpenLab":
         """Open the lab in this folder, using the runtime named in its topology."""
         return cls(topology, make_runtime(topology, folder), folder, console)
+
+    @property
+    def is_run_by_code(self) -> bool:
+        """Return whether nobody types the next command, as in a test."""
+        return not self.console.shows(Role.NEXT_STEP)
 
     def condition(self, sid: int) -> str:
         """Return whether a node is UP, DOWN or PAUSED."""

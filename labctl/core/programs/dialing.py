@@ -10,7 +10,6 @@ from collections.abc import Sequence
 from contextlib import ExitStack, suppress
 from itertools import islice
 
-from labctl.base.console.roles import Role
 from labctl.base.errors import ASKED_FALSE, CONFLICT, USAGE, LabError, ProgramFailed
 from labctl.base.i18n.text import Text
 from labctl.base.system import clock
@@ -140,17 +139,13 @@ def _wrong_port_error(lab: OpenLab, name: str, port: int) -> LabError:
         "number": USUAL_PORTS[0] if port in USUAL_PORTS else port,
         "listener": describe_listener(port),
     }
-    hint = Text("program.port.test" if is_test(lab) else "program.port.up", params)
+    key = "program.port.test" if lab.is_run_by_code else "program.port.up"
+    hint = Text(key, params)
     if other := other_lab_on(port, lab.folder):
         hint = Text("program.port.lab", {"then": hint, "name": other})
     elif params["listener"]:
         hint = Text("program.port.taken", {"then": hint, **params})
     return ProgramFailed(Text("program.port", params), hint, USAGE)
-
-
-def is_test(lab: OpenLab) -> bool:
-    """Return whether code runs the lab, so that nobody types the next command."""
-    return not lab.console.shows(Role.NEXT_STEP)
 
 
 def unnamed_warnings(lab: OpenLab) -> dict[str, Text]:

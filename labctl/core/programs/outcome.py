@@ -31,8 +31,8 @@ class Outcome:
         is_unnamed = name in self.unnamed or name in self.state.sessions.unnamed
         if is_unnamed and (session.is_over or session.server is None):
             return Text("program.session.unknown")
-        is_left = self.state.has_ended(name) or session.is_orphan  # by an earlier run
-        if not session.id or (session.is_over and is_left):
+        is_abandoned = self.state.has_ended(name) or session.is_orphan
+        if not session.id or (session.is_over and is_abandoned):
             return None
         peers = self.state.rows.cluster.peers
         if session.is_lost:
@@ -41,7 +41,7 @@ class Outcome:
             state = "expired" if session.is_told else "untold"
         elif session.is_over:
             state = "closed"
-        elif is_left:
+        elif is_abandoned:
             state = "left"
         elif self.state.silenced([name]):
             state = "silent"

@@ -27,7 +27,7 @@ from labctl.core.events.lab_events import ProgramChanged
 from labctl.core.lab.open_lab import OpenLab
 from labctl.core.programs.command_line import checked_command, passes_address
 from labctl.core.programs.crash_summary import may_lack_address
-from labctl.core.programs.dialing import Dialing, is_test, refusal_error
+from labctl.core.programs.dialing import Dialing, refusal_error
 from labctl.core.programs.ending import kill_programs
 from labctl.core.programs.keeper_start import expect_many_keepers, start_keeper
 from labctl.core.programs.listing import program_states
@@ -57,7 +57,8 @@ def run(
     with narrating(lab, names) as story:
         programs = [ProgramFile(name, command, cwd) for name in names]
         # A test goes on to wait for the lines that it needs.
-        start_in_turn(story, programs, environment, awaits_quiet=not is_test(lab))
+        story.awaits_answers = not lab.is_run_by_code
+        start_in_turn(story, programs, environment)
 
 
 def start(
@@ -74,11 +75,7 @@ def start(
 
 
 def start_in_turn(
-    story: Story,
-    programs: Sequence[ProgramFile],
-    environment: Environment,
-    *,
-    awaits_quiet: bool = True,
+    story: Story, programs: Sequence[ProgramFile], environment: Environment
 ) -> None:
     """Start each program once the one before it has connected and taken its place."""
     if len(programs) > 1:
@@ -92,13 +89,11 @@ def start_in_turn(
             if story.lab.settles:
                 _await_connection(story, started)
                 # A copy takes as long to connect as this one, so it cannot overtake.
-                if remaining and remaining[0].command == started.command:
-                    story.await_head_start(started.name)
-                elif remaining or awaits_quiet:
+                is_other_next = remaining and remaining[0].command != started.command
+                if is_other_next or (story.awaits_answers and not remaining):
                     story.until_quiet()
                 else:
                     story.await_head_start(started.name)
-                    story.is_quiet = True
                 for program in (*recent, started):
                     _raise_if_failed(story, program, remaining)
                 recent = [] if story.state.has_ended(started.name) else [started]
@@ -176,9 +171,9 @@ def _await_connection(story: Story, program: ProgramFile) -> None:
         raise error
     params = {"name": name, "limit": int(clock.monotonic() - began_s)}
     if story.monitor.cluster.verdict().quorum:
-        hint = (
-            "program.unconnected.test" if is_test(lab) else "program.unconnected.hint"
-        )
+        hint = "program.unconnected.hint"
+        if lab.is_run_by_code:
+            hint = "program.unconnected.test"
         raise ProgramFailed.of("program.unconnected", TIMED_OUT, hint, **params)
     hint = "program.unconnected.quorum"
     raise LabError.of("program.unconnected", TIMED_OUT, hint, **params)
@@ -215,7 +210,7 @@ def _raise_if_failed(
         "command": f"labctl run {pending}{story.lab.suffix} -- {command}",
     }
     key, hint = f"program.ended.{end.state}", "program.ended.hint"
-    if not is_test(story.lab):  # a test's lab will be gone by then
+    if not story.lab.is_run_by_code:  # a test's lab will be gone by then
         hint = "program.ended.hint.run"
     if end.state == "exited" and not has_connected:
         key = "program.ended.unconnected"

@@ -54,7 +54,8 @@ class Story:
         self.fault_ends_ms = 0.0  # if the command has set one with `--for`
         self.has_news = False
         self.has_server_news = False  # since a command on servers has told its own
-        self.is_quiet = False  # the programs have said all, and nothing has come since
+        self.awaits_answers = True  # of the programs, before the command ends
+        self._is_quiet = False  # the programs have said all, and nothing has come since
         self._expects_lines = True  # no program has started without printing one
         self._is_catching_up = True
         self._rows = Rows(lab.console)
@@ -102,7 +103,7 @@ class Story:
         self._news_s = clock.monotonic()
         self.until(is_quiet, _CHATTER_S)
         self.state.may_print.clear()
-        self.is_quiet = True
+        self._is_quiet = True
 
     def await_head_start(self, name: str) -> None:
         """Narrate until a program that has connected has made its first requests."""
@@ -149,7 +150,7 @@ class Story:
         self._until_none(
             self.state.reconnecting, _RECONNECT_S, "long-wait.program.reconnect"
         )
-        if not self.is_quiet:
+        if self.awaits_answers and not self._is_quiet:
             self.until_quiet()
 
     def await_survivors(self) -> None:
@@ -228,7 +229,7 @@ class Story:
         for beat in self.state.update(record):
             line = beat.line(before, self.state.sessions.name_of)
             if line and self._concerns_programs(line) and self._rows.is_news(line):
-                self.has_news, self.is_quiet = True, False
+                self.has_news, self._is_quiet = True, False
                 self._news_s = clock.monotonic()
                 self._rows.print(line, beat.record)
 
