@@ -13,7 +13,7 @@ from tests.docker.engine import base_image, resource_ids
 from tests.e2e.test_leftovers import delete_lab_folder, lab_name
 from tests.e2e.test_up_kill_start_docker import lab_resources
 from tests.released.trees import OldCli
-from tests.support.messages import pattern_of, says
+from tests.support.messages import pattern_of, says, wording
 from tools.harness.labs import ROOT, without_wait_notices
 
 pytestmark = [pytest.mark.docker, pytest.mark.slow]
@@ -54,8 +54,13 @@ def narration(cli, shift_s):
     commands = (up, ("kill", "2", "--brief"), replay, ("down", "--yes"))
     outputs = [output_of(cli, clock_shift_code(shift_s), *args) for args in commands]
     times = [float(t) for t in re.findall(r"t\+([\d.]+)", "".join(outputs))]
-    masked_outputs = [re.sub(VARYING_TEXT_PATTERN, "", output) for output in outputs]
-    return [sorted(without_redials(output)) for output in masked_outputs], times
+    return [sorted(without_redials(masked(output))) for output in outputs], times
+
+
+def masked(output):
+    """A killed server's connection is reset if it has unread data, or else closed."""
+    output = output.replace(wording("lost.reset"), wording("lost.closed"))
+    return re.sub(VARYING_TEXT_PATTERN, "", output)
 
 
 def without_redials(output):
