@@ -11,7 +11,7 @@ from labctl.testing.lab import ZooKeeperLab
 from tests.support.messages import says
 from tools.harness import java
 from tools.harness.labs import ROOT
-from tools.harness.waiting import wait_for
+from tools.harness.waiting import WAIT_LIMIT_S, wait_for
 
 pytestmark = pytest.mark.e2e
 
@@ -96,8 +96,8 @@ def test_recipes_get_no_warning_with_or_without_faults(lab, library, tmp_path):
         lab.do("create /gate", f"set /round {number}")
         fault()
         lab.do("delete /gate")
-        for program in (b, c):
-            program.wait_for(f"done {number}", timeout_s=60)
+        for program in (b, c) if fault == a.kill else (a, b, c):
+            program.wait_for(f"done {number}", timeout_s=WAIT_LIMIT_S)
         wait_for(lambda: not warnings(lab), "all to be at rest", lambda: warnings(lab))
 
 

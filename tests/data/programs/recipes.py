@@ -54,11 +54,21 @@ def lock_and_count():
     zk.MultiNonBlockingLease(2, "/multi", timedelta(seconds=1), NAME)
 
 
-def meet_and_queue(number):
+def join():
     zk.Party("/party", NAME).join()
     zk.ShallowParty("/shallow", NAME).join()
-    while not zk.Barrier("/gate").wait(timeout=1):
-        pass  # without a timeout, it would hang after a reconnection
+
+
+def pass_gate():
+    """Without a timeout, the barrier would hang after a reconnection."""
+    while True:
+        with suppress(KazooException):
+            if zk.Barrier("/gate").wait(timeout=1):
+                return
+        time.sleep(0.05)
+
+
+def meet_and_queue(number):
     barrier = zk.DoubleBarrier(f"/meeting{number}", 2, NAME)
     barrier.enter()
     zk.Queue("/queue").put(b"item")
@@ -71,8 +81,12 @@ def meet_and_queue(number):
 
 
 def work(number):
+    """Go on after an error, or the others would wait at the meeting for ever."""
     with suppress(KazooException):
         lock_and_count()
+        join()
+    pass_gate()
+    with suppress(KazooException):
         meet_and_queue(number)
     print("done", number)
 

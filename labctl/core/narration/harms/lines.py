@@ -53,8 +53,8 @@ class Lines:
             self._known_zxids[parent_of(request.path)] = request.zxid
         if request.op == "create" and request.outcome.error == "NODE_EXISTS":
             self._taken.add(request.path)
-        elif request.written_zxid:
-            self._taken.discard(request.path)
+        elif request.written_zxid:  # it goes on, so it does not wait
+            self._taken.clear()
 
     def harms(
         self, session: Session, vacancies: Mapping[str, Vacancy]
@@ -66,8 +66,11 @@ class Lines:
             is_queued_behind = is_sequential(path) and any(
                 parent_of(later) == parent_of(path) for later in own[index + 1 :]
             )
+            # A cache watches every child, and waits for none.
+            is_cached = Watch(parent_of(path), CHILDREN) in session.watches
+            is_locked_out = path in self._taken and not is_cached
             is_watched = Watch(path, DATA) in session.watches
-            if is_watched and (is_queued_behind or path in self._taken):
+            if is_watched and (is_queued_behind or is_locked_out):
                 yield Harm.of("harm.own-znode", self._name, path)
         for line in sorted(self._known_zxids.keys() & trees.decided.znodes.keys()):
             yield from self._behind_leftovers(session, line)

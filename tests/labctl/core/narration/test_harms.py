@@ -128,6 +128,16 @@ HARMLESS = {
     "cut off": [*SPENT, "cut client:A", "do 'set /x 2'"],
     "watch set again by the library": ["A 'get -w /x'", "kill 1", "do 'set /x 1'"],
     "watch on its own znode": ["A 'create -e /l' 'stat -w /l'"],
+    "member with a cache of its group": [
+        "A 'create -e /q/a'",
+        "A 'create -e /q/a'",
+        "A 'ls -w /q' 'get -w /q/a'",
+    ],
+    "own lock recognized": [
+        "A 'create -e /l'",
+        "A 'create -e /l'",
+        "A 'get -w /l' 'set /x a'",
+    ],
     "lock taken after its deletion": [
         "A 'create -e /l'",
         "B 'stat -w /l'",
