@@ -2,6 +2,7 @@
 
 import pytest
 
+from tests.e2e.test_laptop_docker import output_of
 from tests.e2e.test_programs import CONNECT, ELECTION, candidates_in, python
 from tests.support.messages import says
 from tools.harness.kazoos import connected
@@ -63,3 +64,33 @@ sys.exit("A gives up")
     result = cli.run("run", "A,B", "--", *python(code), "{name}", str(cli.home / "b"))
     assert result.returncode == 1
     assert "A gives up" in result.stderr
+
+
+# Makes A print after `send` has read the recording, and well before it types.
+SLOW_START = """
+import time
+from labctl.base.system.program_files import read_program
+from labctl.base.system.program_log import latest_output
+from labctl.core.programs import requests, story
+
+def follow(lab, *args, real=story.follow, **options):
+    result = real(lab, *args, **options)
+    requests.ask(read_program(lab.folder, "A"), "send", text="early")
+    while not any(line.text == "EARLY" for line in latest_output(lab.folder, "A")):
+        time.sleep(0.01)
+    time.sleep(2 * story._LAG_MS / 1000)
+    return result
+
+story.follow = follow
+"""
+
+
+def test_what_a_program_prints_while_a_command_starts_is_not_its_effect(cli):
+    cli.runtime = "process"
+    cli.up()
+    echo = f"{CONNECT}\nfor line in sys.stdin: print(line.upper(), end='', flush=True)"
+    cli.ok("run", "A", "--", *python(echo))
+    output = output_of(cli, SLOW_START, "send", "A", "late")
+    rows = [line for line in output.splitlines() if line.startswith("  t+")]
+    assert any("late" in row for row in rows)
+    assert not any("early" in row.lower() for row in rows)

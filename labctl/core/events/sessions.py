@@ -427,7 +427,9 @@ class Sessions:
 
 def _is_deposed(sid: int, cluster: ClusterState) -> bool:
     """Return whether a server has yet to learn of a newer leader."""
-    return sid in cluster.peers and 0 < cluster.peers[sid].epoch < cluster.epoch
+    epochs = {it: peer.epoch for it, peer in cluster.peers.items()}
+    # Not the lab's highest epoch ever, since wiped servers begin again with 1.
+    return 0 < epochs.get(sid, 0) < max(epochs.values(), default=0)
 
 
 def _watches_after(

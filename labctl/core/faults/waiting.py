@@ -119,7 +119,11 @@ class _Wait:
         pauses, faults.ended_pauses = faults.ended_pauses, {}
         for sid, pause in pauses.items():
             why = "NodeResumed.alone" if pause.has_expired else "NodeResumed.elsewhere"
-            self.monitor.note(sid, Text("NodeResumed"), Text(why), Action.RESUME)
+            with self.monitor.noting(
+                sid, Text("NodeResumed"), Text(why), Action.RESUME
+            ):
+                if pause.has_expired:  # the node has been working since then
+                    self.monitor.noted_ms = pause.until_ms
         if pauses:
             refresh_resumed_nodes(self.lab, self.monitor, [*pauses])
 

@@ -35,6 +35,7 @@ _CLIENT_EVENTS = (
 )
 _OBVIOUS_REASONS = ("ClientDid.why", "ClientDid.refused", "SessionClosed.why")
 _ENDINGS = (events.SessionExpired, fault_events.SessionRevoked, events.SessionClosed)
+_LATE_MS = 2000  # far longer than a commit takes
 ENSEMBLE_EVENTS = (
     lab_events.FaultSet,
     lab_events.FaultHealed,
@@ -155,7 +156,7 @@ class StoryRows:
                 )
                 if after.expiry and not after.is_lost:
                     expiry = after.expiry._replace(at_ms=record.at_ms)
-                    yield Beat(expiry, None, naming, paths)
+                    yield Beat(expiry, _why_late(after.expiry, record), naming, paths)
                 yield Beat(record, _why_ended(change), naming, paths)
             case _ if after.is_orphan:
                 pass
@@ -244,6 +245,15 @@ def _why_lost(why: str, session: Session) -> Text | None:
         reason = Text(f"ClientLost.{why}", {"me": session.server})
         return Text("story.watches-gone.unseen", {"why": reason, **params})
     return Text("story.watches-gone", params) if why in ("", "not-serving") else None
+
+
+def _why_late(expiry: Record, close: Record) -> Text | None:
+    """Say when a leader decided on an expiry, if that was well before its commit."""
+    waited_ms = close.at_ms - expiry.at_ms
+    if waited_ms < _LATE_MS or not isinstance(expiry.event, events.SessionExpired):
+        return None
+    params = {"me": expiry.node, "timeout_ms": expiry.event.timeout_ms}
+    return Text("story.expired.late", {"seconds": f"{waited_ms / 1000:.1f}", **params})
 
 
 def _why_ended(change: SessionChange) -> Text | None:

@@ -50,6 +50,7 @@ class Story:
         """Begin now with these targets; or without any, at an earlier time."""
         self.lab = lab
         self.names = names
+        self.since_ms = since_ms  # nothing earlier is told
         self.remarks: list[Text] = []  # warnings for the end
         self.fault_ends_ms = 0.0  # if the command has set one with `--for`
         self.has_news = False
@@ -228,7 +229,9 @@ class Story:
         self._records.append(record)
         for beat in self.state.update(record):
             line = beat.line(before, self.state.sessions.name_of)
-            if line and self._concerns_programs(line) and self._rows.is_news(line):
+            if line is None or line.at_ms < self.since_ms - _LAG_MS:
+                continue  # it has happened while this command was starting
+            if self._concerns_programs(line) and self._rows.is_news(line):
                 self.has_news, self._is_quiet = True, False
                 self._news_s = clock.monotonic()
                 self._rows.print(line, beat.record)
@@ -246,7 +249,7 @@ def narrating(lab: OpenLab, names: Sequence[str]) -> Iterator[Story]:
     """Narrate what the block does to these programs, and what comes of it."""
     lab.console.fit_rows(len(lab.topology.sids), names)
     story = Story(lab, names)
-    lab.console.origin_ms = clock.now_ms()
+    story.since_ms = lab.console.origin_ms = clock.now_ms()
     with closing(story.monitor):
         yield story
         story.finish()

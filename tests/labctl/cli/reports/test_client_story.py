@@ -6,6 +6,7 @@ import re
 import pytest
 
 from labctl.base.errors import NO_MATCH
+from labctl.base.system import clock
 from labctl.core.events.cluster_state import initial_state
 from labctl.core.events.lab_events import NodePaused, NodeResumed
 from labctl.core.events.recording import Recording
@@ -13,6 +14,7 @@ from labctl.core.events.requests import shortened
 from labctl.core.events.session import PAUSED
 from labctl.core.events.sessions import Sessions
 from labctl.core.execution.sandbox import Sandbox
+from labctl.core.faults import waiting
 from labctl.core.narration.client_timeline import Subject, story_of
 from labctl.core.narration.timeline import Timeline
 from node.events import ClientLost, Record, SessionOpened
@@ -242,3 +244,31 @@ def test_unknown_client_or_path_is_an_error_with_a_remedy(box):
 )
 def test_shortened_text_keeps_a_sequence_number_whole(text, limit, short):
     assert shortened(text, limit) == short
+
+
+def test_expiry_is_told_although_a_wipe_has_lowered_the_epoch():
+    with Sandbox() as box:
+        for line in ("up", "kill 2", "stop all", "wipe all --out-of-model --yes"):
+            ok(box, *line.split())
+        ok(box, "start", "all")
+        ok(box, "do", "--client", "A", "create -e /a")
+        ok(box, "cut", "client:A")
+        ok(box, "wait", "40s")
+        assert says(ok(box, "why", "A"), "story.SessionExpired.why")
+
+
+def test_expiry_that_a_later_epoch_commits_says_when_it_was_decided(box):
+    ok(box, "cut", "client:B")
+    ok(box, "hold", "followers->leader", "--from", "ACK")
+    ok(box, "wait", "40s")
+    ok(box, "heal", "--all")
+    assert says(ok(box, "why", "B"), "story.expired.late", me=2, timeout_ms=10000)
+
+
+def test_end_of_a_pause_has_its_own_time_although_it_is_seen_late(box, monkeypatch):
+    def run_late(wait, real=waiting._Wait.run):
+        clock.sleep(0.5)
+        return real(wait)
+
+    monkeypatch.setattr(waiting._Wait, "run", run_late)
+    assert "t+3.00  n1     resumed" in ok(box, "pause", "1", "--for", "3s")
