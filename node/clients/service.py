@@ -257,7 +257,7 @@ class Service:
         trace = conn.trace
         is_traced = trace is not None and trace.wants_requests
         chunk_end = len(chunk)
-        start = received = fast_reads = 0
+        start = received = fast_reads = pings = 0
         xid, op = conn.last_cxid, conn.last_op
         while start + BODY_OFFSET <= chunk_end and not conn.closing:
             if conn.unsent_bytes + conn.reserved_bytes > UNSENT_BYTES_HIGH:
@@ -275,13 +275,15 @@ class Service:
                 fast_reads += 1
             else:
                 self._request(conn, Pending(xid, op, body, now_ms))
+                if xid < 0:  # or a login
+                    pings += 1
             received += 1
             start = end
         conn.update_back_pressure()
         if received:
             self._count_received(conn, received, xid, op)
-            if trace and not is_traced and xid >= 0:  # a ping comes alone
-                trace.skipped(received)
+            if trace and not is_traced:
+                trace.skipped(received - pings)
         if fast_reads:
             self._count_fast_reads(conn, fast_reads)
         return start

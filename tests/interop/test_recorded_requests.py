@@ -6,7 +6,8 @@ with a fault of a server or of the clients. A client ends each round with a mark
 
 import json
 from collections import Counter
-from contextlib import ExitStack
+from contextlib import ExitStack, redirect_stdout
+from io import StringIO
 from itertools import takewhile
 from random import Random
 
@@ -20,6 +21,7 @@ from tools.harness.waiting import wait_for
 ERROR_CODES = {"NO_NODE": -101, "BAD_VERSION": -103, "NODE_EXISTS": -110}
 EVENT_TYPES = ("NODE_CREATED", "NODE_DELETED", "NODE_DATA_CHANGED")
 EVENT_TYPES += ("NODE_CHILDREN_CHANGED",)
+FLOOD = 7000  # more requests than a server records
 LIBRARIES = ("kazoo", "java", "kazoo")
 FAULTS = {
     "kill-leader": lambda lab: lab.kill("leader"),
@@ -61,7 +63,9 @@ def end_round(clients):
 
 
 def recording_of(lab):
-    return [*map(json.loads, lab.run("export", format="jsonl").text.splitlines())]
+    with redirect_stdout(StringIO()):  # it would bury the report of a failure
+        text = lab.run("export", format="jsonl").text
+    return [*map(json.loads, text.splitlines())]
 
 
 def play(seed, lab, clients):
@@ -86,7 +90,7 @@ def play(seed, lab, clients):
     for client in clients:
         client.send(["get /app -", "children /app -", "exists /absent -"] * 100)
     end_round(clients)
-    clients[1].send(["flood /absent- 7000"])
+    clients[1].send([f"flood /absent- {FLOOD}"])
     return {number for number, name in enumerate(faults) if name is None}
 
 
@@ -223,9 +227,14 @@ def test_recording_has_what_kazoo_and_java_were_told(seed):
         clients = [stack.enter_context(JournalingClient(it, hosts)) for it in LIBRARIES]
         calm_rounds = play(seed, lab, clients)
 
-        def is_gap_over():
-            return any(event.get("is_over") for event in recording_of(lab))
+        def is_flood_answered():
+            return ["exists", f"/absent-{FLOOD - 1}"] == clients[1].journal[-1][1:3]
 
+        def is_gap_over():
+            gaps = [it for it in recording_of(lab) if it["event"] == "ClientUnrecorded"]
+            return gaps and gaps[-1]["is_over"]
+
+        wait_for(is_flood_answered, "the flood's last reply")
         wait_for(is_gap_over, "the end of the gap")
         end_round(clients)
         recording = recording_of(lab)

@@ -264,6 +264,19 @@ def test_busy_client_is_counted_in_a_gap_that_spares_watches_and_others(server):
     assert server.of(ClientDid)[-1].path == "/a"
 
 
+@pytest.mark.parametrize("place", [0, 1, 2])
+def test_gap_counts_the_requests_that_arrive_together_with_a_ping(server, place):
+    conn = server.connect()
+    flood(server, conn, BURST + 500)
+    frames = [request(xid, *get("/a")) for xid in (10_001, 10_002)]
+    frames.insert(place, request(Xid.PING, Op.PING, b""))
+    server.service.feed(conn, b"".join(frames), 0)
+    for _ in range(3):
+        server.send(conn, after_ms=1000)
+    missed = server.of(ClientUnrecorded)[-1].missed
+    assert len(server.of(ClientDid)) + missed == BURST + 502
+
+
 def test_gap_of_a_whole_night_takes_few_events(server):
     conn = server.connect()
     flood(server, conn, BURST + 100)
