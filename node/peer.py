@@ -20,7 +20,7 @@ from node.broadcast.observer_master import ObserverMaster
 from node.broadcast.reconfig import record_config
 from node.effects import SetTimer, StopTimer, TimerFired, note
 from node.election import machine as election
-from node.events import (
+from node.events.events import (
     ObserverMasterChosen,
     OracleHeard,
     PortUnavailable,
@@ -28,10 +28,10 @@ from node.events import (
     ServingStopped,
     StateChanged,
 )
+from node.events.service_events import ReadOnlyStarted, ReadOnlyStopped
 from node.membership import Membership
 from node.quorum import read_ensemble
 from node.rules import Vote
-from node.service_events import ReadOnlyStarted, ReadOnlyStopped
 from node.wire.errors import ProtocolViolation
 from node.wire.notification import PeerState, config_version
 

@@ -23,7 +23,7 @@ from node.clients.service import Service
 from node.clients.session import SessionTracker, server_of
 from node.effects import note
 from node.environment import Environment
-from node.events import SessionExpired
+from node.events.events import SessionExpired
 from node.measures import Summary
 from node.peer import Effect, Peer
 from node.quorum import Majority

@@ -23,8 +23,8 @@ from node.config import Config
 from node.effects import Note, SetTimer, StopTimer, TimerFired, note
 from node.election.machine import SendVote, VoteReceived
 from node.environment import Environment
-from node.events import QuorumGrouped, Recovered, TreeDiffers
-from node.login_events import Audited
+from node.events.events import QuorumGrouped, Recovered, TreeDiffers
+from node.events.login_events import Audited
 from node.peer import Boot, Peer
 from node.requests import Requests
 from node.settings import (

@@ -9,7 +9,7 @@ from node.clients.state import OUTSTANDING_MAX, ClientSettings
 from node.clients.throttle import ThrottleLimits
 from node.config import ADMIN_PORT, Config, ConfigError
 from node.election.machine import ElectionTimeouts
-from node.events import NodeStarted
+from node.events.events import NodeStarted
 from node.identity import acl_rules, audit_user, auth_settings
 from node.membership import Membership
 from node.peer import Member

@@ -10,7 +10,7 @@ from collections.abc import Callable
 from typing import Any
 
 from node.effects import Note, note
-from node.events import TxnsCommitted, TxnsLogged, TxnsProposed
+from node.events.events import TxnsCommitted, TxnsLogged, TxnsProposed
 
 WRITE_EVENTS_DELAY_MS = 20  # how long writes are gathered when there are many
 UNBATCHED_EVENTS_MAX = 10  # this many publications per window need no batching

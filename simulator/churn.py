@@ -11,7 +11,7 @@ from functools import partial
 from itertools import permutations
 from random import Random
 
-from node import events
+from node.events import events
 from simulator.clients import OPEN
 from simulator.core import draw_core
 from simulator.drills.steps import other_voters, send_writes

@@ -40,8 +40,8 @@ from labctl.core.lab.runs import current_recording
 from labctl.core.narration.timeline import Timeline
 from labctl.core.operations.rollback import kill_nodes
 from labctl.core.programs.ending import kill_programs
-from node.client_events import WRITE_OPS, ClientDid
 from node.config_keys import find_key, nearest_key
+from node.events.client_events import WRITE_OPS, ClientDid
 from node.system.packages import install_command
 
 _PORT_BLOCKS = range(10_000, 20_000, 400)  # each has room for four families of ports

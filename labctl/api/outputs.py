@@ -17,8 +17,8 @@ from labctl.core.narration.client_timeline import Subject, steps, story_after_st
 from labctl.core.narration.omissions import omissions
 from labctl.core.narration.story_rows import ENSEMBLE_EVENTS, story_line
 from labctl.core.narration.timeline import Timeline
-from node import fault_events
-from node.events import Record
+from node.events import fault_events
+from node.events.events import Record
 
 NarratedLine = tuple[Line, Record | None]  # the lab narrates its own actions directly
 

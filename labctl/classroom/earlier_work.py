@@ -22,7 +22,7 @@ from labctl.classroom.journal import CodeAttached, is_journal_record
 from labctl.classroom.scoring.marking import Marks
 from labctl.classroom.scoring.verdicts import is_action
 from labctl.core.events.lab_events import LabOpened
-from node.events import Record
+from node.events.events import Record
 
 
 def submission_of(active: Attempt, records: list[Record], lang: str) -> Submission:

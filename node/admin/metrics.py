@@ -9,9 +9,9 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
-from node import events as on
-from node import service_events
 from node.clients.write_times import SUMMARIES as WRITE_TIMES
+from node.events import events as on
+from node.events import service_events
 from node.measures import Measures
 from node.tree.quotas import top_namespace
 

@@ -9,7 +9,7 @@ import json
 
 from node.admin.permission import Response, auth_error, json_response
 from node.admin.view import View
-from node.service_events import ConnectionsShed
+from node.events.service_events import ConnectionsShed
 
 NAMES = ("shed_connections", "shed")
 

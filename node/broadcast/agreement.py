@@ -18,7 +18,7 @@ from node.broadcast.reconfig import (
     record_reconfigs,
 )
 from node.effects import note
-from node.events import LeaderDesignated
+from node.events.events import LeaderDesignated
 from node.membership import Membership, new_config
 from node.quorum import Ensemble
 from node.wire.errors import ProtocolViolation

@@ -41,7 +41,7 @@ from node.broadcast.sync import (
     sync_learner,
 )
 from node.effects import SetTimer, StopTimer, TimerFired, note
-from node.events import (
+from node.events.events import (
     EpochAccepted,
     EpochAcked,
     EpochProposed,

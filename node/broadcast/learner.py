@@ -26,7 +26,7 @@ from node.broadcast.observer_master import ObserverMaster
 from node.broadcast.phase import Phase
 from node.broadcast.reconfig import record_reconfigs
 from node.effects import SetTimer, TimerFired, note
-from node.events import (
+from node.events.events import (
     EpochAccepted,
     EpochSaved,
     LeaderLost,

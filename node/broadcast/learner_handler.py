@@ -9,7 +9,7 @@ from enum import IntEnum
 from node.broadcast import effects as do
 from node.broadcast.limits import Limits
 from node.effects import note
-from node.events import LearnerLost, PeerRefused
+from node.events.events import LearnerLost, PeerRefused
 from node.membership import Membership
 from node.quorum import Majority
 from node.wire.errors import ProtocolViolation

@@ -6,7 +6,6 @@ packets about sessions. It never sees one of Zab's packets.
 
 from collections import deque
 
-from node import events
 from node.broadcast import effects as do
 from node.broadcast import events as on
 from node.broadcast.history import History
@@ -15,6 +14,7 @@ from node.broadcast.limits import Limits
 from node.broadcast.phase import Phase
 from node.broadcast.student_term import StudentFile, StudentTerm, take_due_syncs
 from node.effects import note
+from node.events import events
 from node.membership import Membership
 from node.usercode.actions import Action
 from node.usercode.replication_lab import FOLLOWER, Term

@@ -8,7 +8,6 @@ from collections import deque
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 
-from node import events
 from node.broadcast import effects as do
 from node.broadcast import events as on
 from node.broadcast.history import History
@@ -25,6 +24,7 @@ from node.broadcast.phase import Phase
 from node.broadcast.reconfig import config_to_sync
 from node.broadcast.student_term import StudentFile, StudentTerm, take_due_syncs
 from node.effects import SetTimer, StopTimer, TimerFired, note
+from node.events import events
 from node.membership import Membership
 from node.usercode.actions import Action
 from node.usercode.replication_lab import LEADER, Term

@@ -2,7 +2,7 @@
 
 from node.broadcast import effects as do
 from node.effects import Note
-from node.service_events import ReplicationCodeStep
+from node.events.service_events import ReplicationCodeStep
 
 STEPS_PER_HALF_TICK = 100  # under load, the rest are not reported
 

@@ -13,7 +13,7 @@ from node.broadcast import events as on
 from node.broadcast.history import History
 from node.broadcast.student_steps import StepReporter
 from node.effects import Note, TimerFired, note
-from node.service_events import ReplicationCodePrinted
+from node.events.service_events import ReplicationCodePrinted
 from node.usercode.actions import Action, StudentCode
 from node.usercode.runner import CodeFailure
 from node.wire.txn import Proposal

@@ -17,7 +17,7 @@ from node.broadcast import effects as do
 from node.broadcast.history import History
 from node.broadcast.learner_handler import LearnerHandler
 from node.effects import note
-from node.events import SyncPlanned
+from node.events.events import SyncPlanned
 from node.wire.quorum import Batch, PacketType
 from node.wire.txn import Proposal
 from node.zxid import counter_of, gaps_between

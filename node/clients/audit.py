@@ -10,7 +10,7 @@ from typing import Any
 from node.cli_grammar import permission_letters
 from node.clients.connection import Connection, Pending
 from node.clients.multi import operations
-from node.login_events import Audited
+from node.events.login_events import Audited
 from node.tree.apply import TxnResult
 from node.wire.client import (
     ACL,

@@ -21,8 +21,8 @@ from node.clients.handshake import Handshaker
 from node.clients.multi import requested_types
 from node.clients.reads import event_frame
 from node.clients.state import TXN_OPS, ClientState
-from node.events import SessionClosed
-from node.service_events import SessionUpgraded
+from node.events.events import SessionClosed
+from node.events.service_events import SessionUpgraded
 from node.tree.apply import TxnResult, apply, reply_body
 from node.tree.watches import spent_kinds
 from node.wire.client import (

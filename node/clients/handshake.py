@@ -9,8 +9,8 @@ from node.clients.connection import CONNECTING, OPEN, Connection, Pending
 from node.clients.session import make_session_id
 from node.clients.state import ClientState
 from node.clients.throttle import TokenBucket
-from node.events import SessionOpened, SessionRefused
-from node.service_events import SessionKept
+from node.events.events import SessionOpened, SessionRefused
+from node.events.service_events import SessionKept
 from node.wire import limits
 from node.wire.client import (
     ConnectRequest,

@@ -9,7 +9,7 @@ from collections.abc import Callable
 from node.clients.auth import AuthSettings, authenticate, log_in
 from node.clients.connection import Connection, Pending
 from node.clients.state import ClientState
-from node.login_events import ClientLoggedIn, ClientLoginRefused
+from node.events.login_events import ClientLoggedIn, ClientLoginRefused
 from node.sasl.digest_md5 import DigestServer, LoginRefused
 from node.wire.client import AuthPacket, Err, Op, reply
 from node.wire.jute import MalformedRecord, buffer_bytes, read, read_buffer

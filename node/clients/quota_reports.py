@@ -4,7 +4,7 @@ A client that keeps writing would otherwise fill the log. Based on the RateLogge
 ZooKeeper's ZooKeeperServer.
 """
 
-from node.service_events import QuotaExceeded
+from node.events.service_events import QuotaExceeded
 from node.tree.quotas import QuotaViolation
 
 

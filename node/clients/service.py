@@ -34,7 +34,7 @@ from node.clients.state import (
     ClientState,
     refused_request,
 )
-from node.events import ClientLost, SessionRefused
+from node.events.events import ClientLost, SessionRefused
 from node.tree.apply import TxnResult
 from node.tree.znodes import Tree
 from node.wire import limits

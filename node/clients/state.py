@@ -14,9 +14,9 @@ from node.clients.reads import Reads
 from node.clients.request import Refused, Request
 from node.clients.session import SessionTracker
 from node.clients.throttle import ThrottleLimits
-from node.events import SessionClosed, SessionExpired
+from node.events.events import SessionClosed, SessionExpired
+from node.events.service_events import RequestsThrottled
 from node.measures import Measures
-from node.service_events import RequestsThrottled
 from node.tree.acl import AclRules
 from node.tree.watches import Watches
 from node.tree.znodes import Tree

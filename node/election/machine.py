@@ -18,7 +18,7 @@ from typing import NamedTuple
 from node import rules
 from node.effects import Note, SetTimer, StopTimer, TimerFired, note
 from node.election.vote import NO_VOTE, are_equivalent, reason_for_win
-from node.events import (
+from node.events.events import (
     ElectionDecided,
     ElectionStarted,
     NotificationReceived,

@@ -22,10 +22,10 @@ from node.election.machine import (
     Start,
     VoteReceived,
 )
-from node.events import BY_CODE, ElectionDecided, ElectionStarted, VoteChanged
+from node.events.events import BY_CODE, ElectionDecided, ElectionStarted, VoteChanged
+from node.events.service_events import ElectionCodePrinted
 from node.membership import Membership
 from node.rules import Vote
-from node.service_events import ElectionCodePrinted
 from node.usercode.actions import Action, StudentCode
 from node.usercode.runner import CodeFailure
 from node.wire.notification import PeerState

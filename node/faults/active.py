@@ -8,7 +8,7 @@ import math
 from collections.abc import Callable, Sequence
 from typing import Generic, Protocol, TypeVar
 
-from node.fault_events import fault_id_of
+from node.events.fault_events import fault_id_of
 from node.faults.commands import CommandRefused
 
 DURATION_MAX_MS = 24 * 3600 * 1000

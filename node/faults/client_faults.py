@@ -20,7 +20,7 @@ from random import Random
 from typing import Any, Protocol
 
 from node.effects import EXTERNAL_CAUSE, Note, note
-from node.fault_events import (
+from node.events.fault_events import (
     ClientDisconnected,
     ClientFaultCleared,
     ClientFaultSet,

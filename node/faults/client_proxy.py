@@ -17,7 +17,12 @@ from typing import Any, Protocol
 from node.clients.connection import GREETING, Connection
 from node.clients.handshake import FOUR_LETTER_WORDS
 from node.effects import EXTERNAL_CAUSE, note
-from node.fault_events import ClientIsolated, MessageDelayed, ReplyLost, RequestLost
+from node.events.fault_events import (
+    ClientIsolated,
+    MessageDelayed,
+    ReplyLost,
+    RequestLost,
+)
 from node.faults.client_fault import (
     EVENTS,
     ISOLATE,

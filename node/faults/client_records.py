@@ -8,8 +8,8 @@ import struct
 from collections.abc import Iterable
 from contextlib import suppress
 
-from node.client_events import HIDDEN, ClientDid
 from node.clients.multi import EPHEMERAL_FLAGS
+from node.events.client_events import HIDDEN, ClientDid
 from node.faults.client_messages import (
     Operation,
     RequestSummary,

@@ -14,7 +14,10 @@ from collections.abc import Callable, Iterable
 from typing import NamedTuple, Protocol
 
 from node.budgets import Budget, Rate
-from node.client_events import (
+from node.clients.connection import Connection
+from node.clients.service import Service
+from node.effects import EXTERNAL_CAUSE, Note, note
+from node.events.client_events import (
     BY_CLIENT,
     BY_NOBODY,
     BY_SERVER,
@@ -28,9 +31,6 @@ from node.client_events import (
     WatchRequested,
     WatchRestored,
 )
-from node.clients.connection import Connection
-from node.clients.service import Service
-from node.effects import EXTERNAL_CAUSE, Note, note
 from node.faults.client_messages import reply_xid, split_frames, summarize_event
 from node.faults.client_records import describe, shown_paths
 from node.faults.trace_limits import Gap, Repeats

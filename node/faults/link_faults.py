@@ -33,7 +33,7 @@ from contextlib import suppress
 from typing import Any, NamedTuple, cast
 
 from node.effects import EXTERNAL_CAUSE, Note, note
-from node.fault_events import (
+from node.events.fault_events import (
     REPEATED_MESSAGES,
     LinkFaultCleared,
     LinkFaultSet,

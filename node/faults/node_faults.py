@@ -13,7 +13,7 @@ from collections.abc import Callable
 from typing import Any, NamedTuple
 
 from node.effects import EXTERNAL_CAUSE, Note, note
-from node.fault_events import NodeFaultCleared, NodeFaultSet
+from node.events.fault_events import NodeFaultCleared, NodeFaultSet
 from node.faults.active import DURATION_MAX_MS, ActiveFaults
 from node.faults.commands import (
     CommandRefused,

@@ -31,7 +31,7 @@ from typing import Any, Protocol
 from node.budgets import Budget, Rate
 from node.clients.connection import OPEN, Connection
 from node.effects import EXTERNAL_CAUSE, Note, note
-from node.events import SessionRefused
+from node.events.events import SessionRefused
 from node.wire import client as wire
 from node.wire.jute import INT, MalformedRecord
 

@@ -15,7 +15,7 @@ from collections.abc import Callable
 from typing import Any, NamedTuple, Protocol
 
 from node.effects import EXTERNAL_CAUSE, Note, note
-from node.fault_events import MessageDelivered, SteppingChanged
+from node.events.fault_events import MessageDelivered, SteppingChanged
 from node.faults.commands import CommandRefused, document
 from node.faults.link_faults import LinkFaults
 from node.faults.tap import MessageTap

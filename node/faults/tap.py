@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterable
 from typing import Any
 
 from node.effects import EXTERNAL_CAUSE, Note, note
-from node.events import MessageTapped
+from node.events.events import MessageTapped
 from node.faults.commands import checked, document, number
 
 DURATION_MAX_MS = 60_000

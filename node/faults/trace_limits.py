@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 
 from node.budgets import SECOND_MS, Rate
-from node.client_events import ClientDid
+from node.events.client_events import ClientDid
 from node.outcome import Outcome
 
 SINGLE_REPEATS = 10  # so many equal requests are recorded one by one

@@ -25,7 +25,7 @@ from node.admin.shed import NAMES as SHED
 from node.admin.snapshot import NAMES as SNAPSHOT
 from node.config import ADMIN_PORT, Config
 from node.effects import Note, note
-from node.events import AdminUnavailable, ListenerOpened, TlsRefused
+from node.events.events import AdminUnavailable, ListenerOpened, TlsRefused
 from node.faults.commands import AllCommands, CommandHandler, CommandRefused
 from node.shell.descriptors import AdmissionControl
 from node.shell.eventlog import EventLog

@@ -12,7 +12,7 @@ from typing import Any, NamedTuple, Protocol
 from node.clients.connection import Connection
 from node.clients.service import Service
 from node.effects import Note, note
-from node.events import ListenerOpened, PortUnavailable
+from node.events.events import ListenerOpened, PortUnavailable
 from node.shell.addresses import Listeners
 from node.shell.election_port import set_socket_options
 from node.shell.secure import Sockets, format_address

@@ -13,7 +13,7 @@ from contextlib import suppress
 from typing import Any
 
 from node.effects import EXTERNAL_CAUSE, Note, note
-from node.service_events import DescriptorsExhausted
+from node.events.service_events import DescriptorsExhausted
 from node.system.ports import BACKLOG
 from node.system.resources import file_limits
 

@@ -15,7 +15,7 @@ from typing import Any, Protocol
 
 from node.config import Config
 from node.effects import EXTERNAL_CAUSE, Note, note
-from node.events import (
+from node.events.events import (
     ConnectionYielded,
     ListenerOpened,
     NotificationSent,

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any, TextIO
 
 from node.effects import EXTERNAL_CAUSE, Note
-from node.events import (
+from node.events.events import (
     Record,
     TxnsCommitted,
     TxnsLogged,

@@ -10,7 +10,7 @@ from collections.abc import Callable
 from typing import Any
 
 from node.effects import EXTERNAL_CAUSE, Note, note
-from node.service_events import ExceptionRaised
+from node.events.service_events import ExceptionRaised
 
 
 def publish_exceptions(publish: Callable[[Note], object]) -> None:

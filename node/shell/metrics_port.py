@@ -10,7 +10,7 @@ from collections.abc import Callable
 
 from node.config import Config
 from node.effects import EXTERNAL_CAUSE, Note, note
-from node.events import ListenerOpened, TlsRefused
+from node.events.events import ListenerOpened, TlsRefused
 from node.faults.commands import CommandHandler
 from node.shell.descriptors import AdmissionControl
 from node.shell.http import HttpConnection, Response

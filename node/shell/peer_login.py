@@ -10,8 +10,8 @@ from collections.abc import Callable
 from typing import Any
 
 from node.effects import EXTERNAL_CAUSE, Note, note
-from node.events import PeerRefused
-from node.login_events import PeerLoggedIn, PeerLoginRefused
+from node.events.events import PeerRefused
+from node.events.login_events import PeerLoggedIn, PeerLoginRefused
 from node.sasl.digest_md5 import DigestClient, DigestServer, LoginRefused
 from node.sasl.peers import DIGEST_URI, REFUSED, PeerLogin, PeerLoginSettings, packet
 from node.shell.secure import ProtocolFactory, Sockets, TlsListener, format_address

@@ -12,7 +12,7 @@ from typing import Any, Protocol
 from node.broadcast.effects import UPSTREAM
 from node.config import Config
 from node.effects import Note, note
-from node.events import LeaderDialed, ListenerOpened, PacketReceived, PacketSent
+from node.events.events import LeaderDialed, ListenerOpened, PacketReceived, PacketSent
 from node.faults.link_faults import split_packets
 from node.faults.transport import InjectionPoint
 from node.quorum import Ensemble

@@ -13,8 +13,13 @@ from node.admin.view import View
 from node.admin.words import FourLetterWords
 from node.config import ADMIN_PORT, Config, ConfigError
 from node.effects import EXTERNAL_CAUSE, Note, note
-from node.events import AdminUnavailable, ConfigUnwritten, NodeStopped, TlsRefused
-from node.fault_events import PowerLost
+from node.events.events import (
+    AdminUnavailable,
+    ConfigUnwritten,
+    NodeStopped,
+    TlsRefused,
+)
+from node.events.fault_events import PowerLost
 from node.faults.commands import CommandHandler, restore
 from node.faults.faulty_files import FaultyFiles
 from node.faults.link_faults import LinkFaults

@@ -11,8 +11,7 @@ from node.config import Config, ConfigError
 from node.effects import Note, note
 from node.election.machine import Effect, Event, VoteReceived
 from node.election.student import StudentElection
-from node.peer import Member, Peer
-from node.service_events import (
+from node.events.service_events import (
     CodeFailed,
     CodePrinted,
     ElectionCodeFailed,
@@ -21,6 +20,7 @@ from node.service_events import (
     ReplicationCodeLoaded,
     ReplicationCodePrinted,
 )
+from node.peer import Member, Peer
 from node.shell.computer import SystemServices
 from node.usercode.parts import ELECTION, REPLICATION, VARIABLES
 from node.usercode.runner import CodeFailure

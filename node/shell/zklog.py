@@ -17,9 +17,9 @@ from pathlib import Path
 from queue import SimpleQueue
 from typing import TextIO
 
-from node import events as ev
 from node.config import Config
 from node.effects import Note
+from node.events import events as ev
 from node.settings import config_warnings
 from node.wording.line import V3_5, Line, LogContext
 from node.wording.say import lines_for

@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 from node.config import Config
 from node.effects import Note, note
-from node.events import OldFilesRemoved
+from node.events.events import OldFilesRemoved
 from node.storage.disk import Disk
 from node.storage.snapshot import looks_complete, snapshot_names, zxid_in
 from node.storage.txnlog import first_zxid, log_names

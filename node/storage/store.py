@@ -16,7 +16,7 @@ from typing import NamedTuple, Protocol
 
 from node.config import Config
 from node.effects import Note, note
-from node.events import SlowSync, SnapshotTaken
+from node.events.events import SlowSync, SnapshotTaken
 from node.storage.disk import Disk, StorageError
 from node.storage.epochfiles import (
     CURRENT,

@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
-from node import events
+from node.events import events
 from node.wording.failures import exception_for
 from node.wording.line import UNKNOWN, V3_5, V3_8, Line, LogContext, address
 from node.zxid import show

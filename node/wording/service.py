@@ -3,7 +3,7 @@
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from node import events, login_events, service_events
+from node.events import events, login_events, service_events
 from node.wording.election import Lines
 from node.wording.failures import exception_for, tls_reason
 from node.wording.line import UNKNOWN, V3_5, V3_8, V3_9, Line, LogContext

@@ -11,7 +11,7 @@ from node.broadcast.learner_handler import LearnerHandler, Stage
 from node.broadcast.phase import Phase
 from node.effects import TimerFired, note
 from node.election.machine import Election, VoteReceived
-from node.events import EpochAcked
+from node.events.events import EpochAcked
 from node.wire.notification import PeerState
 from node.wire.quorum import Batch
 from simulator.bugs.bug import Bugs

@@ -8,7 +8,7 @@ from collections import Counter
 
 from node.broadcast.leader import Leader
 from node.broadcast.learner import Learner
-from node.events import SyncPlanned
+from node.events.events import SyncPlanned
 from node.peer import Peer
 from node.wire.notification import Notification, PeerState
 from node.wire.quorum import Batch, PacketType

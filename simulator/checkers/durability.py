@@ -20,8 +20,8 @@ from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Protocol
 
-from node import events
 from node.config import Config
+from node.events import events
 from node.membership import new_config
 from node.quorum import Ensemble, read_ensemble
 from node.server import Server

@@ -3,7 +3,7 @@
 Only the receiver's events are needed, so the sender may be Apache's server.
 """
 
-from node.events import NotificationReceived, Record
+from node.events.events import NotificationReceived, Record
 from simulator.checkers.violation import Violation
 
 VOTES_MAX = 500

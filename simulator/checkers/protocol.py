@@ -14,7 +14,7 @@ from typing import Protocol
 from node.broadcast.leader import Leader
 from node.broadcast.learner_handler import Stage
 from node.clients.clock import TIMER_SLACK_MS
-from node.events import (
+from node.events.events import (
     ConfigActivated,
     ElectionDecided,
     LeaderLost,

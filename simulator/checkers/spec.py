@@ -12,7 +12,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from node import events
+from node.events import events
 from node.zxid import counter_of, epoch_of
 from simulator.checkers.violation import Violation
 

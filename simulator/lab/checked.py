@@ -7,7 +7,7 @@ from typing import Any
 from node.clients.connection import OPEN, Connection
 from node.config import Config
 from node.effects import Note
-from node.events import Record
+from node.events.events import Record
 from node.shell.eventlog import EventLog
 from node.shell.server import Node
 from node.shell.zklog import ZkLog

@@ -9,7 +9,7 @@ from pathlib import Path
 from random import Random
 from typing import TYPE_CHECKING, Any
 
-from node.events import Record
+from node.events.events import Record
 from node.quorum import Majority
 from simulator.lab import EPOCH_MS
 from simulator.lab.budget import WorkBudget

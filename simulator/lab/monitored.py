@@ -5,8 +5,8 @@ from functools import partial
 
 from node.clients.connection import Connection
 from node.effects import Note
-from node.events import ServingClients, SessionExpired
-from node.service_events import CodeFailed
+from node.events.events import ServingClients, SessionExpired
+from node.events.service_events import CodeFailed
 from node.shell.server import Node
 from node.tree.apply import TxnResult
 from node.wire.client import Op

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import TextIO, cast
 
 from node.effects import Note
-from node.events import Record
+from node.events.events import Record
 from node.shell.eventlog import EventLog
 from node.shell.zklog import ZkLog
 from node.wording.line import Line, LogContext

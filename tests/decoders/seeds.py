@@ -2,8 +2,8 @@
 
 from functools import cache
 
-from node import events
 from node.broadcast.effects import UPSTREAM
+from node.events import events
 from node.storage.snapshot import file_chunks, stream_chunks
 from node.storage.txnlog import TxnLog
 from node.tree.znodes import Tree

@@ -7,7 +7,8 @@ from textwrap import indent
 import pytest
 
 from labctl.core.execution.sandbox import Sandbox
-from node import events, rules
+from node import rules
+from node.events import events
 from tests.docs.examples import blocks
 from tests.docs.running import SEED
 from tools.harness import pages

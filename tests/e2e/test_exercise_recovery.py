@@ -9,7 +9,7 @@ import pytest
 
 from labctl.base.system.home import DOWN_MARKER
 from labctl.classroom.journal import read_records
-from node.events import encode
+from node.events.events import encode
 from tests.labctl.classroom.students import Student, commands
 from tests.support.messages import says
 

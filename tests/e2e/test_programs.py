@@ -16,7 +16,7 @@ from labctl.core.runtimes.files import saved_lines
 from labctl.testing.lab import ZooKeeperLab
 from labctl.web.pictures.client_view.frame import Program
 from labctl.web.pictures.entries import Entries
-from node.fault_events import MessageDelayed, ReplyLost, RequestLost
+from node.events.fault_events import MessageDelayed, ReplyLost, RequestLost
 from tests.support.messages import says
 from tools.harness.kazoos import connected
 from tools.harness.labs import ROOT

@@ -10,7 +10,7 @@ from labctl.core.events.recording import Recording
 from labctl.core.lab.runs import load
 from labctl.web.pictures.messages import BROADCAST
 from labctl.web.pictures.spacetime import full_scope, layout
-from node.events import TxnsCommitted
+from node.events.events import TxnsCommitted
 from node.txn_ranges import WINDOW_MS
 from tests.labctl.core.events.test_causal_order import check_pictures
 from tests.support.messages import says, wording

@@ -6,7 +6,7 @@ import pytest
 
 from labctl.core.events.lab_events import VerbGiven, is_outside
 from labctl.core.lab import runs
-from node import events
+from node.events import events
 from tests.docker.slow_engine import slow_engine
 from tests.e2e.sequences import outcome, sequence
 from tests.support.messages import says

@@ -8,10 +8,10 @@ from node.broadcast.history import History
 from node.broadcast.limits import Limits
 from node.effects import Note, SetTimer, StopTimer, TimerFired
 from node.election.machine import VoteReceived
+from node.events.service_events import ReadOnlyStarted, ReadOnlyStopped
 from node.membership import Membership, read_ensemble
 from node.peer import Boot, Effect, Member, Peer
 from node.quorum import Ensemble, Majority
-from node.service_events import ReadOnlyStarted, ReadOnlyStopped
 from node.wire.notification import Notification, PeerState
 from node.wire.quorum import Batch, PacketType
 from node.zxid import make_zxid

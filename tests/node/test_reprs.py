@@ -5,7 +5,7 @@ import pytest
 from node.clients.connection import Pending
 from node.clients.request import Request
 from node.effects import note
-from node.events import SyncReceived
+from node.events.events import SyncReceived
 from node.wire.client import Op
 from node.wire.quorum import Batch, PacketType, pack_request
 from node.wire.txn import Proposal, TxnHeader, pack_entry

@@ -12,7 +12,7 @@ from node.broadcast import events as on
 from node.clients.request import Request
 from node.config import load_config
 from node.effects import Note
-from node.events import SessionExpired, TxnsProposed
+from node.events.events import SessionExpired, TxnsProposed
 from node.requests import EPHEMERALS_PER_SESSION_COST, EXPIRY_BATCH_MAX
 from node.server import Server
 from node.storage.recovery import Recovery

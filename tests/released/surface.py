@@ -106,7 +106,7 @@ def testing_api_names() -> Iterator[str]:
 
 def events() -> Iterator[str]:
     """Yield every event field's name, prefixed with the recording format version."""
-    node = import_module("node.events")
+    node = import_module("node.events.events")
     for name, kind in node.EVENTS.items():
         yield from (f"event {node.SCHEMA_VERSION} {name}.{at}" for at in kind._fields)
 

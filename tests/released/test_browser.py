@@ -12,7 +12,7 @@ from contextlib import closing
 import pytest
 
 from labctl.site.tab import Tab
-from node.events import LeaderEstablished
+from node.events.events import LeaderEstablished
 from tests.browser.storage import restore
 from tests.released.entries import HERE, entries_with
 from tests.support.messages import says

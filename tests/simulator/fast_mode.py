@@ -13,14 +13,14 @@ from pathlib import Path
 from random import Random
 from typing import Any, NamedTuple
 
-from node import events
 from node.broadcast import effects
 from node.clients import connection
 from node.clients.connection import Connection
 from node.config import Config
 from node.dynamic_files import NEXT_SUFFIX, members_for_restart, version_of
 from node.effects import Note, note
-from node.events import Record
+from node.events import events
+from node.events.events import Record
 from node.quorum import Ensemble, read_ensemble
 from node.server import Server
 from node.settings import started_event

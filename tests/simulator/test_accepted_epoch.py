@@ -2,7 +2,7 @@
 
 import pytest
 
-from node.events import Record
+from node.events.events import Record
 from node.storage.epochfiles import ACCEPTED, save_epoch
 from simulator.host import KILL, Host
 from simulator.world import TICK_MS, Scenario

@@ -2,9 +2,9 @@
 
 import pytest
 
-from node import events
 from node.clients.reads import event_frame
-from node.events import EpochAcked
+from node.events import events
+from node.events.events import EpochAcked
 from node.tree.apply import apply
 from node.tree.znodes import Tree
 from node.wire.client import ACL, STAT, Err, EventType, Id, Op, reply

@@ -6,7 +6,7 @@ import pytest
 
 from node.broadcast.leader import Leader
 from node.election import machine
-from node.events import LeadershipLost
+from node.events.events import LeadershipLost
 from simulator.checkers.violation import Violation
 from simulator.core import FutileWinners, draw_core, is_core
 from simulator.faults import Faults, PlannedFault

@@ -4,7 +4,7 @@ from random import Random
 
 import pytest
 
-from node import events
+from node.events import events
 from simulator.clients import Client
 from simulator.world import Scenario
 from tests.simulator.fast_mode import FastWorld, Listener

@@ -4,7 +4,7 @@ from itertools import pairwise
 
 import pytest
 
-from node.events import Record
+from node.events.events import Record
 from simulator.world import TICK_MS, Scenario
 from tests.simulator.fast_mode import FastWorld, Listener
 

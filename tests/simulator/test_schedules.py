@@ -7,7 +7,7 @@ from collections.abc import Iterable
 
 import pytest
 
-from node.events import OldFilesRemoved, Record
+from node.events.events import OldFilesRemoved, Record
 from simulator.schedule import Result
 from tests.simulator.fast_mode import Listener, run_schedule
 from tests.simulator.parallel import parallel_map

@@ -4,8 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from node import events
-from node.events import Record, decode
+from node.events import events
+from node.events.events import Record, decode
 from simulator.checkers.spec import SpecChecker
 from simulator.checkers.violation import Violation
 from tools.harness.ensemble import Ensemble, ours

@@ -6,8 +6,14 @@ from random import Random
 from labctl.core.events.lab_events import NodeEnded
 from labctl.core.events.recording import Recording
 from labctl.core.execution.sandbox import Sandbox
-from node.client_events import BY_SERVER, ClientDid, WatchFired, WatchRequested
-from node.events import Record, SessionOpened, TxnsCommitted, TxnsLogged, TxnsProposed
+from node.events.client_events import BY_SERVER, ClientDid, WatchFired, WatchRequested
+from node.events.events import (
+    Record,
+    SessionOpened,
+    TxnsCommitted,
+    TxnsLogged,
+    TxnsProposed,
+)
 from node.wire.txn_changes import Change
 from node.zxid import make_zxid
 

@@ -2,8 +2,8 @@
 
 from collections.abc import Iterator
 
-from node import events
-from node.events import Record
+from node.events import events
+from node.events.events import Record
 
 NodeEvents = Iterator[tuple[int, object]]
 ElectionDecided = events.ElectionDecided

@@ -3,8 +3,8 @@
 from labctl.core.events.lab_events import FaultHealed, FaultSet
 from labctl.web.pictures.messages import SYNC, Arrow
 from labctl.web.pictures.spacetime import ends_of
-from node import events
-from node.client_events import ClientDid
+from node.events import events
+from node.events.client_events import ClientDid
 from tools.figures.canvas import BAD, CLIENT, GOOD, KEY
 from tools.figures.recorded import RecordedTimeline
 from tools.figures.timeline import CLIENT_ROLE, Lane, Message, Timeline

@@ -5,7 +5,7 @@ from typing import NamedTuple
 
 from labctl.cli import commands
 from labctl.core.execution.sandbox import Sandbox
-from node import events
+from node.events import events
 from node.zxid import epoch_of
 from tools.figures.canvas import BAD, GOOD, INK, KEY, SERVER, SOFT, XY, Canvas
 from tools.figures.recorded import SEED, run_commands

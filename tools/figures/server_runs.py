@@ -2,7 +2,7 @@
 
 from labctl.core.events.lab_events import FaultSet, NodeEnded
 from labctl.web.pictures.spacetime import Point, ends_of
-from node import events
+from node.events import events
 from tools.figures.canvas import BAD, GOLD, GOOD, KEY, SERVER, SOFT
 from tools.figures.recorded import RecordedTimeline
 from tools.figures.timeline import CLIENT_ROLE, Lane, Timeline

@@ -17,7 +17,7 @@ from labctl.classroom.journal import LogChange, LogRead, RunJudged
 from labctl.classroom.scoring.mark import Mark
 from labctl.classroom.scoring.marking import ON_TIME, Marks, replay_states
 from labctl.core.events.cluster_state import ClusterState
-from node.events import Record
+from node.events.events import Record
 
 if TYPE_CHECKING:  # an open step needs neither the pictures nor the narrator
     from labctl.classroom.scoring.moments import Moment

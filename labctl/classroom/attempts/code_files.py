@@ -16,7 +16,7 @@ from labctl.base.i18n.text import LANGUAGES
 from labctl.base.system.atomic import write_atomically
 from labctl.base.usercode.source import SIZE_MAX
 from labctl.classroom.journal import CodeAttached, CodeChecked, events_of
-from node.events import Record
+from node.events.events import Record
 
 _PART_LENGTH = 4000  # characters; an event's text may not be much longer
 _UNPACKED_MAX = 8 << 20

@@ -27,8 +27,8 @@ from labctl.core.lab.runs import (
     saved_paths,
     write,
 )
-from node.client_events import ClientDid
-from node.events import Record
+from node.events.client_events import ClientDid
+from node.events.events import Record
 
 EVIDENCE_FILE = "done.jsonl.gz"
 _TIMESTAMP_LENGTH = len("20260101-120000")  # the prefix of a saved recording's id

@@ -48,8 +48,8 @@ from labctl.core.events.lab_events import (
 from labctl.core.lab import runs
 from labctl.core.narration.narrator.narrate import narrate
 from labctl.diagnosis.logs.report import LineFilter, LogReport, read_files
-from node.client_events import ClientDid
-from node.events import Record
+from node.events.client_events import ClientDid
+from node.events.events import Record
 from simulator.lab import EPOCH_MS
 
 

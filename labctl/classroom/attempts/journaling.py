@@ -26,7 +26,7 @@ from labctl.core.lab.runs import (
     run_id,
     saved_paths,
 )
-from node.events import Record
+from node.events.events import Record
 
 
 def note(attempt: Attempt, event: Any) -> None:

@@ -18,7 +18,7 @@ from labctl.classroom.scoring.outside_work import outside_records
 from labctl.core.events.lab_events import LabOpened
 from labctl.core.execution.recorded import shell_invocation
 from labctl.core.lab.open_lab import open_lab
-from node.events import NodeStarted, Record
+from node.events.events import NodeStarted, Record
 
 _DEFAULT_BASE_PORT = 2181  # of a lab without --base-port
 

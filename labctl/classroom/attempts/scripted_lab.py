@@ -42,7 +42,7 @@ from labctl.core.lab import runs
 from labctl.core.lab.open_lab import OpenLab, open_lab
 from labctl.core.lab.status import verdict
 from labctl.core.runtimes.sim_script import Script
-from node.events import Record
+from node.events.events import Record
 from simulator.lab import EPOCH_MS
 
 Item = TypeVar("Item")

@@ -21,7 +21,7 @@ from labctl.classroom.journal import (
     events_of,
 )
 from labctl.core.events.recorder import FILE
-from node.events import encode
+from node.events.events import encode
 
 _IRREVERSIBLE_EVENTS = PredictionLocked | StepBegan | StepDone | AttemptResumed
 

@@ -16,8 +16,8 @@ from labctl.core.execution.recorded import essence, invocation_of, shell_invocat
 from labctl.core.lab.open_lab import open_lab
 from labctl.core.lab.runs import current_recording, load
 from labctl.core.operations.config_problems import unread_edits
-from node.client_events import ClientDid
-from node.events import Record, SessionOpened
+from node.events.client_events import ClientDid
+from node.events.events import Record, SessionOpened
 
 
 def is_spent(name: str, console: Console) -> bool:

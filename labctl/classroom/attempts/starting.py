@@ -43,7 +43,7 @@ from labctl.core.lab.runs import (
     saved_paths,
 )
 from node import VERSION
-from node.events import Record
+from node.events.events import Record
 
 
 class StartOptions(NamedTuple):

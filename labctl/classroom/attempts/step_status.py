@@ -30,8 +30,8 @@ from labctl.core.events.lab_events import LabOpened
 from labctl.core.events.recording import parse, parse_merged
 from labctl.core.events.routine import WRITE_STEPS
 from labctl.core.execution.recorded import shell_invocation
-from node.events import Record
-from node.service_events import ReplicationCodeStep
+from node.events.events import Record
+from node.events.service_events import ReplicationCodeStep
 
 _DOWN_COMMAND = "labctl down --yes"
 _WRITE_EVENTS = {

@@ -42,7 +42,7 @@ from labctl.classroom.journal import (
 )
 from labctl.classroom.scoring.marking import Marks
 from labctl.core.events.recorder import FILE
-from node.events import Record
+from node.events.events import Record
 from node.system.folder_lock import LockHeldError
 
 _CURRENT_CONTENT = r"[a-z0-9-]*\s*"  # an exercise's id

@@ -9,7 +9,7 @@ from typing import Any
 
 from labctl.classroom.exercises.exercise import Step, Variables, fill, placeholders_in
 from labctl.core.events.lab_events import NodeEnded
-from node.events import Record
+from node.events.events import Record
 
 Pattern = Mapping[str, Any]
 TREE_WRITE = "tree"  # in place of an event, for a check of the tree

@@ -10,7 +10,7 @@ from labctl.base.i18n.text import Text
 from labctl.base.system.checked_yaml import CheckedYaml, Field
 from labctl.classroom.exercises.exercise import Form, placeholders_in
 from labctl.classroom.journal import KNOWN_EVENTS
-from node.events import EVENTS
+from node.events.events import EVENTS
 
 KINDS = (
     "eventually never sequence count before state tree history code all any not"

@@ -13,7 +13,7 @@ from labctl.classroom.assignments.track import filename_of
 from labctl.classroom.attempts.code_files import attached_file, last_checks
 from labctl.classroom.journal import CodeChecked, events_of
 from labctl.classroom.scoring.marking import Marks
-from node.events import Record
+from node.events.events import Record
 
 
 class CodeReason(NamedTuple):

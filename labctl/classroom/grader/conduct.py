@@ -17,7 +17,7 @@ from labctl.classroom.journal import (
 )
 from labctl.core.config.capabilities import VirtualTime, has
 from labctl.core.events.lab_events import LabOpened, LabUpgraded
-from node.events import Record, encode
+from node.events.events import Record, encode
 
 
 class Conduct(NamedTuple):

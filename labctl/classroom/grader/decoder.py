@@ -13,8 +13,8 @@ from labctl.core.events.fault_kinds import NodeFault
 from labctl.core.events.lab_events import FaultHealed, FaultSet, NodeWiped, VerbGiven
 from labctl.core.execution.declaration import names_of
 from labctl.core.faults.client_targets import is_client_target
-from node.client_events import ClientDid
-from node.events import Record
+from node.events.client_events import ClientDid
+from node.events.events import Record
 
 NODES_MAX = 9
 _FLAGS = ("--together", "--dynamic", "--observer", "--patient", "--torn-tail")

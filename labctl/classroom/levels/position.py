@@ -15,8 +15,8 @@ from labctl.classroom.scoring.verdicts import StepState, judge
 from labctl.core.events.cluster_state import ClusterState
 from labctl.core.events.lab_events import FaultSet
 from labctl.core.events.states import LOOKING
-from node.client_events import ClientDid
-from node.events import Record
+from node.events.client_events import ClientDid
+from node.events.events import Record
 
 _SILENCE_S = 10  # syncLimit ticks: then the servers give a silent link up
 

@@ -15,7 +15,7 @@ from labctl.classroom.levels.solver import Search, solve
 from labctl.classroom.lint.notes import Doubt, Note
 from labctl.classroom.scoring.level_marks import CLAIM_ID
 from labctl.classroom.scoring.marking import mark
-from node.events import Record
+from node.events.events import Record
 
 COMMANDS_PER_SEED = 150  # a command takes about 50 ms of one core
 IMPOSSIBLE_DEPTH = 12

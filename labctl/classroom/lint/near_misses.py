@@ -15,7 +15,7 @@ from labctl.classroom.exercises.matching import (
 )
 from labctl.classroom.lint.notes import Note
 from labctl.classroom.scoring.marking import Marks, split
-from node.events import Record
+from node.events.events import Record
 
 _NEGATIONS = ("never", "not")
 

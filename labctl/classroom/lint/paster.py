@@ -10,7 +10,7 @@ from labctl.classroom.exercises.scale import on_current_scale
 from labctl.classroom.scoring.marking import Marks, mark
 from labctl.classroom.scoring.predictions import mispredicted
 from labctl.classroom.solutions import perform_solution
-from node.events import Record
+from node.events.events import Record
 
 
 class _ForgivingLab(ScriptedLab):

@@ -16,8 +16,8 @@ from labctl.classroom.projector.film import Cue, Shot, Words, scene_at
 from labctl.core.events.lab_events import FaultSet, LabOpened, RecipeDone
 from labctl.core.narration.story_rows import story_line
 from labctl.web.pictures.frames import Scene
-from node.client_events import ClientDid
-from node.events import Record
+from node.events.client_events import ClientDid
+from node.events.events import Record
 
 ROWS_MAX = 6  # more cannot be read from the back of a room
 

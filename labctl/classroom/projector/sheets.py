@@ -14,7 +14,7 @@ from labctl.classroom.projector.film import Cue, Words
 from labctl.classroom.projector.talk import Talk
 from labctl.diagnosis.logs.keys import LineKey
 from labctl.diagnosis.logs.report import read_files
-from node.events import Record
+from node.events.events import Record
 
 SheetRow = tuple[str, str, Words]  # heading, marked or plain; its margin; its text
 Sheet = Sequence[SheetRow]

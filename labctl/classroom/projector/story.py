@@ -3,7 +3,7 @@
 from labctl.base.console.line import Line
 from labctl.core.events.cluster_state import ClusterState
 from labctl.core.narration.story_rows import Beat, StoryRows
-from node.events import ClientLost, Record, SessionClosed, SessionOpened
+from node.events.events import ClientLost, Record, SessionClosed, SessionOpened
 
 
 class Story:

@@ -11,7 +11,7 @@ from typing import NamedTuple
 from labctl.classroom.scoring.changes import LINK_FAULTS, START, STOP, RecordedChange
 from labctl.classroom.scoring.plan import Task
 from labctl.core.events.cluster_state import ClusterState
-from node.client_events import ClientDid
+from node.events.client_events import ClientDid
 
 
 class Batch(NamedTuple):

@@ -10,7 +10,7 @@ from labctl.classroom.scoring.marking import replay_states
 from labctl.core.events.cluster_state import ClusterState
 from labctl.core.events.lab_events import LabOpened
 from labctl.core.events.sessions import Sessions
-from node.events import Record, SessionOpened
+from node.events.events import Record, SessionOpened
 
 GAPS_MAX = 100  # transaction ranges in one log; a real log has one per epoch
 OPEN_ITEMS_MAX = 2000  # open sessions, active faults, changes of one node's vote

@@ -38,8 +38,8 @@ from labctl.core.events.requests import request_of
 from labctl.core.execution.declaration import all_commands
 from labctl.core.execution.recorded import invocation_of
 from labctl.core.faults.grammar import Link, parse_links
-from node.client_events import ClientDid
-from node.events import EVENTS, Record
+from node.events.client_events import ClientDid
+from node.events.events import EVENTS, Record
 
 # The kinds of change. Any other command makes a change that is named after it.
 STOP = "stop"

@@ -2,9 +2,9 @@
 
 from collections.abc import Iterable, Iterator
 
-from node.client_events import WRITE_OPS, ClientDid, ClientWrote
-from node.events import Record
-from node.fault_events import ReplyLost
+from node.events.client_events import WRITE_OPS, ClientDid, ClientWrote
+from node.events.events import Record
+from node.events.fault_events import ReplyLost
 
 _VALUE_MAX = 40  # characters
 

@@ -8,8 +8,8 @@ from bisect import bisect
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 
-from node.client_events import WRITE_OPS, ClientDid, WatchFired, WatchRequested
-from node.events import Record, SessionClosed
+from node.events.client_events import WRITE_OPS, ClientDid, WatchFired, WatchRequested
+from node.events.events import Record, SessionClosed
 
 _DISTANCE_MAX = 200  # records between a notification and its cause
 _ANY_PATH = ""

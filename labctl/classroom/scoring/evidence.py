@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from labctl.classroom.journal import is_journal_record
 from labctl.core.events.cluster_state import NodeState
 from labctl.core.events.lab_events import LabOpened, NodeEnded, NodePaused, VerbGiven
-from node.events import ElectionStarted, LeaderEstablished, Record, UpToDate
+from node.events.events import ElectionStarted, LeaderEstablished, Record, UpToDate
 
 _STATE_CHANGES = ElectionStarted | LeaderEstablished | UpToDate | NodeEnded
 

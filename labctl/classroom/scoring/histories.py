@@ -5,8 +5,8 @@ from collections.abc import Iterable
 
 from labctl.core.events.cluster_state import ClusterState
 from labctl.core.events.log_comparison import NodeLog, spans_contain
-from node.client_events import ClientDid
-from node.events import Record
+from node.events.client_events import ClientDid
+from node.events.events import Record
 
 
 def lost_ack(records: Iterable[Record]) -> tuple[str, ...]:

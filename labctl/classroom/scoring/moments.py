@@ -20,7 +20,7 @@ from labctl.web.pictures.plain import columns
 from labctl.web.pictures.spacetime import Scope, for_phone, layout, scope_around
 from labctl.web.pictures.svg import svg
 from labctl.web.pictures.thinning import EVENTS_MAX, thin_for
-from node.events import Record
+from node.events.events import Record
 
 
 class Moment(NamedTuple):

@@ -14,8 +14,8 @@ from labctl.classroom.exercises.matching import (
     patterns_of,
 )
 from labctl.classroom.scoring.session_states import sessions_after
-from node.client_events import BY_SERVER, WRITE_OPS, ClientDid
-from node.events import Record, SessionClosed, SessionOpened
+from node.events.client_events import BY_SERVER, WRITE_OPS, ClientDid
+from node.events.events import Record, SessionClosed, SessionOpened
 
 
 def outside_records(

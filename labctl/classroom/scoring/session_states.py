@@ -4,7 +4,7 @@ from collections.abc import Iterable
 
 from labctl.classroom.scoring.states import NO_LAB, state_after
 from labctl.core.events.sessions import Sessions
-from node.events import Record
+from node.events.events import Record
 
 
 def sessions_after(lab_records: Iterable[Record]) -> Sessions:

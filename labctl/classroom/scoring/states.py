@@ -5,7 +5,7 @@ One recording is marked many times: for each step, and by lint for each wrong an
 
 from labctl.core.events.cluster_state import ClusterState, advance, initial_state
 from labctl.core.events.lab_events import LabOpened
-from node.events import Record
+from node.events.events import Record
 
 NO_LAB = initial_state((), ())
 _TRANSITIONS_MAX = 20_000

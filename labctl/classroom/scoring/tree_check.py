@@ -6,8 +6,8 @@ from typing import Any
 from labctl.classroom.exercises.matching import field_matches, value_matches
 from labctl.core.events.cluster_state import ClusterState
 from labctl.core.events.trees import Stat, final_znodes
-from node.client_events import HIDDEN, ClientDid
-from node.events import Record
+from node.events.client_events import HIDDEN, ClientDid
+from node.events.events import Record
 from node.wire.txn_changes import OMITTED_DATA
 
 

@@ -30,8 +30,8 @@ from labctl.core.narration.story_rows import story_line
 from labctl.core.narration.summary import MOMENT_MS, Summary
 from labctl.core.narration.verdict import headline, repair_text, wait_text
 from node.budgets import Budget, Rate
-from node.client_events import ClientDid, ClientUnrecorded, WatchFired
-from node.events import Record
+from node.events.client_events import ClientDid, ClientUnrecorded, WatchFired
+from node.events.events import Record
 
 _TIME_COLUMN_WIDTH = 9
 _VERDICT_STEADY_S = 1.0  # longer than an ordinary election, whose steps have their rows

@@ -31,8 +31,8 @@ from labctl.core.narration.why import (
     explain_lab,
     explain_node,
 )
-from node.events import LeaderLost, LearnerLost, NodeStarted, Record
-from node.service_events import CodeFailed, ExceptionRaised
+from node.events.events import LeaderLost, LearnerLost, NodeStarted, Record
+from node.events.service_events import CodeFailed, ExceptionRaised
 from node.zxid import show
 
 if TYPE_CHECKING:  # a saved run needs no lab

@@ -32,7 +32,7 @@ from labctl.core.narration.verdict import headline
 from labctl.core.runtimes import servers
 from labctl.core.runtimes.base import DOWN, UP
 from labctl.core.runtimes.exits import exception_hint
-from node.client_events import HIDDEN, ClientDid
+from node.events.client_events import HIDDEN, ClientDid
 from node.outcome import NO_REPLY, Outcome
 from node.wire.operations import listing
 

@@ -14,8 +14,8 @@ from labctl.core.events.order import causal_order
 from labctl.core.events.states import LEADING
 from labctl.core.lab.monitor import EventMonitor
 from labctl.core.lab.open_lab import OpenLab
-from node.events import Record, TxnsCommitted, TxnsLogged, TxnsProposed
-from node.service_events import ReplicationCodeStep
+from node.events.events import Record, TxnsCommitted, TxnsLogged, TxnsProposed
+from node.events.service_events import ReplicationCodeStep
 from node.zxid import show
 
 _STEPS = (TxnsProposed, TxnsLogged, TxnsCommitted, ReplicationCodeStep)

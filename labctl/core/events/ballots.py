@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 from labctl.core.events.node_ids import named_id
 from labctl.core.events.states import LOOKING
-from node import events
+from node.events import events
 
 NO_VOTE = -(2**63)  # the candidate in an observer's vote
 _VoteEvent = (

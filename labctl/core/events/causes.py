@@ -10,8 +10,8 @@ from typing import Any
 from labctl.core.events import lab_events
 from labctl.core.events.client_causes import client_fault_cause
 from labctl.core.events.fault_kinds import EVERY_MESSAGE, Effect
-from node import events, fault_events
-from node.events import Record
+from node.events import events, fault_events
+from node.events.events import Record
 
 _RECEIVE_EVENTS = (events.NotificationReceived, events.PacketReceived)
 _LOSS_EVENTS = (events.LeaderLost, events.LearnerLost, events.PeerLost)

@@ -3,8 +3,8 @@
 from collections.abc import Callable, Sequence
 
 from labctl.core.events.lab_events import FaultSet, VerbGiven
-from node import events, fault_events
-from node.events import Record
+from node.events import events, fault_events
+from node.events.events import Record
 
 _LOOKBACK_RECORDS = 500  # records; a lab may open and close thousands of sessions
 _DISCONNECT_EVENTS = (

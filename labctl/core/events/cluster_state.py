@@ -33,8 +33,8 @@ from labctl.core.events.routine import CLIENT_TRAFFIC, WRITE_STEPS
 from labctl.core.events.states import LEADING, LOOKING, STANDALONE
 from labctl.core.events.timed_faults import Ending, TimedFault, endings_at
 from labctl.core.events.verdict import Verdict, decide
-from node import events, fault_events, service_events
-from node.events import advance_progress
+from node.events import events, fault_events, service_events
+from node.events.events import advance_progress
 from node.groups import Groups, parse_groups
 from node.members import JoinProgress
 

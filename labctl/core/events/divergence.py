@@ -3,7 +3,7 @@
 from collections import Counter
 from collections.abc import Collection, Iterable, Sequence
 
-from node import events
+from node.events import events
 from node.zxid import make_zxid
 
 

@@ -4,8 +4,8 @@ from collections.abc import Iterable, Iterator
 
 from labctl.base.i18n.text import Text
 from labctl.core.events.lab_events import JavaStarted, NodeEnded
-from node.client_events import ClientUnrecorded
-from node.events import NodeStarted, Record, SessionOpened
+from node.events.client_events import ClientUnrecorded
+from node.events.events import NodeStarted, Record, SessionOpened
 
 
 def gaps_since(records: Iterable[Record], since_ms: float) -> list[Record]:

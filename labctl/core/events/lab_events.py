@@ -9,10 +9,10 @@ from collections.abc import Iterable
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from labctl.core.events.fault_kinds import FaultKind, Unplug, read_fault
-from node.client_events import ClientDid
+from node.events.client_events import ClientDid
 
 if TYPE_CHECKING:
-    from node.events import Record
+    from node.events.events import Record
 
 _NETWORK_FAULT = "net-n"  # with a node's id: its container has left the lab's network
 

@@ -14,8 +14,8 @@ from itertools import filterfalse, groupby, islice
 from operator import itemgetter
 
 from labctl.core.events.lab_events import LAB_EVENTS, OutputUnrecorded
-from node.client_events import ClientUnrecorded
-from node.events import TxnsCommitted, TxnsLogged, TxnsProposed, decode, encode
+from node.events.client_events import ClientUnrecorded
+from node.events.events import TxnsCommitted, TxnsLogged, TxnsProposed, decode, encode
 from node.zxid import epoch_of
 
 _BATCH_LINES = 10_000  # held at a time

@@ -7,7 +7,7 @@ per epoch.  All functions are pure.
 from collections import deque
 from typing import NamedTuple
 
-from node import events
+from node.events import events
 from node.zxid import epoch_of, make_zxid
 
 Spans = tuple[tuple[int, int], ...]  # (first, last) zxids, ascending, apart

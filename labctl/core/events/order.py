@@ -14,9 +14,9 @@ from operator import attrgetter
 from typing import NamedTuple
 
 from labctl.core.events.lab_events import reporter_of
-from node import events
-from node.events import Record
-from node.service_events import ReplicationCodeStep
+from node.events import events
+from node.events.events import Record
+from node.events.service_events import ReplicationCodeStep
 from node.zxid import epoch_of
 
 # Only a stalled node publishes a write later than this. A higher limit would hide a

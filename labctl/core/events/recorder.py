@@ -13,7 +13,7 @@ from labctl.base.system import clock
 from labctl.base.system.atomic import append_lines
 from labctl.base.system.small_files import read_file
 from labctl.core.events.lab_events import LAB_EVENTS
-from node.events import Record, decode, encode
+from node.events.events import Record, decode, encode
 
 FILE = "lab.jsonl"
 _PENDING_FILE = "pending"  # holds the time of an action that is not recorded yet

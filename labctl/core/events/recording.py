@@ -15,7 +15,7 @@ from labctl.core.events.lines import (
     with_recent_traffic,
 )
 from labctl.core.events.order import causal_order
-from node.events import Record, decode
+from node.events.events import Record, decode
 
 if TYPE_CHECKING:
     from labctl.core.events.sessions import Sessions

@@ -6,7 +6,7 @@
 import re
 from functools import partial
 
-from node.client_events import ClientDid
+from node.events.client_events import ClientDid
 
 _SEQUENTIAL_NAME = re.compile(r"([^\s/\[]*)(\d{10})(?![\w-])")
 _SHORT_NUMBER = re.compile(r"…\d+")

@@ -1,7 +1,7 @@
 """The kinds of event that a healthy lab under load consists of."""
 
 from labctl.core.events.lab_events import ProgramPrinted
-from node.client_events import (
+from node.events.client_events import (
     ClientDid,
     ClientUnrecorded,
     WatchFired,
@@ -9,8 +9,8 @@ from node.client_events import (
     WatchRequested,
     WatchRestored,
 )
-from node.events import TxnsCommitted, TxnsLogged, TxnsProposed
-from node.service_events import ReplicationCodeStep
+from node.events.events import TxnsCommitted, TxnsLogged, TxnsProposed
+from node.events.service_events import ReplicationCodeStep
 
 WRITE_STEPS = (TxnsProposed, TxnsLogged, TxnsCommitted)
 # These change the state of no server.

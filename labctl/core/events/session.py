@@ -4,8 +4,8 @@ from typing import NamedTuple
 
 from labctl.core.events.cluster_state import ClusterState
 from labctl.core.events.fault_kinds import ClientFault
-from node.client_events import BY_NOBODY, BY_SERVER, WatchFired, WatchRequested
-from node.events import Record
+from node.events.client_events import BY_NOBODY, BY_SERVER, WatchFired, WatchRequested
+from node.events.events import Record
 from node.zxid import show
 
 DATA, CHILDREN, PERSISTENT, RECURSIVE = "data", "children", "persistent", "recursive"

@@ -7,8 +7,8 @@ Sessions are numbered in the order in which they appear, so all views agree on a
 from collections.abc import Iterable
 
 from labctl.core.events.lab_events import ProgramChanged, VerbGiven
-from node.client_events import BY_SERVER, ClientDid
-from node.events import Record, SessionOpened
+from node.events.client_events import BY_SERVER, ClientDid
+from node.events.events import Record, SessionOpened
 
 
 class Owners:

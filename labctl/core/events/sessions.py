@@ -39,8 +39,8 @@ from labctl.core.events.session import (
 )
 from labctl.core.events.session_owners import Owners
 from labctl.core.events.trees import Trees
-from node import events, fault_events, service_events
-from node.client_events import (
+from node.events import events, fault_events, service_events
+from node.events.client_events import (
     ClientDid,
     ClientUnrecorded,
     WatchFired,
@@ -48,7 +48,7 @@ from node.client_events import (
     WatchRequested,
     WatchRestored,
 )
-from node.events import ClientLost, Record, SessionClosed, SessionOpened
+from node.events.events import ClientLost, Record, SessionClosed, SessionOpened
 from node.outcome import NO_REPLY
 
 _CATCHING_UP_MS = 2000  # for a server that resumes to find its closed connections

@@ -3,7 +3,13 @@
 from collections.abc import Mapping
 
 from labctl.core.events import lab_events
-from node import client_events, events, fault_events, login_events, service_events
+from node.events import (
+    client_events,
+    events,
+    fault_events,
+    login_events,
+    service_events,
+)
 
 TOPICS: Mapping[str, set[type]] = {
     "vote": {

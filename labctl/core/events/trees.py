@@ -18,8 +18,8 @@ from labctl.core.events.log_comparison import (
     subtract_spans,
     union_spans,
 )
-from node import events
-from node.client_events import ClientDid, WatchFired
+from node.events import events
+from node.events.client_events import ClientDid, WatchFired
 from node.wire.txn_changes import SUBTREE, UNKNOWN, Change, decode_changes
 from node.zxid import counter_of
 

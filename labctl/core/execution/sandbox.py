@@ -38,7 +38,7 @@ from labctl.core.runtimes.sim_script import (
     simulated,
 )
 from labctl.core.simlab.resident import ResidentLabs
-from node.events import Record
+from node.events.events import Record
 
 
 class Captured(NamedTuple):

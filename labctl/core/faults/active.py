@@ -15,7 +15,7 @@ from labctl.core.events.lab_events import network_fault
 from labctl.core.lab.open_lab import OpenLab
 from labctl.core.lab.spent_faults import used_up_client_faults
 from labctl.core.runtimes.base import PAUSED, UP
-from node.fault_events import fault_id_of
+from node.events.fault_events import fault_id_of
 
 NETWORK = "network"  # in place of a command: somebody disconnected the container
 

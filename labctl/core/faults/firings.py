@@ -2,8 +2,8 @@
 
 from labctl.core.lab.open_lab import OpenLab
 from labctl.core.runtimes.base import wait_until
-from node import fault_events
-from node.events import decode
+from node.events import fault_events
+from node.events.events import decode
 
 _FAULT_FIRED_EVENTS = (
     fault_events.ClientIsolated,

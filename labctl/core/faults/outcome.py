@@ -24,7 +24,7 @@ from labctl.core.lab.open_lab import OpenLab
 from labctl.core.lab.status import faults_in_force, verdict
 from labctl.core.narration.narrator.zab import was_joining
 from labctl.core.runtimes.base import DOWN, UP
-from node import events
+from node.events import events
 
 _UNESTABLISHED = ("no-epoch-quorum", "outvoted", "no-epoch-acks", "no-newleader-quorum")
 

@@ -26,8 +26,8 @@ from labctl.core.lab.monitor import EventMonitor
 from labctl.core.lab.open_lab import OpenLab
 from labctl.core.narration.peer_message import Message, content
 from labctl.core.runtimes.base import UP
-from node.events import Record
-from node.fault_events import MessageDelivered
+from node.events.events import Record
+from node.events.fault_events import MessageDelivered
 
 QUIET_PERIOD_S = 0.35  # a node publishes its writes within a fifth of a second
 RESUME_TIMEOUT_S = 40.0

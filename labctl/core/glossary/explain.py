@@ -19,7 +19,7 @@ from labctl.core.events.sessions import Sessions
 from labctl.core.glossary.index import QUESTION_CHARS_MAX, question_words
 from labctl.core.glossary.questions import best_term, matches
 from labctl.core.glossary.terms import EXPERIMENTS, TERMS, THEMES
-from node import events
+from node.events import events
 from node.zxid import counter_of, epoch_of, show
 
 _WORD_EDGE = r"(?:(?<![a-z])|(?![a-z]))"  # Chinese has no spaces between words

@@ -41,7 +41,7 @@ from labctl.core.runtimes.base import DOWN, PAUSED, UP, NodeRun, Runtime
 
 if TYPE_CHECKING:  # `status` usually needs no events, which take long to import
     from labctl.core.lab.differences import Missing
-    from node.events import Record
+    from node.events.events import Record
 
 _SEEN_FILE = "seen.json"
 
@@ -121,7 +121,7 @@ class ChangeDetector:
 
     def _lines(self) -> Iterable[str]:
         from labctl.core.runtimes.java.streams import event_streams
-        from node.events import encode
+        from node.events.events import encode
 
         return chain(*event_streams(self.runtime), map(encode, self.unstored))
 

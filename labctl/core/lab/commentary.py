@@ -7,7 +7,7 @@ from labctl.core.events.cluster_state import ClusterState
 from labctl.core.lab.session_names import SessionNames
 from labctl.core.narration.narrator.java import JavaLog
 from labctl.core.narration.narrator.narrate import narrate
-from node.events import (
+from node.events.events import (
     ElectionStarted,
     LeaderLost,
     LeadershipLost,

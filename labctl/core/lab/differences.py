@@ -40,8 +40,8 @@ from labctl.core.events.lab_events import (
     subject_of,
 )
 from labctl.core.runtimes.base import DOWN, PAUSED, NodeRun
-from node import events
-from node.events import Record
+from node.events import events
+from node.events.events import Record
 
 _STARTING_VERBS = ("up", "start", "restart", "add", "swap", "chaos")
 _STOPPING_VERBS = ("kill", "stop", "crash", "wipe", "remove", "down")

@@ -12,7 +12,7 @@ from node.zxid import show
 if TYPE_CHECKING:  # `status` usually needs no events, which take long to import
     from labctl.core.events.cluster_state import ClusterState
     from labctl.core.narration.why import Reason
-    from node.events import Record
+    from node.events.events import Record
 
 
 def mismatches(runtime: Runtime, views: Sequence[NodeView]) -> dict[int, int]:

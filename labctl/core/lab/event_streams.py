@@ -19,7 +19,7 @@ from labctl.core.lab.change_detector import ChangeDetector
 from labctl.core.lab.status import NodeView
 from labctl.core.runtimes.base import Runtime
 from labctl.core.runtimes.record_tails import RecordTail, node_tail
-from node.events import NodeStarted, NodeStopped, PeerLost, Record, TxnsCommitted
+from node.events.events import NodeStarted, NodeStopped, PeerLost, Record, TxnsCommitted
 
 REORDER_WINDOW_MS = 60.0  # a slower stream may still deliver earlier events
 _CAUSE_WAIT_MS = 3000.0  # an engine reports an exit later than the peers do

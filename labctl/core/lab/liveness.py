@@ -7,8 +7,8 @@ from labctl.base.i18n.text import Text
 from labctl.core.events.lab_events import NodeEnded
 from labctl.core.narration.student_election import stop_text
 from labctl.core.runtimes.base import DOWN, Runtime
-from node.events import NodeStarted, Record
-from node.service_events import CodeFailed, ExceptionRaised
+from node.events.events import NodeStarted, Record
+from node.events.service_events import CodeFailed, ExceptionRaised
 
 
 class Liveness:

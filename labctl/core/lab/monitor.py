@@ -41,7 +41,7 @@ from labctl.core.lab.wire_tap import Wiretap
 from labctl.core.narration.narrator.java import JavaLog
 from labctl.core.runtimes.base import Runtime
 from labctl.core.runtimes.exits import exit_cause
-from node.events import Record
+from node.events.events import Record
 
 _POLL_S = 0.02
 _LONG_WAIT_S = 4.0  # then a wait says what it is for

@@ -39,7 +39,7 @@ from labctl.core.events.recording import Parse, Recording, parse, parse_condense
 from labctl.core.lab.open_lab import OpenLab, find_topology, missing_lab_hint, open_lab
 from labctl.core.lab.saved_members import record_java_members
 from labctl.core.runtimes.java.streams import event_streams
-from node.events import SCHEMA_VERSION, Record, encode
+from node.events.events import SCHEMA_VERSION, Record, encode
 
 if TYPE_CHECKING:
     from labctl.core.lab.monitor import EventMonitor, Hooks

@@ -7,7 +7,7 @@ from labctl.core.events.recording import parse
 from labctl.core.events.session_owners import Owners
 from labctl.core.runtimes.base import Runtime
 from labctl.core.runtimes.java.streams import event_streams
-from node.events import Record
+from node.events.events import Record
 
 
 def read_owners(runtime: Runtime) -> Owners:

@@ -16,8 +16,8 @@ from labctl.core.narration.story_rows import (
 )
 from labctl.core.narration.timeline import Timeline, start_state
 from labctl.core.narration.why import ChainStep
-from node import events
-from node.client_events import ClientDid, WatchFired
+from node.events import events
+from node.events.client_events import ClientDid, WatchFired
 
 _READS = ("get", "exists", "children", "watch")
 _OVERTAKING_MS = 100

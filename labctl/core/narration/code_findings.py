@@ -14,8 +14,14 @@ from labctl.core.events.log_comparison import (
 from labctl.core.narration.guarantees import verdict_line
 from labctl.core.narration.student_replication import step_facts, zxids_text
 from labctl.core.narration.timeline import Timeline
-from node.events import LeaderEstablished, NodeStarted, Record, TxnsProposed, UpToDate
-from node.service_events import CodeFailed, ReplicationCodeStep
+from node.events.events import (
+    LeaderEstablished,
+    NodeStarted,
+    Record,
+    TxnsProposed,
+    UpToDate,
+)
+from node.events.service_events import CodeFailed, ReplicationCodeStep
 from node.zxid import make_zxid, show
 
 

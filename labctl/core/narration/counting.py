@@ -6,7 +6,7 @@ from typing import TypeVar
 from labctl.base.i18n.text import Text
 from labctl.core.events.cluster_state import ClusterState
 from labctl.core.events.quorum import Quorum, need_text
-from node import events
+from node.events import events
 
 T = TypeVar("T")  # a phrase, or its key
 

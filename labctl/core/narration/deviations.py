@@ -6,7 +6,7 @@ decision checks here first, so that it reports a broken rule instead of justifyi
 
 from labctl.base.i18n.text import Text
 from labctl.core.events.cluster_state import ClusterState, NodeState
-from node import events
+from node.events import events
 
 
 def deviation(cluster: ClusterState, sid: int, event: object) -> Text | None:

@@ -14,8 +14,8 @@ from labctl.core.events import lab_events
 from labctl.core.events.cluster_state import ClusterState
 from labctl.core.events.recording import Recording
 from labctl.core.narration.timeline import fold, narrated
-from node import events
-from node.events import Record
+from node.events import events
+from node.events.events import Record
 
 ComparisonKey = tuple[object, ...]
 

@@ -12,7 +12,7 @@ from labctl.base.console.line import Action
 from labctl.base.i18n.text import Text
 from labctl.core.events.lab_events import NodeEnded, NodePaused, NodeResumed
 from labctl.core.narration.row import Row
-from node.events import ElectionStarted
+from node.events.events import ElectionStarted
 
 _ACTIONS = (Action.KILL, Action.STOP, Action.MARK_DOWN, Action.PAUSE, Action.RESUME)
 _SUBJECTS = ("leader", "new_leader", "sid")  # epochs and rounds rise with each turn

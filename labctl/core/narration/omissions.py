@@ -6,8 +6,8 @@ from labctl.base.i18n.text import Text
 from labctl.core.events.gaps import blind_servers
 from labctl.core.narration.client_timeline import Subject
 from labctl.core.narration.timeline import Timeline
-from node.client_events import BY_NOBODY, ClientUnrecorded
-from node.events import SessionOpened
+from node.events.client_events import BY_NOBODY, ClientUnrecorded
+from node.events.events import SessionOpened
 
 
 def omissions(timeline: Timeline, subject: Subject) -> Iterator[Text]:

@@ -14,7 +14,7 @@ from labctl.core.events.lab_events import (
     silent_host_of,
     subject_of,
 )
-from node.events import NodeStarted, Record
+from node.events.events import NodeStarted, Record
 
 _CHANGES = (
     NodeEnded,

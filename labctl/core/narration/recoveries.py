@@ -12,7 +12,7 @@ from labctl.core.events.cluster_state import ClusterState, with_peer
 from labctl.core.events.lab_events import VerbGiven
 from labctl.core.events.verdict import Verdict
 from labctl.core.narration.timeline import Timeline
-from node import events
+from node.events import events
 
 
 class _End(NamedTuple):

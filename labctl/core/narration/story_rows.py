@@ -19,9 +19,9 @@ from labctl.core.narration.narrator.narrate import NameOf, narrate
 from labctl.core.narration.narrator.requests import paths_text
 from labctl.core.narration.summary import shorten
 from labctl.core.narration.unanswered import UnansweredWrites
-from node import client_events, events, fault_events
-from node.client_events import ClientDid
-from node.events import Record
+from node.events import client_events, events, fault_events
+from node.events.client_events import ClientDid
+from node.events.events import Record
 from node.zxid import show
 
 _CLIENT_EVENTS = (

@@ -8,8 +8,8 @@ from pathlib import PurePath
 from labctl.base.i18n.text import Text
 from labctl.base.usercode.failures import describe_failure
 from labctl.core.events.ballots import Ballot, Ballots
-from node.events import ElectionDecided
-from node.service_events import CodeFailed
+from node.events.events import ElectionDecided
+from node.events.service_events import CodeFailed
 from node.zxid import show
 
 

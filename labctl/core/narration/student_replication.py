@@ -6,7 +6,7 @@ The lab cannot know the code's reasons, and never offers Zab's in their place.
 from collections.abc import Iterable
 
 from labctl.base.i18n.text import Text
-from node.service_events import ReplicationCodeStep
+from node.events.service_events import ReplicationCodeStep
 from node.zxid import show
 
 

@@ -19,7 +19,7 @@ from labctl.core.events.states import FOLLOWING, LEADING
 from labctl.core.narration.counting import FollowerCount
 from labctl.core.narration.loops import LoopFilter
 from labctl.core.narration.row import Row
-from node import events
+from node.events import events
 from node.zxid import counter_of, show
 
 # Shorter than an election's final wait of 200 ms, so votes and their result stay apart.

@@ -23,7 +23,7 @@ from labctl.core.events.session_owners import Owners
 from labctl.core.events.sessions import Sessions
 from labctl.core.narration.narrator.java import JavaLog
 from labctl.core.narration.narrator.narrate import narrate
-from node.events import Record
+from node.events.events import Record
 
 _CHECKPOINT_EVERY = 25  # records between two checkpoints
 

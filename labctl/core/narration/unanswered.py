@@ -9,8 +9,8 @@ from itertools import repeat
 from labctl.core.events.session import SessionChange
 from labctl.core.events.sessions import Sessions
 from labctl.core.events.trees import SEQUENCE_DIGITS, is_sequential
-from node.client_events import ClientDid
-from node.events import Record, TxnsProposed
+from node.events.client_events import ClientDid
+from node.events.events import Record, TxnsProposed
 from node.outcome import NO_REPLY
 
 _WRITES_MAX = 20  # of one session

@@ -15,7 +15,7 @@ from labctl.core.events.quorum import need_text
 from labctl.core.narration.counting import count_text
 from labctl.core.narration.deviations import deviation, with_deviation
 from labctl.core.narration.student_election import support_text
-from node.events import BY_CODE
+from node.events.events import BY_CODE
 from node.zxid import show
 
 

@@ -35,8 +35,8 @@ from labctl.core.narration.student_election import account_of
 from labctl.core.narration.summary import comparison
 from labctl.core.narration.timeline import Timeline
 from labctl.core.narration.verdict import explanation, repair_text, wait_text
-from node import events
-from node.events import Record
+from node.events import events
+from node.events.events import Record
 
 _WITHOUT_ROLE = ("DOWN", "PAUSED", LOOKING, "STARTING")
 _LEADER_LOSS_EVENTS = (

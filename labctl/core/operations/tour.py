@@ -25,7 +25,7 @@ from labctl.core.events.verdict import Verdict
 from labctl.core.lab.open_lab import OpenLab
 from labctl.core.lab.status import NodeView
 from labctl.core.runtimes.sim_script import read_script, simulated
-from node.client_events import ClientDid
+from node.events.client_events import ClientDid
 from node.zxid import counter_of, epoch_of
 
 _Event = TypeVar("_Event")

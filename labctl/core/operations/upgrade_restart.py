@@ -22,7 +22,7 @@ from labctl.core.lab.runs import current_recording
 from labctl.core.operations.edits import announce_starts, replace_deleted_configs
 from labctl.core.operations.start import launch
 from labctl.core.runtimes.base import UP
-from node.events import Record, SessionOpened
+from node.events.events import Record, SessionOpened
 
 _SHORT_WAIT_S = 1.0  # enough for an election, and it takes little from a timed fault
 

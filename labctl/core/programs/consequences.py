@@ -16,8 +16,8 @@ from labctl.core.events.lab_events import (
 )
 from labctl.core.events.session import Session
 from labctl.core.narration.story_rows import Beat, StoryRows
-from node import events
-from node.client_events import WatchFired, WatchRequested
+from node.events import events
+from node.events.client_events import WatchFired, WatchRequested
 
 _MEMBERS_PATH = "/zookeeper/config"
 _NEWS = (WatchFired, events.SessionOpened, events.SessionRefused, events.ClientLost)

@@ -7,8 +7,8 @@ from functools import cached_property
 from labctl.base.i18n.text import Text
 from labctl.core.narration.harms.harm import Harm
 from labctl.core.programs.consequences import Consequences
-from node.client_events import WatchFired
-from node.events import Record
+from node.events.client_events import WatchFired
+from node.events.events import Record
 
 
 @dataclass

@@ -8,8 +8,8 @@ from labctl.base.i18n.text import Text
 from labctl.core.events.lab_events import OutputUnrecorded, ProgramPrinted
 from labctl.core.narration.story_rows import story_line
 from node.budgets import Budget, Rate
-from node.client_events import ClientDid, WatchFired, WatchRestored
-from node.events import Record, SessionRefused
+from node.events.client_events import ClientDid, WatchFired, WatchRestored
+from node.events.events import Record, SessionRefused
 
 _ROWS = Rate(burst=20, per_s=1)  # for each program, and each of these kinds:
 _FREQUENT_EVENTS = (ClientDid, WatchFired, WatchRestored, ProgramPrinted)

@@ -24,9 +24,9 @@ from labctl.core.programs.listing import print_programs, program_states
 from labctl.core.programs.outcome import Outcome
 from labctl.core.programs.rows import Rows
 from labctl.core.runtimes.base import wait_until
-from node.client_events import ClientDid
-from node.events import Record, SessionRefused
-from node.fault_events import ClientDisconnected, SessionRevoked
+from node.events.client_events import ClientDid
+from node.events.events import Record, SessionRefused
+from node.events.fault_events import ClientDisconnected, SessionRevoked
 
 _QUIET_S = 0.4  # a story ends after so long without news
 _ANSWER_S = 1.5  # or after so long, if a program has yet to print its answer to some

@@ -7,7 +7,7 @@ from labctl.core.config.capabilities import VirtualTime, has
 from labctl.core.events.recording import decode_line
 from labctl.core.runtimes.base import LineTail, Runtime
 from labctl.core.runtimes.java.streams import EventTail
-from node.events import Record
+from node.events.events import Record
 
 
 class RecordTail(Protocol):

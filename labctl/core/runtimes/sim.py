@@ -29,7 +29,7 @@ from labctl.core.runtimes.base import (
 )
 from labctl.core.runtimes.local import LocalFiles
 from labctl.core.runtimes.sim_script import CachedStatus, read_cached_status
-from node.events import encode
+from node.events.events import encode
 
 if TYPE_CHECKING:  # a command that only looks imports no server
     from simulator.lab.machine import VirtualMachine

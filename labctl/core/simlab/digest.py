@@ -15,7 +15,7 @@ from labctl.core.events.lab_events import (
     ConfigsCompared,
     QuorumRuleChanged,
 )
-from node.events import EVENTS
+from node.events.events import EVENTS
 
 _DIGEST_LENGTH = 16
 # They are not steps of the run.
@@ -47,7 +47,7 @@ def digest_of(lines: Iterable[bytes]) -> str:
 
 
 def _stable_part(line: bytes) -> bytes:
-    """Cut a line of `node.events.encode`; parsing its JSON would slow every command."""
+    """Cut a line of `events.encode`; parsing its JSON would slow every command."""
     envelope, _, rest = line.partition(b'"src":"')
     _source, _, event = rest.partition(b'",')
     name, _, _fields = event.removeprefix(b'"event":"').partition(b'"')

@@ -25,7 +25,7 @@ from labctl.core.runtimes.sim_script import (
     write_script,
 )
 from labctl.core.simlab import checkpoint
-from node.events import encode
+from node.events.events import encode
 from simulator.lab.machine import VirtualMachine
 
 

@@ -30,7 +30,7 @@ from labctl.web.pictures.entries import Entries, blank_entry
 from labctl.web.pictures.html import diagram
 from labctl.web.pictures.spacetime import full_scope, layout
 from labctl.web.pictures.thinning import NEWEST_KEPT, notice, thin, whole
-from node.events import Record
+from node.events.events import Record
 
 CHUNK_ENTRIES = 500
 CHUNKS_IN_MEMORY = 4

@@ -33,7 +33,7 @@ from labctl.web.live.feed import Feed
 from labctl.web.live.guard import Guard, is_address, keep_token, lab_token
 from labctl.web.live.http import Handler, HttpRequest, Response, Stream
 from labctl.web.pictures.thinning import EVENTS_MAX, NEWEST_KEPT
-from node.events import Record
+from node.events.events import Record
 
 PORT = 8180
 _FALLBACK_PORTS = 20  # ports after it, if none was asked for

@@ -15,8 +15,8 @@ from labctl.core.events.states import LEADING
 from labctl.core.narration.guarantees import guarantee_text
 from labctl.web.pictures.write_captions import Caption, caption, named
 from labctl.web.pictures.writes import Write, Writes, label_of
-from node import events
-from node.client_events import ClientDid
+from node.events import events
+from node.events.client_events import ClientDid
 
 _REMEMBERED_MAX = 64  # writes, and paths
 

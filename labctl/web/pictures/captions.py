@@ -21,8 +21,8 @@ from labctl.web.pictures.write_captions import (
     write_caption,
 )
 from labctl.web.pictures.writes import Writes
-from node import events, service_events
-from node.events import Record
+from node.events import events, service_events
+from node.events.events import Record
 from node.zxid import counter_of
 
 _NARRATED_EVENTS = (  # the narrator's own line will do

@@ -13,8 +13,8 @@ from labctl.core.events.session import Session
 from labctl.core.events.sessions import Sessions
 from labctl.web.pictures.alarms import Alarm
 from labctl.web.pictures.writes import Write, label_of
-from node.client_events import WRITE_OPS, ClientDid, ClientUnrecorded
-from node.events import Record
+from node.events.client_events import WRITE_OPS, ClientDid, ClientUnrecorded
+from node.events.events import Record
 from node.zxid import epoch_of
 
 CLIENT = -1  # its id as the end of a message

@@ -21,9 +21,9 @@ from labctl.core.events.requests import (
 from labctl.core.events.session import SessionChange
 from labctl.core.narration.timeline import fold, start_sessions
 from labctl.web.pictures.messages import Arrow
-from node import client_events, events, fault_events
-from node.client_events import WRITE_OPS, ClientDid
-from node.events import Record
+from node.events import client_events, events, fault_events
+from node.events.client_events import WRITE_OPS, ClientDid
+from node.events.events import Record
 
 CLIENT = "client"  # the purpose of these arrows
 SHARED_LANE = -1  # lanes of clients are negative, unlike the ids of servers

@@ -12,10 +12,10 @@ from labctl.web.pictures.frames import current_vote
 from labctl.web.pictures.stuck_captions import reachable_voters, stuck_caption
 from labctl.web.pictures.write_captions import Caption, Loop, caption
 from labctl.web.pictures.writes import Writes
-from node import events
-from node.events import Record
-from node.fault_events import MessageLost
-from node.service_events import CodeFailed
+from node.events import events
+from node.events.events import Record
+from node.events.fault_events import MessageLost
+from node.events.service_events import CodeFailed
 
 _RULE_BY_REASON = {
     "higher id": "id",

@@ -31,7 +31,7 @@ from labctl.web.pictures.messages import Arrow, Messages
 from labctl.web.pictures.thinning import is_routine
 from labctl.web.pictures.write_captions import Caption, RoutineReason
 from labctl.web.pictures.writes import Writes, blocks
-from node.events import Record
+from node.events.events import Record
 
 STORY, PROTOCOL, SOURCE = range(3)  # the depth at which an event begins to be shown
 

@@ -18,7 +18,7 @@ from labctl.core.events.verdict import Verdict, decide
 from labctl.core.narration.verdict import wait_text
 from labctl.web.pictures.sides import sides
 from labctl.web.pictures.writes import Writes
-from node.events import (
+from node.events.events import (
     LeaderEstablished,
     Record,
     TxnsCommitted,

@@ -16,9 +16,9 @@ from labctl.core.events import lab_events
 from labctl.core.events.cluster_state import ClusterState, with_nodes
 from labctl.core.events.recording import Recording
 from labctl.core.narration.timeline import fold
-from node import events
-from node.events import Record
-from node.service_events import ReplicationCodeStep
+from node.events import events
+from node.events.events import Record
+from node.events.service_events import ReplicationCodeStep
 from node.zxid import counter_of, epoch_of, make_zxid, show
 
 ELECTION = "election"

@@ -17,7 +17,7 @@ from labctl.web.pictures.lane_text import lane_names, mark_text
 from labctl.web.pictures.messages import NOTIFICATION, Arrow
 from labctl.web.pictures.spacetime import Scope, layout
 from labctl.web.pictures.thinning import notice
-from node.events import encode
+from node.events.events import encode
 
 ARROWS_MAX = 60
 _LANE_WIDTH = 23  # cells from lane to lane

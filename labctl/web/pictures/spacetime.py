@@ -21,7 +21,12 @@ from labctl.web.pictures.messages import (
     message_arrows,
 )
 from labctl.web.pictures.thinning import Gap, Thinned, thin_for
-from node.events import ElectionDecided, ElectionStarted, LeaderEstablished, Record
+from node.events.events import (
+    ElectionDecided,
+    ElectionStarted,
+    LeaderEstablished,
+    Record,
+)
 
 ROW_PX = 24  # pixels
 TOP_PX = 64  # pixels

@@ -7,7 +7,7 @@ from labctl.core.events.states import LOOKING
 from labctl.core.narration.failures import refused_epochs
 from labctl.web.pictures.frames import current_vote
 from labctl.web.pictures.write_captions import Caption, Loop, caption
-from node import events
+from node.events import events
 
 
 def stuck_caption(state: ClusterState, sid: int, event: object) -> Caption | None:

@@ -5,8 +5,8 @@ from labctl.core.events.cluster_state import ClusterState
 from labctl.core.narration.student_replication import heard_text, step_facts
 from labctl.web.pictures.write_captions import Caption, caption, named
 from labctl.web.pictures.writes import Writes
-from node import events
-from node.service_events import ReplicationCodeStep
+from node.events import events
+from node.events.service_events import ReplicationCodeStep
 from node.zxid import show
 
 

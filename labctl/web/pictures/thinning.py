@@ -14,7 +14,7 @@ from labctl.base.i18n.text import Text
 from labctl.core.events.lab_events import ProgramPrinted
 from labctl.core.events.routine import ROUTINE, WRITE_STEPS
 from labctl.core.events.session import Watch, spent_by
-from node.client_events import (
+from node.events.client_events import (
     WRITE_OPS,
     ClientDid,
     ClientUnrecorded,
@@ -23,7 +23,7 @@ from node.client_events import (
     WatchRequested,
     WatchRestored,
 )
-from node.events import Record, TxnsProposed
+from node.events.events import Record, TxnsProposed
 
 EVENTS_MAX = 10_000  # up to this many are all drawn
 NEWEST_KEPT = 1000  # records

@@ -13,8 +13,8 @@ from labctl.core.events.requests import (
 )
 from labctl.core.events.states import LEADING
 from labctl.web.pictures.writes import Write, Writes, label_of
-from node import client_events, events
-from node.client_events import WRITE_OPS
+from node.events import client_events, events
+from node.events.client_events import WRITE_OPS
 from node.zxid import counter_of, epoch_of, show
 
 _TEXT_MAX = 80  # characters of a request or a reply

@@ -20,8 +20,8 @@ from labctl.core.events.log_comparison import (
 )
 from labctl.core.events.requests import request_of, shortened
 from labctl.core.events.sessions import Sessions
-from node import events
-from node.client_events import ClientDid
+from node.events import events
+from node.events.client_events import ClientDid
 from node.zxid import epoch_of
 
 BLOCKS_MAX = 5  # per server and per message; the newest

@@ -18,7 +18,7 @@ from labctl.classroom.attempts.step_status import StepStatus, current_status
 from labctl.classroom.exercises import library
 from labctl.classroom.journal import Chain, HintTaken, chain_of
 from labctl.core.lab.runs import write
-from node.events import Record
+from node.events.events import Record
 from tests.labctl.classroom.test_load import VALID_EXERCISE
 
 START_OPTIONS = StartOptions("first-quorum", "", "ada", "default", again=False)

@@ -12,7 +12,7 @@ from labctl.classroom.journal import KNOWN_EVENTS, StepBegan
 from labctl.classroom.scoring import bounds, states
 from labctl.classroom.scoring.marking import mark
 from labctl.core.events.lab_events import LabOpened
-from node.events import EVENTS, Record
+from node.events.events import EVENTS, Record
 from tests.labctl.classroom.handing_in import performed_cases
 from tests.support.effort import count_lines
 

@@ -11,8 +11,13 @@ from labctl.classroom.scoring.verdicts import StepState, judge
 from labctl.core.events.cluster_state import initial_state
 from labctl.core.events.lab_events import JavaStarted, NodeEnded
 from labctl.core.execution.sandbox import Sandbox
-from node.client_events import ClientDid, ClientUnrecorded, WatchFired, WatchRequested
-from node.events import Record, SessionClosed, SessionOpened
+from node.events.client_events import (
+    ClientDid,
+    ClientUnrecorded,
+    WatchFired,
+    WatchRequested,
+)
+from node.events.events import Record, SessionClosed, SessionOpened
 from tests.labctl.classroom.own_exercise import graded, ok, save
 from tests.support.messages import says
 

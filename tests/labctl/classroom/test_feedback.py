@@ -20,7 +20,7 @@ from labctl.classroom.exercises.exercise import Bilingual
 from labctl.classroom.journal import LogChange, StepBegan
 from labctl.classroom.scoring.mark import Mark
 from labctl.classroom.scoring.marking import CHECK
-from node.events import Record
+from node.events.events import Record
 
 COLUMNS, LINES = 80, 24
 

@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 
 from labctl.classroom.gallery import Scene, page_of, perform, scenes
-from node.events import SyncPlanned
+from node.events.events import SyncPlanned
 from tests.labctl.web.pictures.exported import entries_of
 
 SCENES = list(scenes())

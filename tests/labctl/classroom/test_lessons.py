@@ -10,7 +10,7 @@ from labctl.classroom.scoring.marking import mark
 from labctl.classroom.scoring.moments import moments
 from labctl.classroom.scoring.predictions import mispredicted, predicted
 from labctl.core.execution.sandbox import Sandbox
-from node.events import LeaderEstablished
+from node.events.events import LeaderEstablished
 from tests.labctl.classroom.handing_in import performed_cases
 from tests.labctl.classroom.students import Student, commands
 from tests.support.messages import says

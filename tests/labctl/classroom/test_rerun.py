@@ -17,8 +17,8 @@ from labctl.classroom.grader.rerun import ReplayEntry, commands_in
 from labctl.classroom.scoring.marking import replay_states
 from labctl.core.events.lab_events import FaultHealed, FaultSet, LabOpened, VerbGiven
 from labctl.core.execution.sandbox import Captured
-from node.client_events import ClientDid
-from node.events import NodeStarted, Record
+from node.events.client_events import ClientDid
+from node.events.events import NodeStarted, Record
 from tests.labctl.classroom.handing_in import hand_in, solved
 
 STUDENT, RERUN_SEED = "ada", 4_711

@@ -5,8 +5,8 @@ import pytest
 from labctl.base.errors import LabError
 from labctl.classroom.attempts.scripted_lab import ScriptedLab
 from labctl.core.events.lab_events import FaultSet, NodeWiped, VerbGiven
-from node.client_events import ClientDid
-from node.events import (
+from node.events.client_events import ClientDid
+from node.events.events import (
     ConfigActivated,
     LeaderDesignated,
     LeaderEstablished,

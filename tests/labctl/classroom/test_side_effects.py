@@ -14,7 +14,7 @@ from labctl.classroom.lint.careless.search import search
 from labctl.classroom.scoring import scenario
 from labctl.classroom.scoring.marking import mark
 from labctl.core.execution.sandbox import Sandbox
-from node.events import SyncPlanned
+from node.events.events import SyncPlanned
 from tests.labctl.classroom.students import Student, commands
 from tests.support.messages import says, wording
 

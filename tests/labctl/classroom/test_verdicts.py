@@ -7,8 +7,8 @@ import pytest
 from labctl.classroom.scoring.verdicts import StepState, is_action, judge
 from labctl.core.events.cluster_state import initial_state
 from labctl.core.events.lab_events import NodeEnded, VerbGiven
-from node.client_events import ClientDid
-from node.events import LeaderEstablished, Record, TxnsCommitted
+from node.events.client_events import ClientDid
+from node.events.events import LeaderEstablished, Record, TxnsCommitted
 
 
 def record(number: int, node: int, event: Any) -> Record:

@@ -2,9 +2,9 @@
 
 from prometheus_client.parser import text_string_to_metric_families
 
-from node import events as on
-from node import service_events
 from node.admin.metrics import Metrics, mntr_values, prometheus_text
+from node.events import events as on
+from node.events import service_events
 
 
 def metrics_after_failover() -> Metrics:

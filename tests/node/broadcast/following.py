@@ -4,7 +4,7 @@ from node.broadcast import effects as do
 from node.broadcast import events as on
 from node.broadcast.history import History
 from node.broadcast.learner import Learner
-from node.events import (
+from node.events.events import (
     LeaderLost,
 )
 from node.membership import Membership

@@ -8,7 +8,7 @@ from node.broadcast.history import History
 from node.broadcast.leader import NO_EPOCH_LEFT, Leader
 from node.broadcast.learner_handler import EPOCHS_AHEAD_MAX, Stage
 from node.effects import StopTimer, TimerFired
-from node.events import (
+from node.events.events import (
     EpochAcked,
     EpochProposed,
     LeaderEstablished,

@@ -7,7 +7,7 @@ from node.broadcast import events as on
 from node.broadcast.history import History
 from node.broadcast.learner_handler import LearnerHandler
 from node.effects import TimerFired
-from node.events import (
+from node.events.events import (
     EpochAccepted,
     LeaderLost,
     LeaderUnreachable,

@@ -5,7 +5,7 @@ import pytest
 from node.broadcast import effects as do
 from node.broadcast import events as on
 from node.broadcast.history import History
-from node.events import (
+from node.events.events import (
     LeaderLost,
     NewLeaderReceived,
     PhaseChanged,

@@ -9,7 +9,7 @@ from node.broadcast import events as on
 from node.broadcast.history import History
 from node.broadcast.leader import Leader
 from node.broadcast.learner import Learner
-from node.events import ConfigActivated, ConfigProposed, LeaderDesignated
+from node.events.events import ConfigActivated, ConfigProposed, LeaderDesignated
 from node.membership import Membership
 from node.quorum import Ensemble
 from node.wire.errors import ProtocolViolation

@@ -1,7 +1,7 @@
 """The audit log's entries, and their protection against forged lines."""
 
 from node.clients.state import ClientSettings
-from node.login_events import Audited
+from node.events.login_events import Audited
 from node.wire.client import CreateRequest, Op
 from node.wire.jute import pack
 from node.wording.line import V3_9, LogContext

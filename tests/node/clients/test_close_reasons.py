@@ -8,7 +8,7 @@ from labctl.core.narration.narrator.narrate import narrate
 from labctl.diagnosis.logs.layout import parse
 from labctl.diagnosis.logs.templates import recognise
 from node.clients.connection import UNSENT_BYTES_MAX
-from node.events import ClientLost, Record
+from node.events.events import ClientLost, Record
 from node.wire.client import AuthPacket, Op
 from node.wire.jute import INT, pack
 from node.wording.line import RELEASES, LogContext

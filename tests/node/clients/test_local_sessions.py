@@ -6,7 +6,7 @@ from node.clients.connection import OPEN, Connection
 from node.clients.multi import makes_ephemeral
 from node.clients.session import SessionTracker, make_session_id, server_of
 from node.clients.state import ClientSettings
-from node.service_events import SessionKept, SessionUpgraded
+from node.events.service_events import SessionKept, SessionUpgraded
 from node.wire.client import CreateRequest, Err, Op, SetDataRequest, password_of
 from tests.node.clients.preparing import OPEN as OPEN_ACL
 from tests.node.clients.preparing import multi

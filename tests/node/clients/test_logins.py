@@ -7,7 +7,7 @@ import pytest
 from node.clients.auth import AuthSettings
 from node.clients.connection import Connection
 from node.clients.logins import SASL_URI
-from node.login_events import ClientLoggedIn, ClientLoginRefused
+from node.events.login_events import ClientLoggedIn, ClientLoginRefused
 from node.sasl.digest_md5 import DigestClient
 from node.tree.acl import AclRules
 from node.wire.client import AuthPacket, Err, Id, Op

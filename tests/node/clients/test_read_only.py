@@ -4,7 +4,7 @@ import pytest
 
 from node.clients.connection import OPEN, Connection
 from node.clients.state import REFUSED_IF_READ_ONLY
-from node.events import SessionClosed, SessionExpired, SessionRefused
+from node.events.events import SessionClosed, SessionExpired, SessionRefused
 from node.wire.client import Err, Op, password_of, unpack_connect_response
 from tools.harness.client_messages import (
     create,

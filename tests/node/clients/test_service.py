@@ -5,7 +5,7 @@ import struct
 import pytest
 
 from node.clients.connection import PENDING_MAX
-from node.events import ClientLost, SessionClosed
+from node.events.events import ClientLost, SessionClosed
 from node.wire.client import (
     Err,
     EventType,

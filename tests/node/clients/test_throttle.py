@@ -3,8 +3,8 @@
 import pytest
 
 from node.clients.throttle import ThrottleLimits, TokenBucket
-from node.events import SessionRefused
-from node.service_events import RequestsThrottled
+from node.events.events import SessionRefused
+from node.events.service_events import RequestsThrottled
 from node.wire.client import Op
 from tools.harness.client_messages import create, read_request
 from tools.harness.standalone import (

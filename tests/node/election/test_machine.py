@@ -5,7 +5,7 @@ import pytest
 from node.effects import StopTimer, TimerFired
 from node.election.machine import Elected, ElectionTimeouts, SendVote, Start
 from node.election.vote import NO_VOTE
-from node.events import (
+from node.events.events import (
     ElectionDecided,
     ElectionStarted,
     NotificationReceived,

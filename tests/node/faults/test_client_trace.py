@@ -4,7 +4,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from node.client_events import (
+from node.events.client_events import (
     ClientDid,
     ClientUnrecorded,
     WatchFired,
@@ -12,7 +12,7 @@ from node.client_events import (
     WatchRequested,
     WatchRestored,
 )
-from node.events import SessionOpened
+from node.events.events import SessionOpened
 from node.faults.client_trace import RATES, REQUESTS, ClientTraces
 from node.faults.trace_limits import SINGLE_REPEATS
 from node.wire.client import (

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from node.fault_events import NodeFaultCleared, NodeFaultSet
+from node.events.fault_events import NodeFaultCleared, NodeFaultSet
 from node.faults.commands import CommandRefused
 from node.faults.faulty_files import FaultyFiles
 from node.faults.node_faults import NodeFaults

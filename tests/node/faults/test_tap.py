@@ -5,7 +5,7 @@ import json
 import pytest
 
 from node.effects import Note
-from node.events import MessageTapped
+from node.events.events import MessageTapped
 from node.faults.commands import CommandRefused
 from node.faults.tap import MESSAGES_MAX, SHOWN_BYTES, MessageTap
 

@@ -7,7 +7,7 @@ import pytest
 
 from node.config import read_config
 from node.effects import note
-from node.events import NodeStopped
+from node.events.events import NodeStopped
 from node.shell.admin_port import AdminPort
 from node.shell.eventlog import EventLog
 from node.shell.http import HttpConnection

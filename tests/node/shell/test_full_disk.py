@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from node.effects import note
-from node.events import ListenerOpened
+from node.events.events import ListenerOpened
 from node.shell.eventlog import EventLog
 from node.shell.zklog import ZkLog
 from node.wording.line import V3_5, Line, LogContext

@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from node.config import read_config
-from node.events import OldFilesRemoved, SnapshotTaken
+from node.events.events import OldFilesRemoved, SnapshotTaken
 from node.settings import config_warnings
 from node.storage.purge import Autopurge, PurgePlan, plan_purge
 from node.storage.snapshot import file_chunks, looks_complete

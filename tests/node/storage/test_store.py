@@ -7,7 +7,7 @@ from unittest.mock import patch
 
 import pytest
 
-from node.events import SlowSync, SnapshotTaken
+from node.events.events import SlowSync, SnapshotTaken
 from node.storage.disk import StorageError
 from node.storage.snapshot import file_chunks
 from node.tree.znodes import Tree

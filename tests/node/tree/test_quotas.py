@@ -3,7 +3,7 @@
 import pytest
 
 from node.clients.quota_reports import QuotaReporter
-from node.service_events import QuotaExceeded
+from node.events.service_events import QuotaExceeded
 from node.storage.snapshot import file_chunks, load_file
 from node.tree.quotas import (
     QuotaViolation,

@@ -9,7 +9,7 @@ import pytest
 
 from labctl.diagnosis.logs.layout import LogLine, parse, read_lines
 from labctl.diagnosis.logs.templates import recognise
-from node import events, service_events
+from node.events import events, service_events
 from node.wording.line import (
     RELEASES,
     UNKNOWN,

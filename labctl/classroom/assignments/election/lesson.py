@@ -19,9 +19,9 @@ from labctl.classroom.assignments.staged.lab import ERROR, LEFT_OUT, NO_LEADER
 from labctl.classroom.assignments.staged.scenario import Scenario
 from labctl.core.events.states import LEADING
 from labctl.core.narration.student_election import failure_text
-from node import events
-from node.fault_events import MessageLost
-from node.service_events import ElectionCodeFailed, ElectionCodePrinted
+from node.events import events
+from node.events.fault_events import MessageLost
+from node.events.service_events import ElectionCodeFailed, ElectionCodePrinted
 
 Event = TypeVar("Event")
 

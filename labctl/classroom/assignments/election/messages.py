@@ -9,7 +9,7 @@ from labctl.classroom.assignments.election.properties import Election
 from labctl.classroom.assignments.report import Messages
 from labctl.core.events.ballots import Ballot
 from labctl.core.narration.student_election import vote_text
-from node.events import (
+from node.events.events import (
     ElectionDecided,
     ElectionStarted,
     NotificationReceived,

@@ -7,15 +7,15 @@ from collections.abc import Sequence
 
 from labctl.classroom.assignments.staged.lab import ERROR
 from labctl.core.events.states import LEADING, LOOKING
-from node.events import (
+from node.events.events import (
     ElectionDecided,
     ElectionStarted,
     NotificationReceived,
     Record,
     VoteChanged,
 )
+from node.events.service_events import ElectionCodeFailed
 from node.rules import Vote
-from node.service_events import ElectionCodeFailed
 
 NO_MAJORITY = "no-majority"
 MIXED_ROUNDS = "mixed-rounds"

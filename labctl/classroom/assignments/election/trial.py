@@ -17,7 +17,12 @@ from labctl.classroom.assignments.staged.random_run import listed
 from labctl.classroom.assignments.staged.runs import Runs
 from labctl.classroom.assignments.staged.scenario import Scenario
 from labctl.core.simlab.student_code import StoredElection
-from node.events import ElectionStarted, NodeStarted, NotificationReceived, Record
+from node.events.events import (
+    ElectionStarted,
+    NodeStarted,
+    NotificationReceived,
+    Record,
+)
 from node.usercode.parts import ELECTION
 from simulator.monitor.verdict import Verdict
 

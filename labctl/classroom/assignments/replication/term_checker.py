@@ -14,7 +14,7 @@ from typing import Any, NamedTuple
 from labctl.base.usercode.failures import describe_failure
 from labctl.classroom.assignments.staged.lab import ERROR
 from labctl.classroom.assignments.staged.tape import Call
-from node.service_events import ReplicationCodeFailed
+from node.events.service_events import ReplicationCodeFailed
 from node.usercode.actions import Action
 from node.usercode.replication_lab import Term
 from node.usercode.runner import CodeFailure

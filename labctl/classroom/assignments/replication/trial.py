@@ -28,8 +28,8 @@ from labctl.classroom.assignments.staged.runs import Runs
 from labctl.classroom.assignments.staged.scenario import MEET_ZOOKEEPER, Scenario
 from labctl.classroom.assignments.staged.tape import Call
 from labctl.core.simlab.student_code import StoredReplication
-from node.events import ElectionStarted, LeaderEstablished
-from node.service_events import ReplicationCodeFailed
+from node.events.events import ElectionStarted, LeaderEstablished
+from node.events.service_events import ReplicationCodeFailed
 from node.usercode.parts import REPLICATION
 from node.usercode.replication_lab import FOLLOWER, LEADER
 from simulator.monitor.verdict import Verdict

@@ -11,7 +11,7 @@ from labctl.classroom.assignments.report import SEED, ServerCode
 from labctl.classroom.assignments.rules.trial import TrialStep, leaders_of, nodes_of
 from labctl.classroom.assignments.staged.tape import Recorder
 from labctl.core.execution.sandbox import Captured, Sandbox
-from node.events import Record
+from node.events.events import Record
 from simulator.lab.machine import VirtualMachine
 
 NO_LEADER = "no-leader"

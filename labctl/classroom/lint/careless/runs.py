@@ -15,7 +15,7 @@ from labctl.classroom.lint.careless.mutations import Line, Mutant
 from labctl.classroom.scoring.marking import mark, replay_states, split
 from labctl.classroom.solutions import Performance, perform_solution
 from labctl.core.events.cluster_state import ClusterState, initial_state
-from node.events import Record
+from node.events.events import Record
 
 Outcome = TypeVar("Outcome")
 

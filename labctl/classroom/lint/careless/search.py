@@ -34,7 +34,7 @@ from labctl.classroom.scoring.marking import Marks, mark
 from labctl.classroom.scoring.predictions import predicted
 from labctl.classroom.solutions import Performance
 from labctl.core.events.requests import format_reply, request_of
-from node.events import Record
+from node.events.events import Record
 
 WRONG_ANSWER = "wrong-answer"  # a wrong prediction earns its points
 FAILED_EVENT = "failed-event"  # a check is earned although its request failed

@@ -9,8 +9,8 @@ from collections.abc import Sequence
 from labctl.classroom.journal import StepBegan, events_of
 from labctl.classroom.lint.careless.runs import Reference, Run
 from labctl.core.events.lab_events import LAB_EVENTS, NodeEnded
-from node.client_events import ClientDid
-from node.events import LeaderEstablished, Record, SyncPlanned
+from node.events.client_events import ClientDid
+from node.events.events import LeaderEstablished, Record, SyncPlanned
 
 
 def step_records(run: Run, steps: set[str]) -> list[Record]:

@@ -12,7 +12,7 @@ from labctl.core.events.session import SessionChange
 from labctl.core.events.sessions import Sessions
 from labctl.core.events.trees import SEQUENCE_DIGITS, is_sequential, parent_of
 from labctl.core.narration.harms.harm import Harm
-from node.client_events import ClientDid
+from node.events.client_events import ClientDid
 
 
 class LapsedWrites:

@@ -10,7 +10,7 @@ from labctl.core.events.session import CHILDREN, DATA, Session, Watch
 from labctl.core.events.sessions import Sessions
 from labctl.core.events.trees import is_sequential, parent_of
 from labctl.core.narration.harms.harm import Harm
-from node.client_events import ClientDid, WatchFired
+from node.events.client_events import ClientDid, WatchFired
 
 # The readers of a lock and the leases of a semaphore need not be first.
 _SHARED_PLACE = re.compile("read|rlock|lease", re.IGNORECASE)

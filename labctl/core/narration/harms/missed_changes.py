@@ -23,7 +23,7 @@ from labctl.core.events.sessions import Sessions
 from labctl.core.events.trees import Tree, parent_of
 from labctl.core.narration.harms.harm import Harm
 from labctl.core.narration.narrator.requests import notification_text
-from node.client_events import ClientDid, WatchFired, WatchRemoved
+from node.events.client_events import ClientDid, WatchFired, WatchRemoved
 
 _KIND_READ_BY = {"get": DATA, "exists": DATA, "children": CHILDREN}
 # A wait for a znode's creation or deletion is over with the notification.

@@ -6,7 +6,7 @@ from labctl.core.events.sessions import Sessions
 from labctl.core.events.trees import SEQUENCE_DIGITS, is_sequential
 from labctl.core.narration.harms.harm import Harm
 from labctl.core.narration.narrator.requests import paths_text
-from node.client_events import ClientDid
+from node.events.client_events import ClientDid
 from node.wire.txn_changes import OMITTED_DATA
 
 

@@ -14,8 +14,8 @@ from labctl.core.narration.harms.lapsed_writes import LapsedWrites
 from labctl.core.narration.harms.lines import Lines, Vacancy
 from labctl.core.narration.harms.missed_changes import MissedChanges
 from labctl.core.narration.harms.repeated_creates import RepeatedCreates
-from node.client_events import ClientDid, ClientUnrecorded, WatchFired
-from node.events import Record, SessionRefused
+from node.events.client_events import ClientDid, ClientUnrecorded, WatchFired
+from node.events.events import Record, SessionRefused
 
 
 class _Client(NamedTuple):

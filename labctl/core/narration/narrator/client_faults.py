@@ -7,7 +7,7 @@ from labctl.core.narration.narrator.narration import (
     story,
     turning,
 )
-from node import fault_events
+from node.events import fault_events
 from node.wire.operations import WRITE_OP_NAMES
 
 

@@ -10,7 +10,7 @@ from labctl.core.narration.narrator.narration import (
     story,
     turning,
 )
-from node import events, login_events, service_events
+from node.events import events, login_events, service_events
 
 
 def _narrate_session_opened(event: events.SessionOpened) -> Narration:

@@ -19,7 +19,7 @@ from labctl.core.narration.narrator.narration import (
     turning,
 )
 from labctl.core.narration.student_election import failure_text, support_text
-from node import events, service_events
+from node.events import events, service_events
 from node.groups import parse_groups
 from node.zxid import show
 

@@ -3,7 +3,7 @@
 from labctl.base.i18n.text import Text, text_or_literal
 from labctl.core.events.fault_kinds import FullDisk
 from labctl.core.narration.narrator.narration import Narration, Narrators, detail, story
-from node import fault_events
+from node.events import fault_events
 
 
 def _narrate_link_fault_set(event: fault_events.LinkFaultSet) -> Narration:

@@ -6,7 +6,7 @@ from typing import Any
 from labctl.base.console.line import STORY, Line
 from labctl.core.events.cluster_state import ClusterState
 from labctl.core.events.lab_events import reporter_of
-from node import events
+from node.events import events
 from node.wording import line as wording
 from node.wording.line import RELEASES, UNKNOWN, V3_8, LogContext, Release
 from node.wording.say import lines_for

@@ -14,7 +14,7 @@ from labctl.core.narration.narrator.narration import (
     turning,
 )
 from labctl.core.narration.narrator.requests import narrate_request
-from node.client_events import ClientDid
+from node.events.client_events import ClientDid
 
 
 def _narrate_lab_opened(event: lab_events.LabOpened) -> Narration:

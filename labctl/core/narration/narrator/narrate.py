@@ -38,8 +38,8 @@ from labctl.core.narration.narrator.narration import (
     turning,
 )
 from labctl.core.narration.narrator.wire import narrate_captured_message
-from node import events
-from node.client_events import ClientDid
+from node.events import events
+from node.events.client_events import ClientDid
 from node.zxid import show
 
 NARRATORS: Narrators = {

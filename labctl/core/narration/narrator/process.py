@@ -11,7 +11,7 @@ from labctl.core.narration.narrator.narration import (
     story,
     turning,
 )
-from node import events, login_events
+from node.events import events, login_events
 
 
 def _narrate_node_started(event: events.NodeStarted) -> Narration:

@@ -11,7 +11,7 @@ from labctl.core.narration.narrator.narration import (
     story,
     turning,
 )
-from node import events
+from node.events import events
 from node.zxid import counter_of
 
 

@@ -7,8 +7,8 @@ from labctl.base.console.glyphs import one_line
 from labctl.base.i18n.text import Text, text_or_literal
 from labctl.core.events.requests import client_of, command_of, format_reply, shortened
 from labctl.core.narration.narrator.narration import Narration, Narrators, detail
-from node import client_events
-from node.client_events import ClientDid
+from node.events import client_events
+from node.events.client_events import ClientDid
 from node.zxid import show
 
 _TEXT_MAX = 72  # characters of a request, or of a reply

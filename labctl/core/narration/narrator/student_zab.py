@@ -13,7 +13,7 @@ from labctl.core.narration.narrator.narration import (
     story,
 )
 from labctl.core.narration.student_replication import heard_text, step_facts, zxids_text
-from node import events, service_events
+from node.events import events, service_events
 
 _LINE = "replication.line"
 

@@ -7,7 +7,7 @@ from labctl.base.console.line import WIRE
 from labctl.core.events.cluster_state import ClusterState
 from labctl.core.narration.narrator.narration import Narration
 from labctl.core.narration.peer_message import Message, content, op_name
-from node import events
+from node.events import events
 from node.wire.notification import PeerState
 from node.wire.quorum import PacketType
 from node.zxid import show

@@ -17,7 +17,7 @@ from labctl.core.narration.narrator.narration import (
     turning,
 )
 from labctl.core.narration.student_replication import zxids_text
-from node import events
+from node.events import events
 from node.zxid import show
 
 PacketEvent = events.PacketSent | events.PacketReceived

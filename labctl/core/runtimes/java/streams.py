@@ -88,7 +88,7 @@ def _translator(runtime: Runtime, sid: int) -> Callable[[Iterable[str]], list[st
     from labctl.core.runtimes.java.transcript import (
         Transcript,  # most labs never need it
     )
-    from node.events import encode
+    from node.events.events import encode
 
     transcript = Transcript(runtime.topology, sid, partial(_config_at, runtime, sid))
     return lambda lines: [encode(record) for record in transcript.read(lines)]

@@ -17,7 +17,7 @@ from labctl.core.config.topology import INIT_LIMIT, SYNC_LIMIT, TICK_MS, Topolog
 from labctl.core.events.ballots import NO_VOTE, Ballot
 from labctl.core.events.lab_events import JavaStarted
 from labctl.core.events.states import LEADING, LOOKING
-from node import events
+from node.events import events
 from node.members import ServerSpec
 from node.zxid import counter_of, epoch_of
 

@@ -12,7 +12,7 @@ from labctl.core.faults.client_targets import CLIENT_NAME_PATTERN
 from labctl.web.pictures.client_view.card import Card
 from labctl.web.pictures.client_view.frame import Frame, Notice, Program, Znode
 from labctl.web.pictures.write_captions import Caption, caption
-from node import client_events, events, fault_events
+from node.events import client_events, events, fault_events
 from node.zxid import show
 
 _REQUEST_MAX = 80  # characters

@@ -6,7 +6,7 @@ from labctl.core.events.requests import command_of
 from labctl.core.events.session import Session, Watch
 from labctl.core.events.trees import Stat, Tree, Trees, parent_of
 from labctl.web.pictures.client_view.frame import Notice, Program
-from node.client_events import WRITE_OPS, ClientDid, ClientUnrecorded
+from node.events.client_events import WRITE_OPS, ClientDid, ClientUnrecorded
 
 _WATCHES_MAX = 200  # that are drawn of one session; the newest
 

@@ -18,8 +18,8 @@ from labctl.core.events.settled import blocked_links
 from labctl.core.events.trees import Tree
 from labctl.web.pictures.client_view.card import Card, Notification
 from labctl.web.pictures.client_view.frame import Notice, Program
-from node import events
-from node.client_events import ClientDid, ClientUnrecorded, WatchFired
+from node.events import events
+from node.events.client_events import ClientDid, ClientUnrecorded, WatchFired
 
 _NOTIFICATIONS_MAX = 200  # that wait for one client
 _CARDS_MAX = 100  # further sessions are only counted, unless they are named

@@ -15,9 +15,9 @@ from labctl.web.pictures.client_view.frame import Frame, Message, Outcome, Unrec
 from labctl.web.pictures.client_view.scene import Scene
 from labctl.web.pictures.json_data import to_json
 from labctl.web.pictures.write_captions import Caption, caption
-from node import client_events, fault_events
-from node.client_events import WRITE_OPS, ClientDid
-from node.events import Record, SessionOpened, SessionRefused, TxnsProposed
+from node.events import client_events, fault_events
+from node.events.client_events import WRITE_OPS, ClientDid
+from node.events.events import Record, SessionOpened, SessionRefused, TxnsProposed
 from node.zxid import show
 
 _VALUES_MAX = 200

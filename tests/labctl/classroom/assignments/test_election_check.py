@@ -23,7 +23,7 @@ from labctl.classroom.grader.code_process import run_in_process
 from labctl.classroom.grader.grading import grade
 from labctl.core.execution.sandbox import Sandbox
 from labctl.site import code as code_screen
-from node.events import ElectionStarted
+from node.events.events import ElectionStarted
 from tests.labctl.classroom.assignments.elections import (
     EAGER,
     ON_BALLOT,

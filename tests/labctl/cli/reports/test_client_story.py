@@ -17,7 +17,7 @@ from labctl.core.execution.sandbox import Sandbox
 from labctl.core.faults import waiting
 from labctl.core.narration.client_timeline import Subject, story_of
 from labctl.core.narration.timeline import Timeline
-from node.events import ClientLost, Record, SessionOpened
+from node.events.events import ClientLost, Record, SessionOpened
 from tests.labctl.classroom.own_exercise import ok
 from tests.support.messages import says
 

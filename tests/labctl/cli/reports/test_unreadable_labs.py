@@ -13,7 +13,7 @@ from labctl.core.config.fault_ledger import Ledger
 from labctl.core.config.topology import LabSpec, plan, save
 from labctl.core.events.lab_events import LabOpened
 from labctl.core.lab.runs import summaries, write
-from node.events import SCHEMA_VERSION, Record
+from node.events.events import SCHEMA_VERSION, Record
 
 
 @pytest.fixture

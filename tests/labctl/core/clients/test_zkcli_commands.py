@@ -12,7 +12,7 @@ from labctl.core.clients.grammar import parse_command
 from labctl.core.clients.history import Call
 from labctl.core.clients.steps import run_in_steps
 from labctl.core.execution.sandbox import Sandbox
-from node.client_events import ClientDid
+from node.events.client_events import ClientDid
 from node.wire.client import Err
 
 GETTING_STARTED = [

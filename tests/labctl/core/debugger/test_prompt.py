@@ -94,7 +94,7 @@ def test_stepping_through_a_write_shows_the_protocol_and_no_packed_transaction(b
 
 def test_breakpoint_in_skipped_code_stops_and_can_be_stepped(box):
     out = box.run("kill 2 --break EventLog.write", stdin="s\n" * 60 + "q\n").out
-    assert "node/events.py" in out
+    assert "node/events/events.py" in out
 
 
 def test_skipped_names_exist():

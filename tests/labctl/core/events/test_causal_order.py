@@ -12,8 +12,8 @@ from labctl.core.events.recording import Recording
 from labctl.core.lab.runs import load
 from labctl.web.pictures.plain import columns
 from labctl.web.pictures.spacetime import full_scope, layout
-from node import events
-from node.events import Record
+from node.events import events
+from node.events.events import Record
 from tests.support.event_streams import EventStream, started
 
 RECORDINGS_DIR = Path(__file__).parents[3] / "vectors" / "runs"

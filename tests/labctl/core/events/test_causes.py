@@ -9,8 +9,8 @@ from labctl.core.events.lab_events import (
     NodeResumed,
     VerbGiven,
 )
-from node import events, fault_events
-from node.events import Record
+from node.events import events, fault_events
+from node.events.events import Record
 from tests.support.event_streams import LOOKING, EventStream, started, votes_for_itself
 
 LAB_SID = 0

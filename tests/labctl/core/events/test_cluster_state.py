@@ -8,7 +8,7 @@ from labctl.core.events.cluster_state import (
     with_pause,
 )
 from labctl.core.events.settled import has_started_voting, serving, settled
-from node import events
+from node.events import events
 from tests.support.event_streams import (
     EventStream,
     first_quorum,

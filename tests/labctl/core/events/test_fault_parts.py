@@ -12,7 +12,7 @@ from labctl.core.execution.declaration import all_commands
 from labctl.core.execution.recorded import invocation_of
 from labctl.core.execution.sandbox import Sandbox
 from labctl.core.faults.matrix import FAULT_SYMBOLS
-from node.client_events import ClientDid
+from node.events.client_events import ClientDid
 from node.faults import client_fault, link_faults, node_faults
 from tests.labctl.core.events.test_fault_kinds import STORED
 from tests.labctl.core.faults.search import KINDS, PARAMETERS

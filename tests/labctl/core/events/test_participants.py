@@ -4,7 +4,7 @@ from labctl.core.events.ballots import Ballot, Ballots, VoteChange
 from labctl.core.events.cluster_state import ClusterState, NodeState
 from labctl.core.events.participants import last_election, participants
 from labctl.core.narration.votes import vote_rows
-from node.events import ElectionDecided
+from node.events.events import ElectionDecided
 
 
 def ballots_of(

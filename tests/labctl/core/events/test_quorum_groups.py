@@ -3,7 +3,7 @@
 from labctl.base.i18n.text import Text, text
 from labctl.core.events.cluster_state import advance, initial_state
 from labctl.core.narration.counting import count_text
-from node.events import QuorumGrouped, Record
+from node.events.events import QuorumGrouped, Record
 from tests.support.event_streams import EventStream
 
 PLAIN_MAJORITY = Text("why.enough")

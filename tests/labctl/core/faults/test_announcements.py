@@ -11,8 +11,8 @@ from labctl.core.execution.sandbox import Sandbox
 from labctl.core.lab.open_lab import open_lab
 from labctl.core.lab.status import verdict
 from labctl.core.narration.narrator.narrate import narrate
-from node.events import Record
-from node.fault_events import NodeFaultSet
+from node.events.events import Record
+from node.events.fault_events import NodeFaultSet
 from tests.labctl.core.faults.test_repairs import run
 
 LONGEST = "delays do not add up: a message that meets both waits for the longer one"

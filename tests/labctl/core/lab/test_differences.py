@@ -20,7 +20,7 @@ from labctl.core.events.lab_events import (
 from labctl.core.lab.differences import Evidence, missing_events
 from labctl.core.narration.narrator.narrate import narrate
 from labctl.core.runtimes.base import DOWN, PAUSED, UP, NodeRun
-from node.events import (
+from node.events.events import (
     LeaderLost,
     NodeStarted,
     NodeStopped,

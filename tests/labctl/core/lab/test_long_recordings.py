@@ -23,8 +23,8 @@ from labctl.core.narration.code_findings import code_problems
 from labctl.core.narration.timeline import Timeline
 from labctl.core.runtimes.docker.event_copy import EventCopy
 from labctl.core.runtimes.files import saved_lines
-from node.events import Record, TxnsCommitted, TxnsLogged, decode, encode
-from node.service_events import ReplicationCodeLoaded, ReplicationCodeStep
+from node.events.events import Record, TxnsCommitted, TxnsLogged, decode, encode
+from node.events.service_events import ReplicationCodeLoaded, ReplicationCodeStep
 from node.zxid import make_zxid, show
 from tests.support.busy_runs import busy_run
 

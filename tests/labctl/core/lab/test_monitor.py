@@ -18,8 +18,8 @@ from labctl.core.lab.monitor import EventMonitor, Hooks
 from labctl.core.lab.status import NodeView
 from labctl.core.runtimes.base import DOWN, UP, NodeRun
 from labctl.core.runtimes.record_tails import DecodingTail
-from node.events import encode
-from node.service_events import ExceptionRaised
+from node.events.events import encode
+from node.events.service_events import ExceptionRaised
 from tests.support.event_streams import EventStream, first_quorum
 
 

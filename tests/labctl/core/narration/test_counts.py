@@ -5,7 +5,7 @@ import pytest
 from labctl.base.i18n.text import ENGLISH, text
 from labctl.core.events.cluster_state import advance, initial_state
 from labctl.core.narration.narrator.narrate import narrate
-from node.events import ConfigActivated, ElectionDecided, Record
+from node.events.events import ConfigActivated, ElectionDecided, Record
 from tests.labctl.core.forecasts.search import simulated_lab
 from tests.labctl.core.forecasts.sentences import keys_said_with
 from tests.support import config_edits as edits

@@ -7,7 +7,7 @@ from labctl.core.events.recording import Recording
 from labctl.core.execution.sandbox import Sandbox
 from labctl.core.narration.client_timeline import Subject, story_of
 from labctl.core.narration.timeline import Timeline
-from node.client_events import (
+from node.events.client_events import (
     ClientUnrecorded,
     WatchFired,
     WatchRequested,

@@ -5,7 +5,7 @@ import pytest
 from labctl.base.i18n.text import ENGLISH, text
 from labctl.core.events.cluster_state import advance, initial_state
 from labctl.core.narration.failures import join_failures
-from node import events
+from node.events import events
 from tests.support.event_streams import EventStream, started
 
 PEER_REFUSED = events.PeerUnreachable(2, "h", 3888, "Connection refused")

@@ -6,7 +6,7 @@ import pytest
 
 from labctl.core.events.log_comparison import NodeLog, advance_log
 from labctl.core.execution.sandbox import Sandbox
-from node.events import SyncReceived, TxnsCommitted, TxnsLogged, UpToDate
+from node.events.events import SyncReceived, TxnsCommitted, TxnsLogged, UpToDate
 
 
 @pytest.fixture

@@ -21,7 +21,7 @@ from labctl.core.events.cluster_state import (
 )
 from labctl.core.events.lab_events import LAB_EVENTS
 from labctl.core.narration.narrator.narrate import NARRATORS, narrate
-from node import events
+from node.events import events
 from simulator.bugs.plant import BUGS
 from tests.support.event_streams import (
     EPOCH_1,

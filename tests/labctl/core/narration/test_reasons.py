@@ -29,7 +29,7 @@ from labctl.core.narration.diff import compare
 from labctl.core.narration.timeline import Timeline, fold
 from labctl.core.narration.transactions import log_rows
 from labctl.core.narration.votes import vote_rows
-from node import events
+from node.events import events
 from tests.labctl.core.narration.recorded import (
     ROOT,
     in_english,

@@ -5,8 +5,8 @@ import pytest
 from labctl.core.events.cluster_state import initial_state
 from labctl.core.events.lab_events import NodeEnded
 from labctl.core.narration.story_rows import StoryRows
-from node.client_events import ClientDid
-from node.events import NodeStarted, Record, SessionOpened, TxnsProposed
+from node.events.client_events import ClientDid
+from node.events.events import NodeStarted, Record, SessionOpened, TxnsProposed
 
 REPLY = ClientDid("", 1, "create", "/a", "", "ok 0x5", 0, 0, 7, zxid=5, by_server=True)
 

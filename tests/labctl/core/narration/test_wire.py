@@ -6,7 +6,7 @@ from hypothesis import strategies as st
 from labctl.base.console.line import WIRE
 from labctl.core.events.cluster_state import initial_state
 from labctl.core.narration.narrator.wire import fields, narrate_captured_message
-from node.events import MessageTapped
+from node.events.events import MessageTapped
 from node.wire.notification import Notification, pack_notification
 from node.wire.quorum import Batch, PacketType, pack_packets
 from node.wire.txn import TxnHeader, pack_entry

@@ -9,7 +9,7 @@ import pytest
 from labctl.base.errors import ASKED_FALSE, CONFLICT, TIMED_OUT, USAGE
 from labctl.core.events.lab_events import ConfigEdited, ConfigsCompared
 from labctl.core.execution.sandbox import Sandbox
-from node.events import NotificationReceived, UpToDate
+from node.events.events import NotificationReceived, UpToDate
 from tests.labctl.cli.reports.test_verdict import last_scene
 from tests.support import config_edits as edits
 from tests.support.messages import pattern_of, says

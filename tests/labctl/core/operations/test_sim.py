@@ -19,7 +19,7 @@ from labctl.core.execution.sandbox import Sandbox
 from labctl.core.faults.active import faults
 from labctl.core.narration.narrator.narrate import narrate
 from labctl.core.operations.schedule import REMARK_KINDS, scheduled_lab
-from node.events import Record
+from node.events.events import Record
 from simulator.checkers.violation import Violation
 from simulator.drills.steps import slow_links
 from simulator.faults import KINDS

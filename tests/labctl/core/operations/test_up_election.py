@@ -10,7 +10,7 @@ import pytest
 from labctl.base.errors import CONFLICT, DONE, TIMED_OUT, USAGE, LabError
 from labctl.classroom.attempts.scripted_lab import parse_untrusted
 from labctl.core.execution.sandbox import Sandbox
-from node.events import ElectionDecided, NotificationReceived
+from node.events.events import ElectionDecided, NotificationReceived
 from tests.labctl.classroom.assignments.elections import (
     EAGER,
     FOLLOWS_AT_ONCE,

@@ -11,7 +11,7 @@ from labctl.classroom.attempts.scripted_lab import parse_untrusted
 from labctl.core.events.cluster_state import initial_state
 from labctl.core.execution.sandbox import Sandbox
 from labctl.web.pictures.entries import Entries
-from node.service_events import ReplicationCodeLoaded, ReplicationCodeStep
+from node.events.service_events import ReplicationCodeLoaded, ReplicationCodeStep
 from node.shell.server import Node
 from tests.labctl.classroom.assignments.elections import EAGER
 from tests.labctl.core.forecasts.sentences import find

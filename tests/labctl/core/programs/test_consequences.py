@@ -13,8 +13,8 @@ from labctl.core.events.lab_events import (
 )
 from labctl.core.programs.consequences import Consequences
 from labctl.core.programs.outcome import Outcome
-from node.client_events import BY_CLIENT, BY_SERVER, ClientDid, WatchFired
-from node.events import (
+from node.events.client_events import BY_CLIENT, BY_SERVER, ClientDid, WatchFired
+from node.events.events import (
     ClientLost,
     Record,
     SessionClosed,

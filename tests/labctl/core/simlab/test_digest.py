@@ -8,8 +8,15 @@ import pytest
 
 from labctl.core.events.lab_events import QuorumRuleChanged
 from labctl.core.simlab import digest
-from node.events import EVENTS, ClientLost, NodeStarted, Record, TxnsProposed, encode
-from node.login_events import Audited
+from node.events.events import (
+    EVENTS,
+    ClientLost,
+    NodeStarted,
+    Record,
+    TxnsProposed,
+    encode,
+)
+from node.events.login_events import Audited
 
 
 def line_of(event, src="node/peer.py:1"):

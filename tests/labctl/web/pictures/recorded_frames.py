@@ -2,7 +2,12 @@
 
 from labctl.core.narration.timeline import start_state
 from labctl.web.pictures.entries import Entries
-from node.events import LeaderEstablished, TxnsCommitted, TxnsLogged, TxnsProposed
+from node.events.events import (
+    LeaderEstablished,
+    TxnsCommitted,
+    TxnsLogged,
+    TxnsProposed,
+)
 from node.zxid import epoch_of
 from tests.labctl.core.forecasts.sentences import find
 

@@ -10,7 +10,7 @@ from labctl.core.execution.sandbox import Sandbox
 from labctl.core.narration.timeline import start_state
 from labctl.core.runtimes.sim_script import read_script, simulated
 from labctl.web.pictures.entries import Entries
-from node.events import encode
+from node.events.events import encode
 from tests.docs.running import run_in_process
 from tests.labctl.web.pictures.recorded_frames import check_frames
 from tests.support.messages import pattern_of, wording

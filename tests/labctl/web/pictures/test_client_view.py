@@ -15,7 +15,7 @@ from labctl.core.narration.timeline import start_state
 from labctl.web.pictures.client_view.frame import Claim, Notice, Watch
 from labctl.web.pictures.entries import Entries
 from node.clients.connection import OPEN
-from node.events import Record, SessionClosed, SessionExpired
+from node.events.events import Record, SessionClosed, SessionExpired
 from tests.labctl.web.pictures.client_runs import CROWD, QUEUE, STALE_READ, TWO_MASTERS
 from tests.support.messages import says
 

@@ -18,7 +18,7 @@ from labctl.web.pictures.messages import (
     Messages,
     message_arrows,
 )
-from node.events import (
+from node.events.events import (
     MessageTapped,
     Record,
     TxnsCommitted,

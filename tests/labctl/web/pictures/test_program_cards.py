@@ -5,8 +5,8 @@ import pytest
 from labctl.core.events.cluster_state import initial_state
 from labctl.core.events.lab_events import ProgramChanged
 from labctl.web.pictures.entries import Entries
-from node.client_events import BY_SERVER, ClientDid
-from node.events import Record, SessionOpened
+from node.events.client_events import BY_SERVER, ClientDid
+from node.events.events import Record, SessionOpened
 from tests.support.messages import wording
 
 STARTED = ProgramChanged("A", "started")

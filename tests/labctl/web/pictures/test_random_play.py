@@ -20,7 +20,7 @@ from labctl.core.execution.sandbox import Sandbox
 from labctl.site.levels import Game
 from labctl.web.pictures.entries import Entries
 from labctl.web.pictures.writes import BLOCKS_MAX
-from node import client_events, events
+from node.events import client_events, events
 from tests.labctl.core.forecasts.sentences import find
 from tests.labctl.web.pictures.server_probe import Probe, disk_of, sample_of
 from tests.support.messages import says

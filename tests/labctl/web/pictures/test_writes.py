@@ -7,8 +7,8 @@ from labctl.site.recording import record
 from labctl.web.pictures.client import Clients
 from labctl.web.pictures.frames import apply_changes
 from labctl.web.pictures.writes import Write
-from node.client_events import ClientDid
-from node.events import Record, TxnsProposed
+from node.events.client_events import ClientDid
+from node.events.events import Record, TxnsProposed
 from tests.support.messages import says, wording
 
 CREATE_COMMAND = 'do --node 1 "create /x 1"'

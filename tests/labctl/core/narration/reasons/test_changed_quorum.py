@@ -8,7 +8,7 @@ from labctl.base.i18n.text import text
 from labctl.core.events.cluster_state import initial_state
 from labctl.core.execution.sandbox import Sandbox
 from labctl.core.narration.narrator.narrate import narrate
-from node.events import ElectionDecided, Record
+from node.events.events import ElectionDecided, Record
 from tests.labctl.core.forecasts.sentences import keys_said_with
 from tests.labctl.core.narration.reasons.sequences import check
 from tests.support.messages import pattern_of, says, wording

@@ -20,8 +20,8 @@ from labctl.core.narration.timeline import Timeline
 from labctl.core.programs.consequences import Consequences
 from labctl.core.programs.outcome import Outcome
 from labctl.web.pictures.entries import Entries
-from node import events, fault_events
-from node.client_events import ClientDid, WatchFired, WatchRestored
+from node.events import events, fault_events
+from node.events.client_events import ClientDid, WatchFired, WatchRestored
 
 
 class Entry(NamedTuple):

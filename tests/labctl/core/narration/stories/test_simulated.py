@@ -6,8 +6,8 @@ from labctl.core.events.lab_events import NodePaused
 from labctl.core.events.sessions import Sessions
 from labctl.core.execution.sandbox import Sandbox
 from labctl.core.narration import story_rows
-from node.client_events import WatchFired, WatchRestored
-from node.events import SessionClosed
+from node.events.client_events import WatchFired, WatchRestored
+from node.events.events import SessionClosed
 from node.faults.client_trace import ConnectionTrace
 from node.shell import client_port
 from tests.labctl.core.narration.stories.simulated import JournalledLab, random_moves

@@ -9,7 +9,7 @@ import pytest
 
 from labctl.core.execution.declaration import Access, all_commands
 from labctl.core.execution.sandbox import Sandbox
-from node.events import decode, encode
+from node.events.events import decode, encode
 from node.shell.eventlog import EventLog
 from tests.labctl.core.runtimes.contract.table import (
     LabctlRunner,

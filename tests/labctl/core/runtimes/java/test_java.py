@@ -14,7 +14,7 @@ from labctl.core.operations.compare import Difference, differences, read_script
 from labctl.core.runtimes.java import distribution
 from labctl.core.runtimes.java.choice import apply_choices, runtime_for
 from labctl.core.runtimes.java.transcript import Transcript
-from node import events
+from node.events import events
 
 LAB = plan(LabSpec(3, 1), "default", "process", Path("lab"))
 

@@ -11,7 +11,7 @@ from labctl.core.events.lab_events import JavaStarted, MembersFound
 from labctl.core.lab.probe import NodeAnswer
 from labctl.core.lab.status import NodeView, status_of
 from labctl.core.runtimes.base import UP, NodeRun
-from node import events
+from node.events import events
 
 LEADER = 3
 FIRST_VOTERS = (1, 2, 3, 4, 5)

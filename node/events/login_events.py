@@ -1,6 +1,6 @@
 """Events for successful and failed logins, of both clients and servers.
 
-These events have the same format and common fields as those in `node.events`.
+These events have the same format and common fields as those in `events.py`.
 """
 
 from typing import NamedTuple

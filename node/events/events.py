@@ -19,7 +19,8 @@ from collections.abc import Mapping
 from types import MappingProxyType
 from typing import Any, NamedTuple
 
-from node import client_events, fault_events, login_events, members, service_events
+from node import members
+from node.events import client_events, fault_events, login_events, service_events
 
 SCHEMA_VERSION = 2
 BY_CODE = "code"  # as a reason: a student's code did it

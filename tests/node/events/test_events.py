@@ -6,9 +6,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node import events
-from node.events import Record, VoteChanged, decode, encode
-from node.fault_events import (
+from node.events import events
+from node.events.events import Record, VoteChanged, decode, encode
+from node.events.fault_events import (
     LinkFaultCleared,
     LinkFaultSet,
     MessageLost,

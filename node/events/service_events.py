@@ -1,6 +1,6 @@
 """Events about client service: quotas, read-only mode, local sessions, throttling.
 
-These events have the same format and common fields as those in `node.events`.
+These events have the same format and common fields as those in `events.py`.
 """
 
 from typing import NamedTuple

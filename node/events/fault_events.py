@@ -1,6 +1,6 @@
 """Events that a node publishes about the faults that a lab injects into it.
 
-Events like those of `node.events`, in the same envelope; a node outside a lab never
+Events like those of `events.py`, in the same envelope; a node outside a lab never
 publishes one of them.
 """
 

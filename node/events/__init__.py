@@ -1,0 +1,1 @@
+"""The events that a node publishes; `events.py` has their format and the main ones."""
