@@ -34,7 +34,7 @@ from typing import Any
 
 import node
 from node.broadcast.effects import UPSTREAM
-from node.config import load_config
+from node.config.config import load_config
 from node.shell.client_port import Client
 from node.shell.computer import SystemServices
 from node.shell.eventlog import EventLog

@@ -16,7 +16,7 @@ from contextlib import suppress
 from io import TextIOWrapper
 from typing import NoReturn
 
-from node.config import Config, ConfigError, load_config
+from node.config.config import Config, ConfigError, load_config
 from node.shell.addresses import describe_port_failure
 from node.shell.data_folders import FolderError, locked_data_folders
 from node.shell.eventlog import EventLog

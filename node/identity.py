@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from pathlib import Path
 
 from node.clients.auth import AuthSettings
-from node.config import Config, ConfigError, UnsupportedConfigError
+from node.config.config import Config, ConfigError, UnsupportedConfigError
 from node.sasl.jaas import JaasError, Login, read_jaas
 from node.sasl.peers import PeerLoginSettings
 from node.tree.acl import AclRules

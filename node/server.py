@@ -19,7 +19,7 @@ from node.broadcast.effects import UPSTREAM
 from node.broadcast.history import History
 from node.clients.service import Service
 from node.clients.write_times import WriteTimes
-from node.config import Config
+from node.config.config import Config
 from node.effects import Note, SetTimer, StopTimer, TimerFired, note
 from node.election.machine import SendVote, VoteReceived
 from node.environment import Environment

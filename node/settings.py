@@ -7,7 +7,7 @@ from node.broadcast.limits import Limits
 from node.clients.cleaner import CleanerLimits
 from node.clients.state import OUTSTANDING_MAX, ClientSettings
 from node.clients.throttle import ThrottleLimits
-from node.config import ADMIN_PORT, Config, ConfigError
+from node.config.config import ADMIN_PORT, Config, ConfigError
 from node.election.machine import ElectionTimeouts
 from node.events.events import NodeStarted
 from node.identity import acl_rules, audit_user, auth_settings

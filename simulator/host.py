@@ -14,7 +14,7 @@ from random import Random
 from typing import Any, Protocol
 
 from node import members
-from node.config import Config
+from node.config.config import Config
 from node.server import Server
 from node.storage.store import Store, StoreEnvironment
 from simulator.checkers.protocol import Checker

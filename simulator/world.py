@@ -10,7 +10,7 @@ from errno import ENOSPC
 from random import Random
 from typing import NamedTuple
 
-from node.config import Config
+from node.config.config import Config
 from node.groups import Groups, read_groups
 from node.storage.disk import StorageError
 from node.wire.notification import PeerState

@@ -40,7 +40,7 @@ from labctl.core.lab.runs import current_recording
 from labctl.core.narration.timeline import Timeline
 from labctl.core.operations.rollback import kill_nodes
 from labctl.core.programs.ending import kill_programs
-from node.config_keys import find_key, nearest_key
+from node.config.config_keys import find_key, nearest_key
 from node.events.client_events import WRITE_OPS, ClientDid
 from node.system.packages import install_command
 

@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from typing import NamedTuple
 
 from labctl.base.i18n.text import Text
-from node.config_keys import find_key
+from node.config.config_keys import find_key
 from node.image.dialects import (
     BITNAMI,
     CFG_VARIABLE_PREFIX,

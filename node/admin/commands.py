@@ -14,7 +14,7 @@ from node.admin.view import NOT_SERVING, View
 from node.broadcast.leader import Leader
 from node.broadcast.learner import Learner
 from node.clients.connection import Connection
-from node.config_keys import MASK_TEXT, is_secret, without_secrets
+from node.config.config_keys import MASK_TEXT, is_secret, without_secrets
 from node.storage.snapshot import snapshot_names, zxid_in
 from node.wire.txn import DIGEST_VERSION
 from node.zxid import counter_of, epoch_of, show

@@ -15,7 +15,7 @@ from node.admin.process import descriptor_counts, process_metrics
 from node.broadcast.leader import Leader
 from node.broadcast.learner import Learner
 from node.clients.service import Service
-from node.config import Config
+from node.config.config import Config
 from node.measures import Measures
 from node.members import JoinProgress
 from node.peer import Peer

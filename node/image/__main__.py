@@ -16,6 +16,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from socket import gethostname
 
+from node.config.properties import decode_settings, parse_properties
 from node.image.dialects import BITNAMI, dialect_of
 from node.image.health import ALIVE, SERVING, health, in_swarm
 from node.image.kept import with_saved_members
@@ -28,7 +29,6 @@ from node.image.variables import (
     read,
     server_folder,
 )
-from node.properties import decode_settings, parse_properties
 from node.shell.files import Files
 from node.shell.lab_variable import lab_of
 

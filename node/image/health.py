@@ -10,10 +10,10 @@ import socket
 from http.client import HTTPConnection, HTTPException
 from pathlib import Path
 
-from node.config import ADMIN_PORT, Config, ConfigError, load_config, read_config
-from node.dynamic_files import without_members
+from node.config.config import ADMIN_PORT, Config, ConfigError, load_config, read_config
+from node.config.dynamic_files import without_members
+from node.config.properties import decode_settings
 from node.image.dialects import CLIENT_PORT
-from node.properties import decode_settings
 
 SERVING, ALIVE, SILENT = "serving", "alive", "silent"
 _TIMEOUT_S = 2

@@ -7,7 +7,7 @@ that lacks acknowledged writes.
 
 from pathlib import Path
 
-from node.dynamic_files import (
+from node.config.dynamic_files import (
     DYNAMIC_SUFFIX,
     members_for_restart,
     point_to_dynamic_file,

@@ -12,7 +12,7 @@ from contextlib import suppress
 from errno import EADDRNOTAVAIL
 from typing import Any
 
-from node.config import Config
+from node.config.config import Config
 from node.members import ServerSpec
 from node.quorum import Ensemble
 from node.shell.secure import ProtocolFactory, Sockets, TlsListener

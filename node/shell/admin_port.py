@@ -23,7 +23,7 @@ from node.admin.restore import NAMES as RESTORE
 from node.admin.restore import IncomingTree
 from node.admin.shed import NAMES as SHED
 from node.admin.snapshot import NAMES as SNAPSHOT
-from node.config import ADMIN_PORT, Config
+from node.config.config import ADMIN_PORT, Config
 from node.effects import Note, note
 from node.events.events import AdminUnavailable, ListenerOpened, TlsRefused
 from node.faults.commands import AllCommands, CommandHandler, CommandRefused

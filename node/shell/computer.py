@@ -12,7 +12,7 @@ from pathlib import Path
 from random import Random, SystemRandom
 from typing import TYPE_CHECKING, NoReturn, TypeVar
 
-from node.config import Config
+from node.config.config import Config
 from node.faults.node_faults import NodeFaults
 from node.shell.storage import StoreOwner, open_store
 from node.shell.timers import monotonic_ms

@@ -12,14 +12,14 @@ QuorumPeerConfig (editStaticConfig, writeDynamicConfig).
 from contextlib import suppress
 from pathlib import Path
 
-from node.config import Config
-from node.dynamic_files import (
+from node.config.config import Config
+from node.config.dynamic_files import (
     DYNAMIC_FILE_KEY,
     DYNAMIC_SUFFIX,
     NEXT_SUFFIX,
     point_to_dynamic_file,
 )
-from node.properties import decode_settings
+from node.config.properties import decode_settings
 from node.quorum import Ensemble
 from node.shell.files import Files
 from node.storage.disk import Disk

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 
-from node.config import Config
+from node.config.config import Config
 from node.shell.files import Files
 from node.storage import snapshot, txnlog
 from node.system.durable import make_folder

@@ -13,7 +13,7 @@ import struct
 from contextlib import suppress
 from typing import Any, Protocol
 
-from node.config import Config
+from node.config.config import Config
 from node.effects import EXTERNAL_CAUSE, Note, note
 from node.events.events import (
     ConnectionYielded,

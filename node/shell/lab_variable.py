@@ -8,7 +8,7 @@ AdminServer may be disabled or unpublished. Faults also need QUORUMLAB_TOKEN.
 from collections.abc import Mapping
 from pathlib import Path
 
-from node.config import Config
+from node.config.config import Config
 
 READ_ONLY_COMMANDS = ("glance", "tap")
 

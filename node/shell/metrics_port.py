@@ -8,7 +8,7 @@ and accepts any Host header, because it exposes only metrics.
 import asyncio
 from collections.abc import Callable
 
-from node.config import Config
+from node.config.config import Config
 from node.effects import EXTERNAL_CAUSE, Note, note
 from node.events.events import ListenerOpened, TlsRefused
 from node.faults.commands import CommandHandler

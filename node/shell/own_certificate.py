@@ -8,7 +8,7 @@ import socket
 import ssl
 from contextlib import suppress
 
-from node.config import Config
+from node.config.config import Config
 from node.shell.secure import Credentials
 from node.tls.names import Certificate, matches_host
 

@@ -6,7 +6,7 @@ from http import HTTPStatus
 
 import h11
 
-from node.config import Config
+from node.config.config import Config
 
 LOOPBACK = "127.0.0.1"
 TIMEOUT_S = 1.0  # a paused server accepts the connection and never answers

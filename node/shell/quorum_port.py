@@ -10,7 +10,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from typing import Any, Protocol
 
 from node.broadcast.effects import UPSTREAM
-from node.config import Config
+from node.config.config import Config
 from node.effects import Note, note
 from node.events.events import LeaderDialed, ListenerOpened, PacketReceived, PacketSent
 from node.faults.link_faults import split_packets

@@ -14,7 +14,7 @@ from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 from typing import Any
 
-from node.config import ConfigError
+from node.config.config import ConfigError
 from node.shell.descriptors import AdmissionControl, listen
 from node.shell.failures import HandshakeError, WrongHostError, handshake_failure_reason
 from node.shell.tls_alerts import AlertingSSLObject, send_alert_on_failure

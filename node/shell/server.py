@@ -11,7 +11,7 @@ from node.admin.commands import Commands
 from node.admin.metrics import Metrics
 from node.admin.view import View
 from node.admin.words import FourLetterWords
-from node.config import ADMIN_PORT, Config, ConfigError
+from node.config.config import ADMIN_PORT, Config, ConfigError
 from node.effects import EXTERNAL_CAUSE, Note, note
 from node.events.events import (
     AdminUnavailable,

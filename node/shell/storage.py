@@ -10,7 +10,7 @@ from random import Random
 from typing import Protocol
 
 from node.admin.metrics import Metrics
-from node.config import Config
+from node.config.config import Config
 from node.effects import Note
 from node.faults.faulty_files import FaultyFiles
 from node.faults.node_faults import NodeFaults

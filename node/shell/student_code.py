@@ -7,7 +7,7 @@ from functools import partial
 from node.broadcast.student_follower import StudentFollower
 from node.broadcast.student_leader import StudentLeader
 from node.broadcast.student_term import StudentFile
-from node.config import Config, ConfigError
+from node.config.config import Config, ConfigError
 from node.effects import Note, note
 from node.election.machine import Effect, Event, VoteReceived
 from node.election.student import StudentElection

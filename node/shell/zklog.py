@@ -17,7 +17,7 @@ from pathlib import Path
 from queue import SimpleQueue
 from typing import TextIO
 
-from node.config import Config
+from node.config.config import Config
 from node.effects import Note
 from node.events import events as ev
 from node.settings import config_warnings

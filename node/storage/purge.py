@@ -10,7 +10,7 @@ from collections.abc import Callable, Collection, Iterator
 from functools import partial
 from typing import NamedTuple
 
-from node.config import Config
+from node.config.config import Config
 from node.effects import Note, note
 from node.events.events import OldFilesRemoved
 from node.storage.disk import Disk

@@ -8,7 +8,7 @@ default, the znode count is the limit.  That keeps the cost per write constant.
 
 from collections.abc import Callable
 
-from node.config import Config
+from node.config.config import Config
 
 DEFAULT_SNAP_COUNT = 100_000  # snapCount
 DEFAULT_SNAP_SIZE_KB = 4 << 20  # snapSizeLimitInKb

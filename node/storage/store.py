@@ -14,7 +14,7 @@ from collections.abc import Callable, Generator, Iterator, Sequence
 from functools import partial
 from typing import NamedTuple, Protocol
 
-from node.config import Config
+from node.config.config import Config
 from node.effects import Note, note
 from node.events.events import SlowSync, SnapshotTaken
 from node.storage.disk import Disk, StorageError

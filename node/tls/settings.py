@@ -7,8 +7,8 @@ that reverse lookups are allowed unless they are turned off.
 from pathlib import Path
 from typing import NamedTuple
 
-from node.config import ADMIN_PORT, Config, ConfigError
-from node.config_keys import KEYS, intended_key, printable_key
+from node.config.config import ADMIN_PORT, Config, ConfigError
+from node.config.config_keys import KEYS, intended_key, printable_key
 from node.tls.stores import KeyStoreFile
 
 CLIENT_PREFIX, QUORUM_PREFIX, METRICS_PREFIX = (

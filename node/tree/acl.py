@@ -10,7 +10,7 @@ import re
 from collections.abc import Set
 from typing import NamedTuple
 
-from node.properties import read_number
+from node.config.properties import read_number
 from node.wire.client import ACL, AnyACL, Id, Perm, RequestedACL, RequestedId
 from node.wire.jute import MalformedRecord, pack, read
 

@@ -20,7 +20,7 @@ from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Protocol
 
-from node.config import Config
+from node.config.config import Config
 from node.events import events
 from node.membership import new_config
 from node.quorum import Ensemble, read_ensemble

@@ -5,7 +5,7 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 from node.clients.connection import OPEN, Connection
-from node.config import Config
+from node.config.config import Config
 from node.effects import Note
 from node.events.events import Record
 from node.shell.eventlog import EventLog

@@ -3,7 +3,7 @@
 from collections.abc import Callable
 from typing import Any, NoReturn
 
-from node.config import Config
+from node.config.config import Config
 from node.shell.eventlog import EventLog
 from node.shell.server import Node
 from node.shell.zklog import ZkLog

@@ -9,7 +9,7 @@ from pathlib import Path
 from random import Random
 from typing import Any, NoReturn, cast
 
-from node.config import Config, ConfigError, load_config
+from node.config.config import Config, ConfigError, load_config
 from node.faults.node_faults import NodeFaults
 from node.identity import peer_logins
 from node.shell.addresses import describe_port_failure

@@ -4,7 +4,7 @@ import struct
 
 import pytest
 
-from node import config, properties
+from node.config import config, properties
 from node.storage.snapshot import HEADER, StreamReader, file_chunks
 from node.wire.client import Op
 from node.wire.errors import ProtocolViolation

@@ -12,7 +12,7 @@ from labctl.core.execution.sandbox import Sandbox
 from labctl.core.runtimes import source
 from labctl.core.runtimes.docker.build_context import build_context, build_wheel
 from node import VERSION
-from node.config import load_config
+from node.config.config import load_config
 from node.image.__main__ import prepare
 from tests.docker import engine
 from tools.harness.ensemble import ROOT

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from node.config import load_config
+from node.config.config import load_config
 from node.identity import acl_rules, auth_settings, peer_logins
 from node.quorum import HierarchicalMajority
 

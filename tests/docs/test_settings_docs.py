@@ -10,7 +10,7 @@ import pytest
 
 from labctl.base.i18n.settings import meaning_of
 from labctl.base.i18n.text import CATALOG
-from node.config_keys import IGNORED, JVM_ONLY, KEYS, OBEYED
+from node.config.config_keys import IGNORED, JVM_ONLY, KEYS, OBEYED
 from tests.support.goldens import assert_matches_golden
 from tools.references.markdown import code, fill
 

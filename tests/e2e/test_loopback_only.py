@@ -5,7 +5,7 @@ from ipaddress import ip_address
 import psutil
 import pytest
 
-from node.config_keys import KEYS
+from node.config.config_keys import KEYS
 from tests.support.certificates import CertificateAuthority
 from tools.harness.waiting import wait_for
 

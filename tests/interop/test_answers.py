@@ -16,7 +16,7 @@ import pytest
 from kazoo.exceptions import KazooException
 from kazoo.security import ACL, Id
 
-from node.config_keys import find_key
+from node.config.config_keys import find_key
 from tests.interop.normalized_clients import Client
 from tests.interop.normalized_clients import Server as Asked
 from tests.interop.test_admin_formats import text_shape

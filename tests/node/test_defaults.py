@@ -5,7 +5,7 @@ import pytest
 from node import settings
 from node.clients.cleaner import CleanerLimits
 from node.clients.throttle import ThrottleLimits
-from node.config import read_config
+from node.config.config import read_config
 from node.election.machine import ElectionTimeouts
 
 

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from node.config import Config, ConfigError, load_config
+from node.config.config import Config, ConfigError, load_config
 from node.identity import acl_rules, auth_settings
 
 SASL_PROVIDER_LINE = (

@@ -9,8 +9,8 @@ import pytest
 
 from node.admin.commands import Commands
 from node.admin.view import View
-from node.config import Config, ConfigError, read_config
-from node.config_keys import KEYS
+from node.config.config import Config, ConfigError, read_config
+from node.config.config_keys import KEYS
 from node.faults.tap import MessageTap
 from node.identity import auth_settings
 from node.image.variables import read

@@ -10,7 +10,7 @@ import pytest
 from node.broadcast import effects as do
 from node.broadcast import events as on
 from node.clients.request import Request
-from node.config import load_config
+from node.config.config import load_config
 from node.effects import Note
 from node.events.events import SessionExpired, TxnsProposed
 from node.requests import EPHEMERALS_PER_SESSION_COST, EXPIRY_BATCH_MAX

@@ -56,7 +56,7 @@ def exit_codes() -> Iterator[str]:
 
 def settings() -> Iterator[str]:
     """Yield the keys of zoo.cfg that the node obeys."""
-    known = import_module("node.config_keys")
+    known = import_module("node.config.config_keys")
     for key, key_info in known.KEYS.items():
         if key_info.fate == known.OBEYED:
             yield f"zoo.cfg {key}"

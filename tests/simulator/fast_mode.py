@@ -16,8 +16,8 @@ from typing import Any, NamedTuple
 from node.broadcast import effects
 from node.clients import connection
 from node.clients.connection import Connection
-from node.config import Config
-from node.dynamic_files import NEXT_SUFFIX, members_for_restart, version_of
+from node.config.config import Config
+from node.config.dynamic_files import NEXT_SUFFIX, members_for_restart, version_of
 from node.effects import Note, note
 from node.events import events
 from node.events.events import Record

@@ -44,7 +44,8 @@ POSIX_ONLY_TESTS = {
         node/shell/test_timers.py::test_paused_clock_fires_no_timers
     """,
     "POSIX paths and error texts": """
-        labctl/core/config/test_adopt.py node/shell/test_start.py node/test_config.py
+        labctl/core/config/test_adopt.py node/shell/test_start.py
+        node/config/test_config.py
         docs/test_features_docs.py docs/test_identity_docs.py
         labctl/diagnosis/test_doctor.py
         labctl/diagnosis/test_doctor_addresses.py::test_local_files_are_ignored

@@ -365,7 +365,7 @@ def config(
     """Show the nodes' zoo.cfg and myid, or explain one key."""
     from labctl.cli.reports.config import ConfigPage, explain_key
     from labctl.core.lab.status import select_sids
-    from node.config_keys import find_key
+    from node.config.config_keys import find_key
 
     if node == "explain" and key:
         sentences = [*explain_key(key)]

@@ -25,7 +25,7 @@ from labctl.core.config.own_files import (
 from labctl.core.config.server_ids import WILDCARD_HOSTS, server_ids
 from labctl.core.config.starts import read_starts
 from labctl.core.config.topology import OBSERVER, LabSpec, Node, Topology
-from node.config import (
+from node.config.config import (
     METRICS_PORT,
     PROMETHEUS_PROVIDER,
     Config,

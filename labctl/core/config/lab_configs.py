@@ -4,7 +4,7 @@ from pathlib import Path
 
 from labctl.base.i18n.decoding import decode_text
 from labctl.base.system.inputs import read_limited
-from node.properties import FILE_BYTES_MAX, decode_settings
+from node.config.properties import FILE_BYTES_MAX, decode_settings
 
 
 def config_bytes(path: Path) -> bytes:

@@ -15,8 +15,8 @@ from labctl.base.shipped import resolve_conf_path
 from labctl.base.system.checked_yaml import CheckedYaml
 from labctl.core.config.config_files import PER_NODE_KEYS, PER_NODE_PREFIXES
 from labctl.core.config.topology import LabSpec
-from node.config_keys import find_key as known_key
-from node.config_keys import nearest_key
+from node.config.config_keys import find_key as known_key
+from node.config.config_keys import nearest_key
 
 SCHEMA_PATH = Path(__file__).with_name("lab_file.json")
 

@@ -9,13 +9,13 @@ from typing import NamedTuple
 
 from labctl.base.errors import USAGE, LabError
 from labctl.base.i18n.text import Text
-from node.members import ServerSpec, parse_server
-from node.properties import (
+from node.config.properties import (
     FILE_BYTES_MAX,
     PropertiesError,
     decode_settings,
     parse_properties,
 )
+from node.members import ServerSpec, parse_server
 
 SIZE_MAX = FILE_BYTES_MAX
 TOO_LARGE = Text("config.too-large", {"mb": SIZE_MAX >> 20})

@@ -8,7 +8,7 @@ from labctl.base.errors import LabError
 from labctl.base.i18n.text import Text
 from labctl.core.config.lab_configs import config_text
 from labctl.core.config.server_files import settings_in
-from node.config_keys import MEMBERSHIP_PREFIXES, hide_secret
+from node.config.config_keys import MEMBERSHIP_PREFIXES, hide_secret
 
 # With reconfig, a server moves these between zoo.cfg and its dynamic file by itself.
 _MEMBERSHIP = (

@@ -7,7 +7,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import NamedTuple
 
-from node.properties import PropertiesError, parse_properties
+from node.config.properties import PropertiesError, parse_properties
 
 
 class ServerFile(NamedTuple):

@@ -102,7 +102,7 @@ BASIC_TERMS: Theme = {
 
 ENSEMBLE_TERMS: Theme = {
     "ensemble": Term(
-        "cluster,集群", "node/config.py", "QuorumPeerConfig.java", "quorum"
+        "cluster,集群", "node/config/config.py", "QuorumPeerConfig.java", "quorum"
     ),
     "quorum": Term(
         "法定人数,仲裁", "node/quorum.py", "QuorumMaj.java", "majority even"
@@ -110,7 +110,7 @@ ENSEMBLE_TERMS: Theme = {
     "majority": Term("过半,多数派", "node/quorum.py", "QuorumMaj.java", "quorum even"),
     "voter": Term(
         "participant,投票者,投票服务器,投票节点",
-        "node/config.py",
+        "node/config/config.py",
         "QuorumPeer.java",
         "observer quorum",
     ),
@@ -126,7 +126,7 @@ ENSEMBLE_TERMS: Theme = {
     "observer": Term("观察者,OBSERVING", _LEARNER_PY, "Observer.java", "INFORM voter"),
     "learner": Term("学习者", _LEARNER_PY, _LEARNER, "follower observer"),
     "sid": Term("id,server id,服务器编号", _VOTE, "QuorumPeer.java", "myid rule"),
-    "myid": Term("", "node/config.py", "QuorumPeerConfig.java", "sid dataDir"),
+    "myid": Term("", "node/config/config.py", "QuorumPeerConfig.java", "sid dataDir"),
     "even": Term(
         "even ensemble,odd,how many servers,two servers,two nodes,"
         "偶数,奇数,几台,多少台",
@@ -136,7 +136,7 @@ ENSEMBLE_TERMS: Theme = {
     ),
     "standalone": Term(
         "mode: standalone,单机,单机模式",
-        "node/config.py",
+        "node/config/config.py",
         "QuorumPeerMain.java",
         "quorum",
     ),
@@ -270,7 +270,7 @@ HISTORY_TERMS: Theme = {
     "ghost": Term("doomed,uncommitted,未提交,幽灵", _SYNC, _PAPER, "TRUNC committed"),
     "dataDir": Term(
         "dataLogDir,version-2,数据目录",
-        "node/config.py",
+        "node/config/config.py",
         "QuorumPeerConfig.java",
         "log snapshot",
     ),
@@ -414,7 +414,9 @@ FAILURE_TERMS: Theme = {
 }
 
 OPERATIONS_TERMS: Theme = {
-    "ports": Term("端口", "node/config.py", "QuorumPeerConfig.java", "cannot-connect"),
+    "ports": Term(
+        "端口", "node/config/config.py", "QuorumPeerConfig.java", "cannot-connect"
+    ),
     "cannot-connect": Term(
         "", "node/clients/service.py", "ClientCnxn.java", "ports no-quorum session"
     ),

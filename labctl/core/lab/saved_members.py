@@ -8,7 +8,7 @@ from labctl.core.config.starts import may_reconfigure
 from labctl.core.events.lab_events import MembersFound
 from labctl.core.events.quorum import Proposal
 from labctl.core.runtimes.base import Runtime
-from node.dynamic_files import DYNAMIC_FILE_KEY, version_of
+from node.config.dynamic_files import DYNAMIC_FILE_KEY, version_of
 from node.zxid import counter_of
 
 

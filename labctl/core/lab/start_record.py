@@ -11,7 +11,7 @@ from labctl.core.config.starts import Start, add_start, last_start, started_conf
 from labctl.core.events.lab_events import ConfigEdited, ConfigsCompared
 from labctl.core.events.recorder import read_events
 from labctl.core.runtimes.base import Runtime
-from node.config_keys import hide_secret
+from node.config.config_keys import hide_secret
 
 ConfigEvent = ConfigEdited | ConfigsCompared
 

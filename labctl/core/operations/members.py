@@ -39,7 +39,7 @@ from labctl.core.operations.port_checks import check_ports_free
 from labctl.core.operations.start import start_nodes
 from labctl.core.runtimes import servers
 from labctl.core.runtimes.base import DOWN
-from node.dynamic_files import members_for_restart
+from node.config.dynamic_files import members_for_restart
 from node.zxid import show
 
 VOTERS_MIN = 2  # ZooKeeper's minimum

@@ -18,7 +18,7 @@ from node.system.sharing import retry_while_in_use
 
 if TYPE_CHECKING:
     from labctl.core.config.server_files import ServerFiles
-    from node.config import Config
+    from node.config.config import Config
 
 _TRACEBACK_LINES = 40
 
@@ -32,7 +32,7 @@ class LocalFiles(Runtime):
             self._write_config(sid)
             return
         from labctl.core.config.config_files import zoo_cfg
-        from node.dynamic_files import with_members
+        from node.config.dynamic_files import with_members
 
         text = zoo_cfg(self.topology, self.topology.node(sid), self.folder, members)
         if self.topology.files:

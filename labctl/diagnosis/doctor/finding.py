@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 from labctl.base.i18n.text import CATALOG, Text, text
 from labctl.diagnosis.notation import Notation, settings_in
-from node.config_keys import hide_secret
+from node.config.config_keys import hide_secret
 
 FIX = "fix"
 CONSIDER = "consider"

@@ -26,7 +26,7 @@ from labctl.diagnosis.doctor.lab_members import member_list_repair
 from labctl.diagnosis.doctor.lab_ports import blame_edited_member, ports_of_others
 from labctl.diagnosis.doctor.located import Located
 from labctl.diagnosis.doctor.model import Config, IdSource, Server
-from node.config_keys import MEMBERSHIP_PREFIXES
+from node.config.config_keys import MEMBERSHIP_PREFIXES
 
 _TIMING_KEYS = ("tickTime", "initLimit", "syncLimit")
 # Advice that explains why an edit has another effect than was meant, or none.

@@ -10,7 +10,7 @@ from pathlib import PurePosixPath
 
 from labctl.base.i18n.text import Text
 from labctl.diagnosis.doctor.model import Config
-from node import java_rules
+from node.config import java_rules
 
 USUAL_LIMITS = {"initLimit": 10, "syncLimit": 5}
 _USUAL_TICK_MS = 2000

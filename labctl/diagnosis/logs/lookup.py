@@ -14,7 +14,7 @@ from labctl.diagnosis.logs.causes import cause_of, length_cause
 from labctl.diagnosis.logs.layout import parse
 from labctl.diagnosis.logs.sanitize import clean
 from labctl.diagnosis.logs.templates import recognise
-from node.config_keys import KEYS, find_key
+from node.config.config_keys import KEYS, find_key
 from node.image.dialects import BITNAMI, CONFLUENT, OFFICIAL
 
 _PORT_PATTERN = re.compile(r"(?:port\s*|:)?(\d{2,5})", re.IGNORECASE)

@@ -2,7 +2,7 @@
 
 import re
 
-from node.config_keys import MASK_TEXT, hide_secret
+from node.config.config_keys import MASK_TEXT, hide_secret
 
 _COLOUR_PATTERN = re.compile(r"\x1b\[[0-9;]*m")
 # Nor may it reverse the direction of the text.

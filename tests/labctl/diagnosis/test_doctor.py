@@ -13,7 +13,7 @@ from labctl.core.config.topology import LabSpec, plan
 from labctl.core.runtimes.base import DOWN, UP, NodeRun
 from labctl.diagnosis.doctor import machine, report
 from labctl.diagnosis.doctor.finding import CONSIDER, FINE, FIX, Finding
-from node.config_keys import KEYS
+from node.config.config_keys import KEYS
 from tests.node.test_security_settings import (
     RUN_TOGETHER_SECRET_LINES,
     SECRET,

@@ -14,7 +14,7 @@ from labctl.diagnosis.logs.findings import find
 from labctl.diagnosis.logs.layout import read_lines
 from labctl.diagnosis.logs.merge import attribute_lines, merge_logs
 from labctl.diagnosis.logs.report import _unclear_entries
-from node.config import read_config
+from node.config.config import read_config
 from node.effects import note
 from node.events import events, login_events
 from node.image.__main__ import prepare

@@ -7,8 +7,8 @@ import pytest
 from labctl.base.i18n.text import CATALOG, text
 from labctl.diagnosis.doctor.report import check_files
 from labctl.diagnosis.logs.lookup import answer
-from node import java_rules
-from node.config import read_config
+from node.config import java_rules
+from node.config.config import read_config
 from tests.labctl.diagnosis.repairs import SLIPS, repair
 
 

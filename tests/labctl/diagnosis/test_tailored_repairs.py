@@ -8,7 +8,7 @@ import pytest
 from labctl.base.i18n.text import CATALOG
 from labctl.core.execution.sandbox import Sandbox
 from labctl.diagnosis.doctor.report import check_files
-from node import java_rules
+from node.config import java_rules
 from tests.labctl.diagnosis.repairs import BASE, SIDS
 
 THIRD = "server.3=127.0.0.1:2883:3883"

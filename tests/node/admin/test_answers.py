@@ -12,7 +12,7 @@ from node.admin.connections import cons_line
 from node.admin.metrics import Metrics
 from node.admin.view import NOT_SERVING, View
 from node.admin.words import FourLetterWords
-from node.config import read_config
+from node.config.config import read_config
 from node.events.events import SlowSync
 from node.wire.client import Op, Xid
 from tools.harness.client_messages import read_request

@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from node.clients.cleaner import SCAN_BATCH_MAX, Cleaner, CleanerLimits
-from node.config import ConfigError, read_config
+from node.config.config import ConfigError, read_config
 from node.settings import client_settings
 from node.tree.apply import apply
 from node.tree.znodes import CONTAINER_OWNER, TTL_OWNER_BASE, Tree, Znode

@@ -6,7 +6,7 @@ import pytest
 
 from node.clients.connection import Connection
 from node.clients.handshake import FOUR_LETTER_WORDS
-from node.config import read_config
+from node.config.config import read_config
 from node.events.events import ClientLost, SessionOpened, SessionRefused
 from node.settings import client_settings
 from node.wire.client import (

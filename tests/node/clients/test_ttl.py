@@ -6,7 +6,7 @@ import pytest
 
 from node.clients.cleaner import CleanerLimits
 from node.clients.prepare import Preparer
-from node.config import Config, ConfigError, read_config
+from node.config.config import Config, ConfigError, read_config
 from node.settings import client_settings
 from node.storage.snapshot import file_chunks, load_file
 from node.tree.apply import apply

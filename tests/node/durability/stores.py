@@ -2,7 +2,7 @@
 
 from pathlib import Path
 
-from node.config import read_config
+from node.config.config import read_config
 from node.storage.disk import Disk
 from node.storage.store import DoneCallback, Job, Store, StoreEnvironment
 from node.storage.txnlog import TxnLog

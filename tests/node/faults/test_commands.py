@@ -7,7 +7,7 @@ from typing import Any, cast
 
 import pytest
 
-from node.config import Config
+from node.config.config import Config
 from node.effects import Note
 from node.faults.commands import CommandHandler, restore
 from node.faults.link_faults import LinkFaults

@@ -7,7 +7,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from node.config import read_config
+from node.config.config import read_config
 from node.faults import program_gate
 from node.faults.program_gate import ProgramGate
 from node.shell.admin_port import AdminPort

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from node.config import load_config
+from node.config.config import load_config
 from node.identity import auth_settings, peer_logins
 from node.image.__main__ import prepare, resolve_file_variables
 from node.image.logins import login_config

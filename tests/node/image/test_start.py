@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from node.config import load_config
+from node.config.config import load_config
 from node.image import __main__ as image
 from node.image import quick_health
 from node.image.health import ALIVE, SERVING, SILENT, health

@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from node.config import load_config
+from node.config.config import load_config
 from node.shell.addresses import connect, describe_port_failure, listen
 from node.shell.secure import Sockets
 from tools.harness.ensemble import free_ports

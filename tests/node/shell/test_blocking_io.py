@@ -8,7 +8,7 @@ from contextlib import asynccontextmanager
 from pathlib import Path
 
 from node.broadcast import effects as do
-from node.config import load_config
+from node.config.config import load_config
 from node.shell import zklog
 from node.shell.eventlog import EventLog
 from node.shell.server import Node

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from node.config import load_config
+from node.config.config import load_config
 from node.quorum import read_ensemble
 from node.settings import membership
 from node.shell.config_files import ConfigFiles

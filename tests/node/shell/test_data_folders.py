@@ -12,7 +12,7 @@ from unittest.mock import Mock
 import pytest
 
 from labctl.diagnosis.doctor.data_folder import check_data_folder
-from node.config import Config, load_config
+from node.config.config import Config, load_config
 from node.settings import config_warnings
 from node.shell.data_folders import (
     LOG_LOCATION_FILE,
@@ -70,7 +70,7 @@ def test_a_killed_server_leaves_no_lock(tmp_path: Path) -> None:
     settings = config(tmp_path)
     program = (
         "import os, sys\n"
-        "from node.config import load_config\n"
+        "from node.config.config import load_config\n"
         "from node.shell.data_folders import locked_data_folders\n"
         "with locked_data_folders(load_config(sys.argv[1])): os.kill(os.getpid(), 9)\n"
     )

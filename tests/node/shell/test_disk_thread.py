@@ -6,7 +6,7 @@ from unittest.mock import Mock
 
 import pytest
 
-from node.config import load_config
+from node.config.config import load_config
 from node.faults.node_faults import NodeFaults
 from node.shell.storage import WorkerThread, open_store
 

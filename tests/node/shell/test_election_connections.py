@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from node.config import load_config
+from node.config.config import load_config
 from node.faults.link_faults import LinkFaults
 from node.shell.election_port import NON_MEMBERS_MAX, ElectionPort
 from node.wire.errors import ProtocolViolation

@@ -5,7 +5,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from node.config import read_config
+from node.config.config import read_config
 from node.effects import note
 from node.events.events import NodeStopped
 from node.shell.admin_port import AdminPort

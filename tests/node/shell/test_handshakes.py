@@ -5,7 +5,7 @@ from contextlib import suppress
 
 import pytest
 
-from node.config import read_config
+from node.config.config import read_config
 from node.sasl.peers import PeerLoginSettings
 from node.shell import peer_login
 from node.shell.failures import close_reason, connect_failure_reason

@@ -13,7 +13,7 @@ import pytest
 
 from node.admin.commands import Commands
 from node.admin.view import View
-from node.config import Config, read_config
+from node.config.config import Config, read_config
 from node.shell.admin_port import AdminPort
 from node.shell.http import HttpConnection, Site
 from node.shell.metrics_port import MetricsPort

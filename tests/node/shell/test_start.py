@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from node.__main__ import EXIT_CONFIG, serve
-from node.config import load_config
+from node.config.config import load_config
 
 
 @pytest.mark.parametrize(

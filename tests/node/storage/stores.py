@@ -3,7 +3,7 @@
 from pathlib import Path
 from typing import Any
 
-from node.config import load_config
+from node.config.config import load_config
 from node.storage.store import DoneCallback, Job, Store, StoreEnvironment
 from node.tree.acl import OPEN_ACL_ID
 from node.tree.znodes import Tree, Znode

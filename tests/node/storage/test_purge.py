@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from node.config import read_config
+from node.config.config import read_config
 from node.events.events import OldFilesRemoved, SnapshotTaken
 from node.settings import config_warnings
 from node.storage.purge import Autopurge, PurgePlan, plan_purge

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from node.config import load_config
+from node.config.config import load_config
 from node.storage.store import DoneCallback, Job, Store, StoreEnvironment
 from node.tree.znodes import Tree
 from node.wire.client import Op

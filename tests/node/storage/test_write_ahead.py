@@ -2,7 +2,7 @@
 
 from pathlib import Path
 
-from node.config import load_config
+from node.config.config import load_config
 from node.storage.snapshot import NODES_PER_CHUNK, load_file
 from node.storage.store import Store
 from node.tree.znodes import Tree, Znode

@@ -4,8 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from node.config import ConfigError, read_config
-from node.config_keys import KEYS, OBEYED
+from node.config.config import ConfigError, read_config
+from node.config.config_keys import KEYS, OBEYED
 from node.tls.settings import TlsSettings, client_tls, quorum_tls
 
 STORE_SETTINGS = {"keyStore.location": "/k.pem", "trustStore.location": "/t.pem"}

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from node.config import ConfigError, read_config
+from node.config.config import ConfigError, read_config
 from node.shell.secure import Credentials
 from node.tls.jks import MAGIC, KeyStoreError
 from node.tls.settings import client_tls

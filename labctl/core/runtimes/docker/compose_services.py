@@ -33,11 +33,11 @@ from labctl.core.runtimes.docker.output import last_output
 from labctl.core.runtimes.exits import EXIT_REFUSED
 from labctl.core.runtimes.output import lines_of
 from labctl.core.runtimes.owner import LAB
+from node.config.properties import parse_properties
 from node.image import variables as image_variables
 from node.image.dialects import dialect_of
 from node.image.members import ImageError
 from node.members import ServerSpec, parse_server
-from node.properties import parse_properties
 
 PROJECT = "com.docker.compose.project"
 SERVICE = "com.docker.compose.service"

@@ -74,7 +74,7 @@ from labctl.core.runtimes.docker.swarm_tasks import (
 from labctl.core.runtimes.output import EventSource, LoggedEvents
 from labctl.core.runtimes.owner import OWNER_FILE
 from labctl.core.runtimes.remote import TAR_LOGS_SCRIPT, logs_in, wipe_command
-from node.properties import decode_settings
+from node.config.properties import decode_settings
 
 _PAUSED_FILE = "paused"  # in the node's folder: its task, which the swarm calls running
 _RESTART_DELAY_NS = 5 * 10**9  # long enough for the others to elect a leader

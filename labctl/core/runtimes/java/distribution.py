@@ -15,8 +15,8 @@ from labctl.base.system.atomic import write_atomically
 from labctl.base.system.layout import SERVER_DATA
 from labctl.base.system.processes.local import JAVA_NODE_ARGS
 from labctl.core.config.lab_configs import config_bytes
-from node.config_keys import JVM_PROPERTIES
-from node.properties import decode_settings, parse_properties
+from node.config.config_keys import JVM_PROPERTIES
+from node.config.properties import decode_settings, parse_properties
 
 DEBIAN = Path("/usr/share/java")
 # Debian keeps all packages' jars in one folder; zookeeper.jar names most of its own.

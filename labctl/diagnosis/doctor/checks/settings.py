@@ -8,10 +8,10 @@ from labctl.base.i18n.text import Text
 from labctl.diagnosis.doctor import repairs
 from labctl.diagnosis.doctor.finding import EMPTY_VALUE, Finding, consider, fix
 from labctl.diagnosis.doctor.model import Member, Server
-from node import config_keys
-from node.config_keys import JVM_ONLY, JVM_PREFIX, MASK_TEXT, find_key, is_secret
+from node.config import config_keys
+from node.config.config_keys import JVM_ONLY, JVM_PREFIX, MASK_TEXT, find_key, is_secret
+from node.config.java_rules import BOOLEAN_KEYS, INTEGER_KEYS, is_integer
 from node.image.dialects import BITNAMI, CONFLUENT, OFFICIAL
-from node.java_rules import BOOLEAN_KEYS, INTEGER_KEYS, is_integer
 
 _INT_KEYS = ("admin.serverPort", "snapCount")  # Java ignores what is not a number
 _REQUIRED_KEYS = "dataDir clientPort initLimit syncLimit dynamicConfigFile".split()

@@ -6,9 +6,9 @@ from collections.abc import Iterator, Sequence
 from labctl.base.i18n.text import Text
 from labctl.diagnosis.doctor.finding import FIX, JAVA_ONLY, Finding, consider, fix
 from labctl.diagnosis.doctor.model import PLACEHOLDER, Server
-from node import java_rules
-from node.config import ConfigError, UnsupportedConfigError, read_config
-from node.config_keys import MASK_TEXT, is_secret
+from node.config import java_rules
+from node.config.config import ConfigError, UnsupportedConfigError, read_config
+from node.config.config_keys import MASK_TEXT, is_secret
 
 _LOOKALIKE_PATTERN = re.compile("[\xa0\u3000\uff1a]")
 

@@ -20,7 +20,7 @@ from labctl.diagnosis.doctor.model import (
     Setting,
 )
 from labctl.diagnosis.notation import Notation
-from node.config_keys import find_key
+from node.config.config_keys import find_key
 from node.image.dialects import (
     BITNAMI,
     CONFLUENT,

@@ -11,8 +11,8 @@ from labctl.core.config.own_files import working_folder
 from labctl.diagnosis.archives.in_memory import AnyPath
 from labctl.diagnosis.doctor.located import ABSENT, Located, first_file
 from labctl.diagnosis.doctor.model import Config, IdSource, Server, Setting
-from node.config_keys import find_key, nearest_key
-from node.properties import PropertiesError, parse_properties
+from node.config.config_keys import find_key, nearest_key
+from node.config.properties import PropertiesError, parse_properties
 
 FILE_NAMES = ("zoo.cfg", "zookeeper.properties")
 _KEY_PATTERN = re.compile(r"^\W{0,40}?(\w[\w.-]*)(?:\s*[=:：]|\s+\S+\s*$)")

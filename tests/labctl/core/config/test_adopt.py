@@ -20,7 +20,7 @@ from labctl.core.config.custom_settings import custom_settings
 from labctl.core.config.topology import LabSpec, check_ports, plan
 from labctl.core.execution.sandbox import Sandbox
 from labctl.core.operations.up import up
-from node.config import load_config
+from node.config.config import load_config
 from tests.labctl.diagnosis import slips
 
 CONF_DIR = Path(__file__).parents[4] / "conf"

@@ -11,7 +11,7 @@ from labctl.core.config.topology import (
     LabSpec,
     plan,
 )
-from node.config import load_config
+from node.config.config import load_config
 
 
 def test_generated_zoo_cfg_is_accepted_by_the_node(tmp_path: Path) -> None:

@@ -15,7 +15,7 @@ from labctl.core.config import config_files
 from labctl.core.config.topology import LabSpec, plan
 from labctl.core.deploy.formats import FORMATS, show, write
 from labctl.core.lab.open_lab import OpenLab
-from node.config import load_config
+from node.config.config import load_config
 from node.image.variables import read
 
 

@@ -6,7 +6,7 @@ import pytest
 from rich.cells import cell_len
 
 from labctl.core.execution.sandbox import Sandbox
-from node.config import load_config
+from node.config.config import load_config
 from tools.harness import pages
 
 

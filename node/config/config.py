@@ -10,25 +10,15 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import NamedTuple, NoReturn
 
-from node.config_keys import (
+from node.config.config_keys import (
     MEMBERSHIP_PREFIXES,
     has_joined_secret,
     ignored_key_warning,
     is_ignored_security_setting,
 )
-from node.dynamic_files import next_ensemble, version_of
-from node.groups import KEYS as GROUP_KEYS
-from node.groups import Groups, read_groups
-from node.java_rules import bad_lines, parse_untrimmed
-from node.members import (
-    OBSERVER,
-    PARTICIPANT,
-    SERVER_LINE_FORMAT,
-    ServerSpec,
-    parse_server,
-    server_problem,
-)
-from node.properties import (
+from node.config.dynamic_files import next_ensemble, version_of
+from node.config.java_rules import bad_lines, parse_untrimmed
+from node.config.properties import (
     FILE_BYTES_MAX,
     PropertiesError,
     Property,
@@ -36,6 +26,16 @@ from node.properties import (
     parse_properties,
     read_interval_ms,
     read_number,
+)
+from node.groups import KEYS as GROUP_KEYS
+from node.groups import Groups, read_groups
+from node.members import (
+    OBSERVER,
+    PARTICIPANT,
+    SERVER_LINE_FORMAT,
+    ServerSpec,
+    parse_server,
+    server_problem,
 )
 from node.quorum import Ensemble, ensemble_of
 

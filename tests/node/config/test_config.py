@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from node.config import ConfigError, load_config
+from node.config.config import ConfigError, load_config
 
 SERVERS = "".join(f"server.{n}=127.0.0.1:288{n}:388{n}\n" for n in (1, 2, 3))
 BASE_CONFIG = "tickTime=2000\ninitLimit=10\nsyncLimit=5\nclientPort=2181\n"

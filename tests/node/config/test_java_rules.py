@@ -4,7 +4,7 @@ import pytest
 
 from labctl.base.console.console import Console
 from labctl.diagnosis.doctor import report
-from node.config import load_config
+from node.config.config import load_config
 
 CONFIG_TEMPLATE = """\
 tickTime=2000

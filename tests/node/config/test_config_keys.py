@@ -7,8 +7,8 @@ import pytest
 
 from labctl.base.i18n.settings import meaning_of
 from labctl.base.i18n.text import CATALOG
-from node.config import ConfigError, load_config, read_config
-from node.config_keys import (
+from node.config.config import ConfigError, load_config, read_config
+from node.config.config_keys import (
     IGNORED,
     JVM_ONLY,
     KEYS,

@@ -16,8 +16,8 @@ from functools import lru_cache
 from itertools import pairwise
 from typing import NamedTuple
 
+from node.config.properties import parse_properties
 from node.groups import KEYS as GROUP_KEYS
-from node.properties import parse_properties
 
 MEMBERSHIP_PREFIXES = ("server.", *GROUP_KEYS)
 MASK_TEXT = "***"  # shown in place of a secret

@@ -9,8 +9,8 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
+from node.config.properties import parse_properties
 from node.members import OBSERVER, PARTICIPANT
-from node.properties import parse_properties
 
 INTEGER_KEYS = """
     tickTime initLimit syncLimit connectToLearnerMasterLimit electionAlg clientPort

@@ -1,0 +1,1 @@
+"""Reads zoo.cfg and the dynamic configuration files; `config.py` is the entry point."""
