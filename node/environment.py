@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator, Sequence
 from typing import Protocol, TypeVar
 
 from node.effects import Note
-from node.quorum import Ensemble
+from node.members.quorum import Ensemble
 from node.storage.disk import Disk
 from node.storage.recovery import Recovery
 from node.tree.znodes import Tree

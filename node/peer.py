@@ -29,8 +29,8 @@ from node.events.events import (
     StateChanged,
 )
 from node.events.service_events import ReadOnlyStarted, ReadOnlyStopped
-from node.membership import Membership
-from node.quorum import read_ensemble
+from node.members.membership import Membership
+from node.members.quorum import read_ensemble
 from node.rules import Vote
 from node.wire.errors import ProtocolViolation
 from node.wire.notification import PeerState, config_version

@@ -25,8 +25,8 @@ from node.effects import note
 from node.environment import Environment
 from node.events.events import SessionExpired
 from node.measures import Summary
+from node.members.quorum import Majority
 from node.peer import Effect, Peer
-from node.quorum import Majority
 from node.relay import ObserverRelay
 from node.tree.apply import TxnResult
 from node.tree.forecast import digest_after

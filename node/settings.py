@@ -11,9 +11,9 @@ from node.config.config import ADMIN_PORT, Config, ConfigError
 from node.election.machine import ElectionTimeouts
 from node.events.events import NodeStarted
 from node.identity import acl_rules, audit_user, auth_settings
-from node.membership import Membership
+from node.members.membership import Membership
+from node.members.quorum import Ensemble, Majority
 from node.peer import Member
-from node.quorum import Ensemble, Majority
 from node.storage.log_reader import SNAPSHOT_SIZE_FACTOR
 from node.storage.purge import RETAIN_MIN
 from node.wire.limits import COMMIT_LOG_COUNT

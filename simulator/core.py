@@ -7,7 +7,7 @@ cannot tell whether that is so. After TigerBeetle's "Simulation Testing For Live
 from collections import defaultdict
 from random import Random
 
-from node.quorum import Ensemble
+from node.members.quorum import Ensemble
 from simulator.host import Host
 from simulator.world import World
 

@@ -13,8 +13,8 @@ from dataclasses import dataclass
 from random import Random
 from typing import Any, Protocol
 
-from node import members
 from node.config.config import Config
+from node.members import members
 from node.server import Server
 from node.storage.store import Store, StoreEnvironment
 from simulator.checkers.protocol import Checker

@@ -11,7 +11,7 @@ from random import Random
 from typing import NamedTuple
 
 from node.config.config import Config
-from node.groups import Groups, read_groups
+from node.members.groups import Groups, read_groups
 from node.storage.disk import StorageError
 from node.wire.notification import PeerState
 from simulator.checkers.protocol import Checker

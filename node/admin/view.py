@@ -17,7 +17,7 @@ from node.broadcast.learner import Learner
 from node.clients.service import Service
 from node.config.config import Config
 from node.measures import Measures
-from node.members import JoinProgress
+from node.members.members import JoinProgress
 from node.peer import Peer
 from node.server import Server
 from node.storage.disk import Disk

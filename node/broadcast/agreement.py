@@ -19,8 +19,8 @@ from node.broadcast.reconfig import (
 )
 from node.effects import note
 from node.events.events import LeaderDesignated
-from node.membership import Membership, new_config
-from node.quorum import Ensemble
+from node.members.membership import Membership, new_config
+from node.members.quorum import Ensemble
 from node.wire.errors import ProtocolViolation
 from node.wire.quorum import Batch, PacketType
 from node.wire.txn import Proposal

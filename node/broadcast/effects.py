@@ -13,7 +13,7 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from node.effects import Note, SetTimer, StopTimer
-from node.quorum import Ensemble
+from node.members.quorum import Ensemble
 from node.wire.quorum import Batch, ForwardedRequest
 from node.wire.txn import Proposal
 from node.zxid import hex_repr

@@ -53,8 +53,8 @@ from node.events.events import (
     NewLeaderAcked,
     PhaseChanged,
 )
-from node.membership import Membership
-from node.quorum import Majority
+from node.members.membership import Membership
+from node.members.quorum import Majority
 from node.wire.errors import ProtocolViolation
 from node.wire.quorum import Batch, PacketType
 from node.wire.txn import Proposal

@@ -36,7 +36,7 @@ from node.events.events import (
     SyncReceived,
     UpToDate,
 )
-from node.membership import Membership
+from node.members.membership import Membership
 from node.wire.errors import ProtocolViolation
 from node.wire.quorum import (
     Batch,

@@ -4,8 +4,8 @@ from collections.abc import Iterable
 
 from node.broadcast import effects as do
 from node.broadcast.reconfig import keeps_vote_and_address, record_config
-from node.membership import Membership, new_config
-from node.quorum import Ensemble, read_ensemble
+from node.members.membership import Membership, new_config
+from node.members.quorum import Ensemble, read_ensemble
 from node.wire.errors import ProtocolViolation
 from node.wire.quorum import Batch
 from node.wire.txn import Proposal

@@ -10,8 +10,8 @@ from node.broadcast import effects as do
 from node.broadcast.limits import Limits
 from node.effects import note
 from node.events.events import LearnerLost, PeerRefused
-from node.membership import Membership
-from node.quorum import Majority
+from node.members.membership import Membership
+from node.members.quorum import Majority
 from node.wire.errors import ProtocolViolation
 from node.wire.quorum import (
     PROTOCOL_VERSION,

@@ -31,7 +31,7 @@ from node.broadcast.reconfig import config_to_sync
 from node.broadcast.sync import finish_snap, sync_learner
 from node.effects import note
 from node.events.events import EpochAcked, LearnerJoined, LearnerSynced, NewLeaderAcked
-from node.membership import Membership
+from node.members.membership import Membership
 from node.wire.errors import ProtocolViolation
 from node.wire.quorum import Batch, PacketType, unpack_request, unpack_touches
 from node.wire.txn import Proposal

@@ -5,8 +5,8 @@ from collections.abc import Iterable
 from node.broadcast import effects as do
 from node.effects import note
 from node.events.events import ConfigActivated, ConfigProposed, QuorumGrouped
-from node.membership import Membership, new_config
-from node.quorum import Ensemble
+from node.members.membership import Membership, new_config
+from node.members.quorum import Ensemble
 from node.wire.txn import Proposal
 from node.zxid import make_zxid
 

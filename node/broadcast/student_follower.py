@@ -15,7 +15,7 @@ from node.broadcast.phase import Phase
 from node.broadcast.student_term import StudentFile, StudentTerm, take_due_syncs
 from node.effects import note
 from node.events import events
-from node.membership import Membership
+from node.members.membership import Membership
 from node.usercode.actions import Action
 from node.usercode.replication_lab import FOLLOWER, Term
 from node.usercode.runner import CodeFailure

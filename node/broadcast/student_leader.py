@@ -25,7 +25,7 @@ from node.broadcast.reconfig import config_to_sync
 from node.broadcast.student_term import StudentFile, StudentTerm, take_due_syncs
 from node.effects import SetTimer, StopTimer, TimerFired, note
 from node.events import events
-from node.membership import Membership
+from node.members.membership import Membership
 from node.usercode.actions import Action
 from node.usercode.replication_lab import LEADER, Term
 from node.usercode.runner import CodeFailure

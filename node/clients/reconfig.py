@@ -9,10 +9,16 @@ After ZooKeeper's PrepRequestProcessor and QuorumPeerConfig.
 from collections.abc import Callable
 from typing import NamedTuple
 
-from node.groups import KEYS, read_groups
-from node.members import OBSERVER, PARTICIPANT, ServerSpec, parse_server, server_problem
-from node.membership import Membership
-from node.quorum import Ensemble, Majority, ensemble_of
+from node.members.groups import KEYS, read_groups
+from node.members.members import (
+    OBSERVER,
+    PARTICIPANT,
+    ServerSpec,
+    parse_server,
+    server_problem,
+)
+from node.members.membership import Membership
+from node.members.quorum import Ensemble, Majority, ensemble_of
 from node.wire.client import Err, ReconfigRequest
 from node.wire.jute import read
 

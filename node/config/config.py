@@ -27,9 +27,9 @@ from node.config.properties import (
     read_interval_ms,
     read_number,
 )
-from node.groups import KEYS as GROUP_KEYS
-from node.groups import Groups, read_groups
-from node.members import (
+from node.members.groups import KEYS as GROUP_KEYS
+from node.members.groups import Groups, read_groups
+from node.members.members import (
     OBSERVER,
     PARTICIPANT,
     SERVER_LINE_FORMAT,
@@ -37,7 +37,7 @@ from node.members import (
     parse_server,
     server_problem,
 )
-from node.quorum import Ensemble, ensemble_of
+from node.members.quorum import Ensemble, ensemble_of
 
 PROMETHEUS_PROVIDER = "PrometheusMetricsProvider"
 METRICS_PROVIDERS = (

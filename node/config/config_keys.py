@@ -17,7 +17,7 @@ from itertools import pairwise
 from typing import NamedTuple
 
 from node.config.properties import parse_properties
-from node.groups import KEYS as GROUP_KEYS
+from node.members.groups import KEYS as GROUP_KEYS
 
 MEMBERSHIP_PREFIXES = ("server.", *GROUP_KEYS)
 MASK_TEXT = "***"  # shown in place of a secret

@@ -8,8 +8,8 @@ zoo.cfg.dynamic.next        members that a reconfig proposed
 from pathlib import Path
 
 from node.config.properties import parse_properties
-from node.members import OBSERVER, ServerSpec
-from node.quorum import Ensemble, ensemble_of, read_ensemble
+from node.members.members import OBSERVER, ServerSpec
+from node.members.quorum import Ensemble, ensemble_of, read_ensemble
 
 DYNAMIC_SUFFIX, NEXT_SUFFIX = ".dynamic", ".dynamic.next"  # appended to zoo.cfg's name
 DYNAMIC_FILE_KEY = "dynamicConfigFile"

@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
 from node.config.properties import parse_properties
-from node.members import OBSERVER, PARTICIPANT
+from node.members.members import OBSERVER, PARTICIPANT
 
 INTEGER_KEYS = """
     tickTime initLimit syncLimit connectToLearnerMasterLimit electionAlg clientPort

@@ -27,8 +27,8 @@ from node.events.events import (
     RoundJoined,
     VoteChanged,
 )
-from node.membership import Membership
-from node.quorum import Majority
+from node.members.membership import Membership
+from node.members.quorum import Majority
 from node.rules import Vote
 from node.wire.notification import Notification, PeerState, config_version
 

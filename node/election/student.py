@@ -24,7 +24,7 @@ from node.election.machine import (
 )
 from node.events.events import BY_CODE, ElectionDecided, ElectionStarted, VoteChanged
 from node.events.service_events import ElectionCodePrinted
-from node.membership import Membership
+from node.members.membership import Membership
 from node.rules import Vote
 from node.usercode.actions import Action, StudentCode
 from node.usercode.runner import CodeFailure

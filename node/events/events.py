@@ -19,8 +19,8 @@ from collections.abc import Mapping
 from types import MappingProxyType
 from typing import Any, NamedTuple
 
-from node import members
 from node.events import client_events, fault_events, login_events, service_events
+from node.members import members
 
 SCHEMA_VERSION = 2
 BY_CODE = "code"  # as a reason: a student's code did it
@@ -47,7 +47,7 @@ class NodeStarted(NamedTuple):
 class QuorumGrouped(NamedTuple):
     """Votes are counted by groups (`group.N`, `weight.N`), unless `lines` is empty."""
 
-    lines: str  # from the configuration, space-separated; `node.groups` parses them
+    lines: str  # from zoo.cfg, space-separated; `node.members.groups` parses them
 
 
 class Recovered(NamedTuple):

@@ -15,7 +15,7 @@ from node.config.dynamic_files import (
     with_members,
 )
 from node.image.members import ImageError
-from node.quorum import Ensemble, read_ensemble
+from node.members.quorum import Ensemble, read_ensemble
 from node.zxid import counter_of
 
 

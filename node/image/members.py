@@ -10,7 +10,7 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
-from node.members import ServerSpec, parse_server
+from node.members.members import ServerSpec, parse_server
 
 _SERVER_LINE = re.compile(r"server\.(\d+)=(.*)")
 _SERVER_ID_PATTERN = re.compile(r"(.+)::(\d+)")  # Bitnami's: host:port:port::id

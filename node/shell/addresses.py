@@ -13,8 +13,8 @@ from errno import EADDRNOTAVAIL
 from typing import Any
 
 from node.config.config import Config
-from node.members import ServerSpec
-from node.quorum import Ensemble
+from node.members.members import ServerSpec
+from node.members.quorum import Ensemble
 from node.shell.secure import ProtocolFactory, Sockets, TlsListener
 
 EXIT_ELECTION_PORT = 14

@@ -20,7 +20,7 @@ from node.config.dynamic_files import (
     point_to_dynamic_file,
 )
 from node.config.properties import decode_settings
-from node.quorum import Ensemble
+from node.members.quorum import Ensemble
 from node.shell.files import Files
 from node.storage.disk import Disk
 

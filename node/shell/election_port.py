@@ -27,9 +27,9 @@ from node.events.events import (
 )
 from node.faults.link_faults import split_notifications
 from node.faults.transport import InjectionPoint
-from node.members import ServerSpec
+from node.members.members import ServerSpec
+from node.members.quorum import Ensemble
 from node.peer import Peer
-from node.quorum import Ensemble
 from node.sasl.peers import MAGIC
 from node.server import Server as Machine
 from node.shell.addresses import (

@@ -16,7 +16,7 @@ from node.events.events import (
     advance_progress,
     encode,
 )
-from node.members import JoinProgress
+from node.members.members import JoinProgress
 
 # Written once per group commit: only the commit is flushed at once.
 _FREQUENT_EVENTS = (TxnsProposed, TxnsLogged, TxnsCommitted)

@@ -15,7 +15,7 @@ from node.effects import Note, note
 from node.events.events import LeaderDialed, ListenerOpened, PacketReceived, PacketSent
 from node.faults.link_faults import split_packets
 from node.faults.transport import InjectionPoint
-from node.quorum import Ensemble
+from node.members.quorum import Ensemble
 from node.server import Server
 from node.settings import observers_port
 from node.shell.addresses import AddressBook, HostPorts, Listeners, connect, listen

@@ -27,8 +27,8 @@ from node.faults.node_faults import NodeFaults
 from node.faults.power import PowerCut
 from node.faults.stepping import StepController
 from node.identity import peer_logins
+from node.members.quorum import Ensemble
 from node.peer import Peer
-from node.quorum import Ensemble
 from node.server import Server
 from node.settings import apply_reconfig, started_event
 from node.shell.client_port import Client, ClientPort, Endpoint

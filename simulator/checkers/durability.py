@@ -22,8 +22,8 @@ from typing import Protocol
 
 from node.config.config import Config
 from node.events import events
-from node.membership import new_config
-from node.quorum import Ensemble, read_ensemble
+from node.members.membership import new_config
+from node.members.quorum import Ensemble, read_ensemble
 from node.server import Server
 from node.wire.notification import Notification, PeerState
 from node.wire.quorum import Batch, PacketType

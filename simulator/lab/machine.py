@@ -10,7 +10,7 @@ from random import Random
 from typing import TYPE_CHECKING, Any
 
 from node.events.events import Record
-from node.quorum import Majority
+from node.members.quorum import Majority
 from simulator.lab import EPOCH_MS
 from simulator.lab.budget import WorkBudget
 from simulator.lab.loop import LoopScheduler

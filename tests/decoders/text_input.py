@@ -6,9 +6,9 @@ from types import SimpleNamespace
 from typing import Any
 from zlib import adler32
 
-from node import members
 from node.config import config, properties
 from node.events import events
+from node.members import members
 from node.shell.admin_port import AdminPort
 from node.shell.http import HttpConnection
 from tests.decoders import seeds

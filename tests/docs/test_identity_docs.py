@@ -7,7 +7,7 @@ import pytest
 
 from node.config.config import load_config
 from node.identity import acl_rules, auth_settings, peer_logins
-from node.quorum import HierarchicalMajority
+from node.members.quorum import HierarchicalMajority
 
 DOCS = Path(__file__).parents[2] / "docs"
 SERVERS = "".join(f"server.{n}=h{n}:2888:3888\n" for n in range(1, 10))

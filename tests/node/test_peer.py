@@ -9,9 +9,9 @@ from node.broadcast.limits import Limits
 from node.effects import Note, SetTimer, StopTimer, TimerFired
 from node.election.machine import VoteReceived
 from node.events.service_events import ReadOnlyStarted, ReadOnlyStopped
-from node.membership import Membership, read_ensemble
+from node.members.membership import Membership, read_ensemble
+from node.members.quorum import Ensemble, Majority
 from node.peer import Boot, Effect, Member, Peer
-from node.quorum import Ensemble, Majority
 from node.wire.notification import Notification, PeerState
 from node.wire.quorum import Batch, PacketType
 from node.zxid import make_zxid

@@ -7,12 +7,12 @@ from node.broadcast import events as on
 from node.broadcast.history import History
 from node.broadcast.limits import Limits
 from node.election.machine import VoteReceived
-from node.membership import Membership
+from node.members.membership import Membership
 from node.peer import Boot, Member, Peer
 from node.wire.notification import Notification, PeerState
 from node.wire.quorum import Batch, PacketType
 from tests.node.broadcast.test_reconfig import designated_leader
-from tests.node.test_membership import ensemble, reconfig
+from tests.node.members.test_membership import ensemble, reconfig
 from tests.support.effects import of
 
 EPOCH_START, ZXID = 0x100000000, 0x100000001

@@ -21,7 +21,7 @@ from node.config.dynamic_files import NEXT_SUFFIX, members_for_restart, version_
 from node.effects import Note, note
 from node.events import events
 from node.events.events import Record
-from node.quorum import Ensemble, read_ensemble
+from node.members.quorum import Ensemble, read_ensemble
 from node.server import Server
 from node.settings import started_event
 from node.shell.config_files import ConfigFiles

@@ -4,7 +4,7 @@ from collections.abc import Iterable
 
 import pytest
 
-from node.quorum import HierarchicalMajority, Majority
+from node.members.quorum import HierarchicalMajority, Majority
 from tests.simulator.fast_mode import run_schedule
 
 

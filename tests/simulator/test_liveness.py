@@ -12,7 +12,7 @@ from simulator.core import FutileWinners, draw_core, is_core
 from simulator.faults import Faults, PlannedFault
 from simulator.host import server_spec
 from simulator.world import Scenario
-from tests.node.test_membership import ensemble
+from tests.node.members.test_membership import ensemble
 from tests.simulator.fast_mode import GROUPS, FastWorld, Listener, run_schedule
 from tests.support.seeds import fresh_seeds
 

@@ -5,7 +5,7 @@ from random import Random
 
 import pytest
 
-from node.quorum import JointMajority, ensemble_of
+from node.members.quorum import JointMajority, ensemble_of
 from node.wire.client import Op, ReconfigRequest
 from node.wire.jute import pack
 from simulator.churn import SYNC_STEPS_MAX

@@ -93,7 +93,8 @@ def test_every_node_module_is_either_public_or_forbidden_to_labctl():
     """node/README.md lists the public modules, and the contract the forbidden ones."""
     readme = (ROOT / "node/README.md").read_text()
     (row,) = re.findall(r"^\| lab \|.*", readme, re.MULTILINE)
-    public_modules = {f"node.{name}" for name in re.findall(r"`(\w+)(?:\.py|/)`", row)}
+    public_paths = re.findall(r"`([\w/]+)(?:\.py|/)`", row)
+    public_modules = {f"node.{path.replace('/', '.')}" for path in public_paths}
     project = tomllib.loads((ROOT / "pyproject.toml").read_text())
     (forbidden_modules,) = (
         set(contract["forbidden_modules"])
@@ -101,6 +102,8 @@ def test_every_node_module_is_either_public_or_forbidden_to_labctl():
         if contract["name"] == "The lab reads only what the node publishes"
     )
     parts = {".".join(name.split(".")[:2]) for name in modules(ROOT)}
+    parts.remove("node.members")  # only some of its modules are public
+    parts |= {name for name in modules(ROOT) if name.startswith("node.members.")}
     assert public_modules | forbidden_modules == {
         name for name in parts if name.startswith("node.") and name != "node.__main__"
     }
@@ -116,7 +119,7 @@ def test_import_cycle_through_type_checking_is_found(tmp_path: Path):
                 "from typing import TYPE_CHECKING\n"
                 "if TYPE_CHECKING:\n    from node.server import Server\n"
             ),
-            "node/quorum.py": "import node.zxid\n",
+            "node/members/quorum.py": "import node.zxid\n",
             "node/zxid.py": "",
         },
     )

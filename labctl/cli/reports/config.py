@@ -19,7 +19,7 @@ from labctl.core.config.topology import Node
 from labctl.core.lab.open_lab import OpenLab
 from labctl.core.operations.edits import pending_edits
 from node.config.config_keys import find_key, hide_secret, nearest_key
-from node.members import parse_server
+from node.members.members import parse_server
 
 _WIDTH_MAX = 80
 

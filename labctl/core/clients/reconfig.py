@@ -16,7 +16,7 @@ from labctl.core.config.server_config import listed_members
 from labctl.core.config.server_files import settings_in
 from labctl.core.config.topology import Topology
 from labctl.core.lab.open_lab import OpenLab
-from node.members import OBSERVER, ServerSpec
+from node.members.members import OBSERVER, ServerSpec
 from node.wire.client import Err, Op, ReconfigRequest
 from node.wire.jute import pack
 

@@ -37,7 +37,7 @@ from labctl.core.config.own_files import (
 from labctl.core.config.server_ids import WILDCARD_HOSTS, read_my_id
 from labctl.core.config.topology import Node, Topology
 from node.config.java_rules import is_integer
-from node.members import OBSERVER, ServerSpec
+from node.members.members import OBSERVER, ServerSpec
 
 _LAB_KEY_PREFIX = "quorumlab."  # keys and files that only our node knows
 _KEY_STORE_SUFFIXES = ("Store.location", "Store.passwordPath")

@@ -28,7 +28,7 @@ from node import VERSION
 from node.config.config_keys import JVM_PREFIX
 from node.config.dynamic_files import with_members
 from node.config.properties import PropertiesError, decode_settings, parse_properties
-from node.members import ServerSpec
+from node.members.members import ServerSpec
 
 # What `labctl up` builds.  Without a host, the name would mean one on Docker Hub.
 IMAGE = f"localhost/quorumlab/node:{VERSION}"

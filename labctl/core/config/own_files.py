@@ -15,7 +15,7 @@ from node.config.properties import (
     decode_settings,
     parse_properties,
 )
-from node.members import ServerSpec, parse_server
+from node.members.members import ServerSpec, parse_server
 
 SIZE_MAX = FILE_BYTES_MAX
 TOO_LARGE = Text("config.too-large", {"mb": SIZE_MAX >> 20})

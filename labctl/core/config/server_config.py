@@ -13,9 +13,9 @@ from typing import NamedTuple
 from labctl.core.config.server_files import ServerFiles
 from labctl.core.config.topology import Node
 from labctl.core.events.quorum import Quorum
-from node.groups import KEYS as GROUP_KEYS
-from node.groups import Groups, read_groups
-from node.members import OBSERVER, PARTICIPANT, ServerSpec, parse_server
+from node.members.groups import KEYS as GROUP_KEYS
+from node.members.groups import Groups, read_groups
+from node.members.members import OBSERVER, PARTICIPANT, ServerSpec, parse_server
 
 STANDALONE_ROLE = "standalone"
 DEFAULT_TICK_MS = 3000  # ZooKeeper's

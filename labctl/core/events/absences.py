@@ -20,7 +20,7 @@ from labctl.core.events.findings import (
 )
 from labctl.core.events.lab_events import FaultSet
 from labctl.core.events.states import LOOKING, STANDALONE
-from node.members import JoinProgress
+from node.members.members import JoinProgress
 
 LOOP_MIN = 2  # after this many failed roles in a row, a server is said to loop
 _OVERDUE_MS = 1600  # a server whose resends are further apart has waited 3 s

@@ -4,7 +4,7 @@ from collections.abc import Collection, Iterable
 from typing import NamedTuple
 
 from labctl.core.events.quorum import Proposal, Quorum
-from node.members import JoinProgress
+from node.members.members import JoinProgress
 from node.zxid import counter_of
 
 _BATCHES_IN_FLIGHT_MAX = 2  # as in node/requests.py

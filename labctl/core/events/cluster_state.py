@@ -35,8 +35,8 @@ from labctl.core.events.timed_faults import Ending, TimedFault, endings_at
 from labctl.core.events.verdict import Verdict, decide
 from node.events import events, fault_events, service_events
 from node.events.events import advance_progress
-from node.groups import Groups, parse_groups
-from node.members import JoinProgress
+from node.members.groups import Groups, parse_groups
+from node.members.members import JoinProgress
 
 _SERVING_EVENTS = (events.UpToDate, events.ServingClients)
 _HEALED_LINK_PATTERN = re.compile(r"(\d+)(->?)(\d+)")

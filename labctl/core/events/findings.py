@@ -3,7 +3,7 @@
 from typing import NamedTuple
 
 from labctl.core.events.lab_events import FaultSet
-from node.members import JoinProgress
+from node.members.members import JoinProgress
 
 
 class SilentLeader(NamedTuple):

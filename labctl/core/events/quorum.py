@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 from labctl.base.i18n.text import Text
 from labctl.core.events.lab_events import QuorumRuleChanged
-from node.groups import Groups
+from node.members.groups import Groups
 
 
 class Proposal(NamedTuple):

@@ -33,7 +33,9 @@ def record_rule(folder: Path, voters: tuple[int, ...]) -> None:
     quorum_size = virtual_clock.machine.votes_needed(members)
     at_ms = virtual_clock.machine.now_ms + _DELAY_MS
     event = QuorumRuleChanged(quorum_size, len(members))
-    Recorder(folder.name, folder, "rule").append(event, 1, at_ms, "node/quorum.py:1")
+    Recorder(folder.name, folder, "rule").append(
+        event, 1, at_ms, "node/members/quorum.py:1"
+    )
 
 
 def recorded_rule(folder: Path) -> QuorumRuleChanged | None:

@@ -19,7 +19,7 @@ from labctl.core.lab.status import NodeView, shared_quorum
 from labctl.core.runtimes import servers
 from labctl.core.runtimes.base import DOWN, PAUSED
 from labctl.core.runtimes.together import batches
-from node.members import PARTICIPANT
+from node.members.members import PARTICIPANT
 
 WIPE_GLOBS = {
     "log": ("log.*",),

@@ -59,7 +59,10 @@ BASIC_TERMS: Theme = {
     ),
     "scaling": Term("扩展性", _LEADER_PY, _LEADER, "observer even"),
     "sites": Term(
-        "data center,机房,数据中心", "node/quorum.py", "QuorumMaj.java", "even observer"
+        "data center,机房,数据中心",
+        "node/members/quorum.py",
+        "QuorumMaj.java",
+        "even observer",
     ),
     "Raft": Term(
         "Paxos,etcd",
@@ -69,7 +72,7 @@ BASIC_TERMS: Theme = {
     ),
     "CAP": Term(
         "CP,CAP theorem,CAP 定理",
-        "node/quorum.py",
+        "node/members/quorum.py",
         "Gilbert, Lynch 2002",
         "partition stale-read",
     ),
@@ -105,9 +108,11 @@ ENSEMBLE_TERMS: Theme = {
         "cluster,集群", "node/config/config.py", "QuorumPeerConfig.java", "quorum"
     ),
     "quorum": Term(
-        "法定人数,仲裁", "node/quorum.py", "QuorumMaj.java", "majority even"
+        "法定人数,仲裁", "node/members/quorum.py", "QuorumMaj.java", "majority even"
     ),
-    "majority": Term("过半,多数派", "node/quorum.py", "QuorumMaj.java", "quorum even"),
+    "majority": Term(
+        "过半,多数派", "node/members/quorum.py", "QuorumMaj.java", "quorum even"
+    ),
     "voter": Term(
         "participant,投票者,投票服务器,投票节点",
         "node/config/config.py",
@@ -130,7 +135,7 @@ ENSEMBLE_TERMS: Theme = {
     "even": Term(
         "even ensemble,odd,how many servers,two servers,two nodes,"
         "偶数,奇数,几台,多少台",
-        "node/quorum.py",
+        "node/members/quorum.py",
         "QuorumMaj.java",
         "majority",
     ),
@@ -141,7 +146,10 @@ ENSEMBLE_TERMS: Theme = {
         "quorum",
     ),
     "membership": Term(
-        "members,成员", "node/membership.py", "QuorumPeer.java", "voter reconfig"
+        "members,成员",
+        "node/members/membership.py",
+        "QuorumPeer.java",
+        "voter reconfig",
     ),
     "reconfig": Term(
         "reconfiguration,joint majority,重配置,联合多数派",

@@ -14,7 +14,7 @@ from labctl.core.events.beliefs import Loss, count_uncommitted
 from labctl.core.events.quorum import Proposal
 from labctl.core.lab.admin import LAB, QUERY_TIMEOUT_S, fetch_json
 from labctl.core.runtimes.admin_http import Exchange, over_tcp
-from node.members import JoinProgress
+from node.members.members import JoinProgress
 from node.zxid import counter_of, epoch_of
 
 _BODY_BYTES_MAX = 1 << 20

@@ -15,7 +15,7 @@ from labctl.core.lab.status import (
     timed_faults,
 )
 from labctl.core.runtimes.base import PAUSED
-from node.members import PARTICIPANT
+from node.members.members import PARTICIPANT
 from node.usercode.parts import REPLICATION
 
 

@@ -39,8 +39,8 @@ from labctl.core.lab.saved_members import saved_members
 from labctl.core.lab.spent_faults import used_up_client_faults
 from labctl.core.runtimes.base import DOWN, PAUSED, UP, NodeRun, Runtime
 from node.events.fault_events import fault_id_of
-from node.groups import parse_groups
-from node.members import OBSERVER, PARTICIPANT
+from node.members.groups import parse_groups
+from node.members.members import OBSERVER, PARTICIPANT
 from node.zxid import show
 
 STATES = (

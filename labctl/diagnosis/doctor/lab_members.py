@@ -11,7 +11,7 @@ from labctl.core.config.server_config import ServerConfig, by_trust, odd_nodes
 from labctl.core.config.server_files import settings_in
 from labctl.core.config.starts import read_starts, started_configs
 from labctl.core.config.topology import Topology
-from node.members import ServerSpec
+from node.members.members import ServerSpec
 
 
 def member_list_repair(

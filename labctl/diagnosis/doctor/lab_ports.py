@@ -12,7 +12,7 @@ from labctl.core.config.topology import Topology
 from labctl.diagnosis.doctor.finding import Finding
 from labctl.diagnosis.doctor.model import Server
 from labctl.diagnosis.doctor.suggestions import numbers_in
-from node.members import parse_server
+from node.members.members import parse_server
 
 
 def ports_of_others(

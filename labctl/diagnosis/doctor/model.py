@@ -18,8 +18,8 @@ from labctl.base.system.ports import LOOPBACK, is_loopback
 from labctl.diagnosis.doctor.located import ABSENT, Located
 from labctl.diagnosis.notation import Notation
 from node.image.dialects import Dialect
-from node.members import OBSERVER, parse_server
-from node.members import ServerSpec as ServerLine
+from node.members.members import OBSERVER, parse_server
+from node.members.members import ServerSpec as ServerLine
 
 ANY_ADDRESS = ("0.0.0.0", "::")
 PLACEHOLDER = re.compile(  # filled in by others

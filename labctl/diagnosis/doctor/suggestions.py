@@ -8,7 +8,7 @@ from itertools import chain, count
 from labctl.base.system.ports import is_loopback
 from labctl.diagnosis.doctor.finding import Finding
 from labctl.diagnosis.doctor.model import ANY_ADDRESS, Member, Server, Setting
-from node.members import OBSERVER, parse_server
+from node.members.members import OBSERVER, parse_server
 
 _CLIENT_PORT, _ADMIN_PORT = 2181, 8080
 _PEER_PORTS = (2888, 3888)

@@ -7,8 +7,8 @@ from node.broadcast.learner import Learner
 from node.events.events import (
     LeaderLost,
 )
-from node.membership import Membership
-from node.quorum import Ensemble, Majority
+from node.members.membership import Membership
+from node.members.quorum import Ensemble, Majority
 from node.wire.quorum import Batch, PacketType
 from node.zxid import make_zxid
 from tests.node.broadcast.leading import ENTRY, LIMITS, TICK

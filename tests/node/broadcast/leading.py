@@ -8,8 +8,8 @@ from node.broadcast.history import History
 from node.broadcast.leader import Leader
 from node.broadcast.limits import Limits
 from node.effects import TimerFired
-from node.membership import Membership
-from node.quorum import Ensemble, Majority
+from node.members.membership import Membership
+from node.members.quorum import Ensemble, Majority
 from node.wire.quorum import Batch, LearnerInfo, PacketType, pack_learner_info
 from node.wire.txn import Proposal
 from node.zxid import make_zxid

@@ -19,8 +19,8 @@ from node.events.events import (
     PhaseChanged,
     SyncPlanned,
 )
-from node.membership import Membership
-from node.quorum import Ensemble, Majority
+from node.members.membership import Membership
+from node.members.quorum import Ensemble, Majority
 from node.wire.errors import ProtocolViolation
 from node.wire.quorum import Batch, PacketType
 from node.wire.txn import Proposal

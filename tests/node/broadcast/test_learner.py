@@ -13,7 +13,7 @@ from node.events.events import (
     LeaderUnreachable,
     PhaseChanged,
 )
-from node.quorum import Majority
+from node.members.quorum import Majority
 from node.wire.errors import ProtocolViolation
 from node.wire.quorum import Batch, PacketType, pack_revalidation
 from tests.node.broadcast.following import UPSTREAM, LearnerHarness, z

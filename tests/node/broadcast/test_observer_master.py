@@ -4,11 +4,11 @@ from node.broadcast import effects as do
 from node.broadcast import events as on
 from node.broadcast.history import History
 from node.broadcast.observer_master import ObserverMaster
-from node.membership import Membership
+from node.members.membership import Membership
 from node.wire.quorum import Batch, LearnerInfo, PacketType, pack_learner_info
 from node.zxid import make_zxid
 from tests.node.broadcast.leading import LIMITS
-from tests.node.test_membership import ensemble
+from tests.node.members.test_membership import ensemble
 from tests.support.effects import of
 
 LINK = 7

@@ -10,15 +10,15 @@ from node.broadcast.history import History
 from node.broadcast.leader import Leader
 from node.broadcast.learner import Learner
 from node.events.events import ConfigActivated, ConfigProposed, LeaderDesignated
-from node.membership import Membership
-from node.quorum import Ensemble
+from node.members.membership import Membership
+from node.members.quorum import Ensemble
 from node.wire.errors import ProtocolViolation
 from node.wire.quorum import Batch, LearnerInfo, PacketType, pack_learner_info
 from node.wire.txn import Proposal
 from node.zxid import make_zxid
 from tests.node.broadcast.following import UPSTREAM
 from tests.node.broadcast.leading import ENTRY, LIMITS, LeaderHarness, packets, sent
-from tests.node.test_membership import ensemble, reconfig
+from tests.node.members.test_membership import ensemble, reconfig
 from tests.support.effects import events, of
 
 

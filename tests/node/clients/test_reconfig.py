@@ -7,8 +7,8 @@ import pytest
 from node.clients.prepare import Preparer
 from node.clients.reconfig import Reconfig
 from node.clients.request import Request
-from node.membership import Membership
-from node.quorum import Majority, read_ensemble
+from node.members.membership import Membership
+from node.members.quorum import Majority, read_ensemble
 from node.tree.znodes import Tree
 from node.wire.client import Err, Id, Op, ReconfigRequest
 from node.wire.jute import pack

@@ -12,8 +12,8 @@ from node.election.machine import (
     Start,
     VoteReceived,
 )
-from node.membership import Membership
-from node.quorum import Ensemble, Majority
+from node.members.membership import Membership
+from node.members.quorum import Ensemble, Majority
 from node.rules import Vote
 from node.wire.notification import Notification, PeerState
 from tests.support.effects import of

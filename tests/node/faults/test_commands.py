@@ -11,7 +11,7 @@ from node.config.config import Config
 from node.effects import Note
 from node.faults.commands import CommandHandler, restore
 from node.faults.link_faults import LinkFaults
-from node.members import parse_server
+from node.members.members import parse_server
 from node.shell.admin_port import AdminPort
 from node.shell.http import HttpConnection
 from tests.node.faults.wire import FakeTransport

@@ -16,7 +16,7 @@ from node.image import __main__ as image
 from node.image import quick_health
 from node.image.health import ALIVE, SERVING, SILENT, health
 from node.image.members import ImageError
-from node.quorum import read_ensemble
+from node.members.quorum import read_ensemble
 from node.shell.config_files import ConfigFiles
 
 IMAGE_COMMAND = [sys.executable, "-m", "node.image"]

@@ -54,9 +54,9 @@ from node.broadcast import events as on
 from node.broadcast.history import History
 from node.broadcast.limits import Limits
 from node.effects import TimerFired
-from node.membership import Membership
+from node.members.membership import Membership
+from node.members.quorum import Ensemble, Majority
 from node.peer import Boot, Member, Peer
-from node.quorum import Ensemble, Majority
 from node.wire.quorum import (
     Batch,
     LearnerInfo,

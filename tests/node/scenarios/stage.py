@@ -8,7 +8,7 @@ from node.broadcast import effects as do
 from node.broadcast import events as on
 from node.effects import Note, SetTimer, StopTimer
 from node.election.machine import SendVote, VoteReceived
-from node.quorum import Majority
+from node.members.quorum import Majority
 from node.wire.client import Op
 from node.wire.quorum import Batch, PacketType, pack_touches
 from tests.node.scenarios.notation import SidPair, describe, format_vote, show

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from node.config.config import load_config
-from node.quorum import read_ensemble
+from node.members.quorum import read_ensemble
 from node.settings import membership
 from node.shell.config_files import ConfigFiles
 

@@ -14,9 +14,9 @@ from node.broadcast.history import History
 from node.broadcast.limits import Limits
 from node.effects import SetTimer, StopTimer, TimerFired
 from node.election.machine import SendVote, VoteReceived
-from node.membership import Membership
+from node.members.membership import Membership
+from node.members.quorum import Ensemble, Majority
 from node.peer import Boot, Member, Peer
-from node.quorum import Ensemble, Majority
 from node.wire.quorum import Batch
 from node.wire.txn import Proposal
 

@@ -20,7 +20,7 @@ from labctl.core.narration.narrator.narration import (
 )
 from labctl.core.narration.student_election import failure_text, support_text
 from node.events import events, service_events
-from node.groups import parse_groups
+from node.members.groups import parse_groups
 from node.zxid import show
 
 Notification = events.NotificationSent | events.NotificationReceived

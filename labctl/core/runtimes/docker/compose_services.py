@@ -37,7 +37,7 @@ from node.config.properties import parse_properties
 from node.image import variables as image_variables
 from node.image.dialects import dialect_of
 from node.image.members import ImageError
-from node.members import ServerSpec, parse_server
+from node.members.members import ServerSpec, parse_server
 
 PROJECT = "com.docker.compose.project"
 SERVICE = "com.docker.compose.service"

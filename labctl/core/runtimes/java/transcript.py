@@ -18,7 +18,7 @@ from labctl.core.events.ballots import NO_VOTE, Ballot
 from labctl.core.events.lab_events import JavaStarted
 from labctl.core.events.states import LEADING, LOOKING
 from node.events import events
-from node.members import ServerSpec
+from node.members.members import ServerSpec
 from node.zxid import counter_of, epoch_of
 
 _LINE = re.compile(r"(\d{4}-\d\d-\d\dT[\d:.]+[+-]\d{4}) \[(.*?)\] [A-Z]+ (\S+) - (.*)")

@@ -25,9 +25,9 @@ from labctl.diagnosis.doctor.model import (
     overlap,
 )
 from labctl.diagnosis.doctor.suggestions import Suggestions
-from node.groups import KEYS as GROUP_KEYS
-from node.groups import WEIGHT_PREFIX
-from node.members import ServerSpec
+from node.members.groups import KEYS as GROUP_KEYS
+from node.members.groups import WEIGHT_PREFIX
+from node.members.members import ServerSpec
 
 _IMAGE_KEYS = """
     c-no-my-id c-commas c-list-form c-variable-near c-variable c-no-client-part c-idle

@@ -15,7 +15,7 @@ from labctl.diagnosis.doctor.model import (
     overlap,
 )
 from node.image.dialects import CONFLUENT
-from node.members import OBSERVER, PARTICIPANT, ServerSpec
+from node.members.members import OBSERVER, PARTICIPANT, ServerSpec
 
 
 def _check_id(server: Server) -> Iterator[Finding]:

@@ -26,7 +26,7 @@ from labctl.core.narration.verdict import repair_text, wait_text
 from labctl.web.pictures.entries import Entries
 from node.election.machine import RESEND_MAX_MS
 from node.events.events import LeaderLost, LearnerLost, Record, encode
-from node.members import JoinProgress
+from node.members.members import JoinProgress
 from tests.support.messages import pattern_of, says, wording
 from tests.support.seeds import fresh_seeds
 

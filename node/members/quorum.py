@@ -8,8 +8,8 @@ from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 
 from node import rules
-from node.groups import KEYS, Groups, read_groups
-from node.members import OBSERVER, PARTICIPANT, ServerSpec, parse_server
+from node.members.groups import KEYS, Groups, read_groups
+from node.members.members import OBSERVER, PARTICIPANT, ServerSpec, parse_server
 from node.zxid import counter_of
 
 
@@ -56,7 +56,7 @@ def _quorum_size(voters: frozenset[int]) -> int:
 
 
 class HierarchicalMajority(Majority):
-    """A majority of groups of voters; see `node.groups`."""
+    """A majority of groups of voters; see `node.members.groups`."""
 
     def __init__(self, groups: Groups) -> None:
         """Count votes by group and weight; `need` is the smallest quorum's size."""

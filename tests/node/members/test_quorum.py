@@ -4,7 +4,7 @@ from itertools import chain, combinations
 
 import pytest
 
-from node.quorum import Majority, OracleMajority
+from node.members.quorum import Majority, OracleMajority
 
 
 def subsets(sids: range) -> list[tuple[int, ...]]:

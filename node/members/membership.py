@@ -12,7 +12,13 @@ Primary/Backup Clusters, USENIX ATC 2012.
 
 import struct
 
-from node.quorum import Ensemble, JointMajority, Majority, OracleMajority, read_ensemble
+from node.members.quorum import (
+    Ensemble,
+    JointMajority,
+    Majority,
+    OracleMajority,
+    read_ensemble,
+)
 from node.wire.client import Op
 from node.wire.jute import MalformedRecord, read_buffer
 from node.wire.txn import HEADER_BYTES

@@ -4,9 +4,15 @@ from itertools import chain, combinations
 
 import pytest
 
-from node.members import OBSERVER, PARTICIPANT, ServerSpec
-from node.membership import Membership, new_config
-from node.quorum import Ensemble, JointMajority, Majority, ensemble_of, read_ensemble
+from node.members.members import OBSERVER, PARTICIPANT, ServerSpec
+from node.members.membership import Membership, new_config
+from node.members.quorum import (
+    Ensemble,
+    JointMajority,
+    Majority,
+    ensemble_of,
+    read_ensemble,
+)
 from node.wire.client import Op
 from node.wire.jute import INT, MalformedRecord, buffer_bytes, ustring_bytes
 from node.wire.txn import HEADER

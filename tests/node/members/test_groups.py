@@ -4,8 +4,8 @@ from itertools import chain, combinations
 
 import pytest
 
-from node.groups import Groups, parse_groups, read_groups
-from node.quorum import HierarchicalMajority, read_ensemble
+from node.members.groups import Groups, parse_groups, read_groups
+from node.members.quorum import HierarchicalMajority, read_ensemble
 
 THREE_GROUPS = "group.1=1:2:3 group.2=4:5:6 group.3=7:8:9"
 UNEVEN_GROUPS = "group.1=1:2 group.2=3:4:5 group.3=6 weight.2=0 weight.3=3 weight.6=0"
