@@ -59,8 +59,8 @@ from labctl.core.clients.reply_output import print_line, print_reply
 from labctl.core.clients.stored_input import RENEWAL_MARKER, Input
 from labctl.core.clients.unawaited_write import WriteSpec, start_writer
 from labctl.core.clients.write_steps import showing_write_steps
-from labctl.core.events.findings import SecondEnsemble, Standalone
 from labctl.core.events.states import LEADING
+from labctl.core.events.verdict.findings import SecondEnsemble, Standalone
 from labctl.core.lab.divergence import mismatch_texts, mismatches
 from labctl.core.lab.open_lab import OpenLab
 from labctl.core.lab.status import NodeView, verdict

@@ -23,7 +23,7 @@ from labctl.core.clients.history import History
 from labctl.core.clients.steps import run_in_steps
 from labctl.core.config.fault_ledger import Ledger
 from labctl.core.config.selectors import select
-from labctl.core.events.patience import PATIENCE_S
+from labctl.core.events.verdict.patience import PATIENCE_S
 from labctl.core.lab.conclusion import quorum_repair
 from labctl.core.lab.open_lab import OpenLab
 from labctl.core.lab.spent_faults import full_disk

@@ -10,13 +10,6 @@ from typing import NamedTuple
 
 from labctl.core.events import lab_events
 from labctl.core.events.ballots import Ballots, advance_ballots
-from labctl.core.events.beliefs import (
-    Loss,
-    Server,
-    binding_proposals,
-    count_uncommitted,
-)
-from labctl.core.events.ensemble import links_of
 from labctl.core.events.fault_kinds import FullDisk
 from labctl.core.events.log_comparison import (
     NodeLog,
@@ -32,7 +25,14 @@ from labctl.core.events.quorum import Proposal, Quorum, most_common
 from labctl.core.events.routine import CLIENT_TRAFFIC, WRITE_STEPS
 from labctl.core.events.states import LEADING, LOOKING, STANDALONE
 from labctl.core.events.timed_faults import Ending, TimedFault, endings_at
-from labctl.core.events.verdict import Verdict, decide
+from labctl.core.events.verdict.beliefs import (
+    Loss,
+    Server,
+    binding_proposals,
+    count_uncommitted,
+)
+from labctl.core.events.verdict.decision import Verdict, decide
+from labctl.core.events.verdict.ensemble import links_of
 from node.events import events, fault_events, service_events
 from node.events.events import advance_progress
 from node.members.groups import Groups, parse_groups

@@ -8,10 +8,10 @@ from collections.abc import Iterable
 from enum import Enum, auto
 from typing import NamedTuple
 
-from labctl.core.events.absences import LOOP_MIN
 from labctl.core.events.cluster_state import ClusterState, NodeState
-from labctl.core.events.ensemble import links_of
 from labctl.core.events.states import LEADING, LOOKING, OBSERVING
+from labctl.core.events.verdict.absences import LOOP_MIN
+from labctl.core.events.verdict.ensemble import links_of
 
 LinkSet = frozenset[tuple[int, int]]  # one-way links: (sender, receiver)
 NO_BLOCKED_LINKS: LinkSet = frozenset()

@@ -9,7 +9,6 @@ from labctl.base.errors import NO_MATCH, USAGE, LabError
 from labctl.base.i18n.text import Text
 from labctl.core.config.fault_ledger import Ledger
 from labctl.core.config.selectors import SelectableNode, select
-from labctl.core.events.beliefs import Loss, awaited
 from labctl.core.events.fault_kinds import (
     CLIENT_FAULTS,
     CONTAINER_FAULTS,
@@ -22,6 +21,7 @@ from labctl.core.events.fault_kinds import (
     Unplug,
 )
 from labctl.core.events.settled import Goal
+from labctl.core.events.verdict.beliefs import Loss, awaited
 from labctl.core.faults import grammar
 from labctl.core.faults.active import NETWORK, Fault, fault_rows, faults
 from labctl.core.faults.client_targets import (

@@ -7,8 +7,6 @@ from labctl.base.i18n.text import Text, text_or_literal
 from labctl.base.system import clock
 from labctl.core.config.fault_ledger import Ledger
 from labctl.core.events.cluster_state import ClusterState
-from labctl.core.events.ensemble import links_of
-from labctl.core.events.patience import PATIENCE_S
 from labctl.core.events.quorum import need_text, rule_text
 from labctl.core.events.settled import (
     blocked_links,
@@ -16,6 +14,8 @@ from labctl.core.events.settled import (
     leader_of,
     settled,
 )
+from labctl.core.events.verdict.ensemble import links_of
+from labctl.core.events.verdict.patience import PATIENCE_S
 from labctl.core.faults import stepping
 from labctl.core.faults.overlap import overlap_texts
 from labctl.core.lab.conclusion import conclude

@@ -13,8 +13,6 @@ from labctl.base.errors import TIMED_OUT, LabError, NotSettled, SlowStart
 from labctl.base.i18n.text import Text
 from labctl.base.system import clock
 from labctl.core.events.cluster_state import ClusterState
-from labctl.core.events.findings import Abstentions
-from labctl.core.events.patience import PATIENCE_S
 from labctl.core.events.quorum import rule_text
 from labctl.core.events.settled import (
     Ending,
@@ -26,7 +24,9 @@ from labctl.core.events.settled import (
     roles,
     settled,
 )
-from labctl.core.events.verdict import Verdict
+from labctl.core.events.verdict.decision import Verdict
+from labctl.core.events.verdict.findings import Abstentions
+from labctl.core.events.verdict.patience import PATIENCE_S
 from labctl.core.faults.resuming import refresh_resumed_nodes
 from labctl.core.faults.stuck_code import stuck_code_error
 from labctl.core.lab.conclusion import conclude

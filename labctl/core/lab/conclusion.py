@@ -7,7 +7,7 @@ from labctl.base.console.content import Content, Styled
 from labctl.base.console.glyphs import GLYPHS
 from labctl.base.console.theme import Mark
 from labctl.base.i18n.text import Text
-from labctl.core.events.verdict import Verdict
+from labctl.core.events.verdict.decision import Verdict
 from labctl.core.lab.open_lab import OpenLab
 from labctl.core.lab.solo_history import solo_history_texts
 from labctl.core.lab.status import NodeView, mixed_code_text, verdict

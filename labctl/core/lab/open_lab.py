@@ -37,7 +37,7 @@ from labctl.core.config.starts import started_configs
 from labctl.core.config.topology import Topology, load, save
 from labctl.core.events.fault_kinds import EVERY_MESSAGE, Effect
 from labctl.core.events.lab_events import LabOpened, QuorumRuleChanged
-from labctl.core.events.verdict import Verdict
+from labctl.core.events.verdict.decision import Verdict
 from labctl.core.lab.admin import AdminClient, admin_client
 from labctl.core.lab.change_detector import ChangeDetector
 from labctl.core.lab.fault_sync import end_orphaned_fault, reconcile_faults

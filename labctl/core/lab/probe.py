@@ -10,8 +10,8 @@ import socket
 from typing import Any, NamedTuple
 
 from labctl.core.config.topology import Node
-from labctl.core.events.beliefs import Loss, count_uncommitted
 from labctl.core.events.quorum import Proposal
+from labctl.core.events.verdict.beliefs import Loss, count_uncommitted
 from labctl.core.lab.admin import LAB, QUERY_TIMEOUT_S, fetch_json
 from labctl.core.runtimes.admin_http import Exchange, over_tcp
 from node.members.members import JoinProgress

@@ -20,7 +20,6 @@ from labctl.core.config.selectors import SelectableNode, select
 from labctl.core.config.server_config import ServerConfig, odd_nodes, retimed_nodes
 from labctl.core.config.starts import started_configs
 from labctl.core.config.topology import DOCKER_RUN, JAVA, Node, Topology
-from labctl.core.events.beliefs import Server, binding_proposals
 from labctl.core.events.fault_kinds import LINK_FAULTS
 from labctl.core.events.lab_events import (
     FaultSet,
@@ -32,7 +31,8 @@ from labctl.core.events.node_ids import IdHolder, NodeIds
 from labctl.core.events.quorum import Proposal, Quorum, most_common
 from labctl.core.events.states import FOLLOWING, LEADING, LOOKING, OBSERVING, STANDALONE
 from labctl.core.events.timed_faults import TimedFault, endings_at
-from labctl.core.events.verdict import Verdict, decide
+from labctl.core.events.verdict.beliefs import Server, binding_proposals
+from labctl.core.events.verdict.decision import Verdict, decide
 from labctl.core.lab import probe
 from labctl.core.lab.admin import TIMEOUT_S, transport_of
 from labctl.core.lab.saved_members import saved_members

@@ -6,7 +6,7 @@ from typing import Any
 
 from labctl.base.i18n.text import Text, text_or_literal
 from labctl.core.events.cluster_state import ClusterState, with_nodes
-from labctl.core.events.ensemble import links_of
+from labctl.core.events.verdict.ensemble import links_of
 from node.events import events, login_events
 
 _OLD_EPOCH_RE = re.compile(r"Leaders epoch, (\d+) is less than accepted epoch, (\d+)")

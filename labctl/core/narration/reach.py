@@ -2,9 +2,9 @@
 
 from labctl.base.i18n.text import Text
 from labctl.core.events.cluster_state import ClusterState
-from labctl.core.events.ensemble import Link, links_of
 from labctl.core.events.lab_events import is_outside
-from labctl.core.events.verdict import Verdict
+from labctl.core.events.verdict.decision import Verdict
+from labctl.core.events.verdict.ensemble import Link, links_of
 from labctl.core.narration.counting import count_text
 
 _ABSENT = ("DOWN", "PAUSED")

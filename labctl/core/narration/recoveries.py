@@ -10,7 +10,7 @@ from typing import NamedTuple
 from labctl.core.events.causes import begun_state, ended_states
 from labctl.core.events.cluster_state import ClusterState, with_peer
 from labctl.core.events.lab_events import VerbGiven
-from labctl.core.events.verdict import Verdict
+from labctl.core.events.verdict.decision import Verdict
 from labctl.core.narration.timeline import Timeline
 from node.events import events
 

@@ -3,7 +3,10 @@
 from functools import reduce
 
 from labctl.base.i18n.text import Text, text_or_literal
-from labctl.core.events.findings import (
+from labctl.core.events.lab_events import FaultSet
+from labctl.core.events.quorum import need_text, rule_text
+from labctl.core.events.verdict.decision import Verdict
+from labctl.core.events.verdict.findings import (
     Caveat,
     Looping,
     Misconfigured,
@@ -15,9 +18,6 @@ from labctl.core.events.findings import (
     Unexplained,
     Wait,
 )
-from labctl.core.events.lab_events import FaultSet
-from labctl.core.events.quorum import need_text, rule_text
-from labctl.core.events.verdict import Verdict
 
 
 def headline(verdict: Verdict) -> Text:

@@ -10,7 +10,6 @@ from labctl.base.i18n.text import Text
 from labctl.core.events.ballots import Ballot
 from labctl.core.events.causes import end_of_fault
 from labctl.core.events.cluster_state import ClusterState, NodeState, with_voter_count
-from labctl.core.events.findings import Absence, Undecided
 from labctl.core.events.lab_events import (
     FaultSet,
     NodeEnded,
@@ -21,6 +20,7 @@ from labctl.core.events.lab_events import (
 )
 from labctl.core.events.participants import participants
 from labctl.core.events.states import FOLLOWING, LEADING, LOOKING, STANDALONE
+from labctl.core.events.verdict.findings import Absence, Undecided
 from labctl.core.narration.counting import count_text
 from labctl.core.narration.deviations import deviation, with_deviation
 from labctl.core.narration.reach import (

@@ -5,9 +5,9 @@ from collections.abc import Sequence
 from labctl.base.i18n.text import Text
 from labctl.core.clients.background import OPEN, running
 from labctl.core.config.fault_ledger import Ledger
-from labctl.core.events.findings import Looping, Undecided, Unexplained
 from labctl.core.events.lab_events import network_fault
-from labctl.core.events.verdict import Verdict
+from labctl.core.events.verdict.decision import Verdict
+from labctl.core.events.verdict.findings import Looping, Undecided, Unexplained
 from labctl.core.lab.conclusion import quorum_repair
 from labctl.core.lab.open_lab import OpenLab
 from labctl.core.lab.spent_faults import full_disk, remaining_faults

@@ -21,7 +21,7 @@ from labctl.core.events.lab_events import (
     RecipeDone,
     VerbGiven,
 )
-from labctl.core.events.verdict import Verdict
+from labctl.core.events.verdict.decision import Verdict
 from labctl.core.lab.open_lab import OpenLab
 from labctl.core.lab.status import NodeView
 from labctl.core.runtimes.sim_script import read_script, simulated

@@ -10,11 +10,11 @@ from typing import Any
 from labctl.base.i18n.text import translations
 from labctl.core.events.ballots import Ballot
 from labctl.core.events.cluster_state import ClusterState, NodeState
-from labctl.core.events.findings import SilentFollowers, SilentLeader
 from labctl.core.events.lab_events import FaultSet
 from labctl.core.events.log_comparison import doomed, subtract_spans
 from labctl.core.events.states import LEADING, LOOKING
-from labctl.core.events.verdict import Verdict, decide
+from labctl.core.events.verdict.decision import Verdict, decide
+from labctl.core.events.verdict.findings import SilentFollowers, SilentLeader
 from labctl.core.narration.verdict import wait_text
 from labctl.web.pictures.sides import sides
 from labctl.web.pictures.writes import Writes

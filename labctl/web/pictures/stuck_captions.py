@@ -1,9 +1,9 @@
 """Captions for a running server that is left without a leader, with the reason."""
 
 from labctl.core.events.cluster_state import ClusterState, NodeState
-from labctl.core.events.findings import UnheardVotes
 from labctl.core.events.settled import blocked_links
 from labctl.core.events.states import LOOKING
+from labctl.core.events.verdict.findings import UnheardVotes
 from labctl.core.narration.failures import refused_epochs
 from labctl.web.pictures.frames import current_vote
 from labctl.web.pictures.write_captions import Caption, Loop, caption

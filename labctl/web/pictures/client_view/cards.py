@@ -7,7 +7,6 @@ from math import inf
 
 from labctl.base.console.glyphs import one_line
 from labctl.core.events.cluster_state import ClusterState
-from labctl.core.events.ensemble import links_of
 from labctl.core.events.fault_kinds import Hold
 from labctl.core.events.lab_events import ProgramChanged, ProgramPrinted, VerbGiven
 from labctl.core.events.requests import client_of
@@ -16,6 +15,7 @@ from labctl.core.events.session_owners import Owners
 from labctl.core.events.sessions import Sessions
 from labctl.core.events.settled import blocked_links
 from labctl.core.events.trees import Tree
+from labctl.core.events.verdict.ensemble import links_of
 from labctl.web.pictures.client_view.card import Card, Notification
 from labctl.web.pictures.client_view.frame import Notice, Program
 from node.events import events

@@ -9,11 +9,11 @@ from dataclasses import dataclass
 from functools import cached_property
 
 from labctl.core.events.cluster_state import ClusterState
-from labctl.core.events.ensemble import links_of
 from labctl.core.events.fault_kinds import Hold
 from labctl.core.events.requests import shortened
 from labctl.core.events.session import CHILDREN
 from labctl.core.events.trees import Stat, Tree, Trees, is_sequential, parent_of
+from labctl.core.events.verdict.ensemble import links_of
 from labctl.web.pictures.client_view.card import Card
 from labctl.web.pictures.client_view.frame import (
     Claim,

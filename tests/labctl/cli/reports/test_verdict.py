@@ -10,13 +10,13 @@ import pytest
 
 from labctl.base.i18n.quoting import lab_option
 from labctl.base.i18n.text import text
-from labctl.core.events.beliefs import Server
 from labctl.core.events.cluster_state import ClusterState, NodeState, initial_state
-from labctl.core.events.findings import Backoff, Unexplained
 from labctl.core.events.lab_events import FaultSet, network_fault
 from labctl.core.events.quorum import Quorum
 from labctl.core.events.recording import parse, parse_condensed
-from labctl.core.events.verdict import decide
+from labctl.core.events.verdict.beliefs import Server
+from labctl.core.events.verdict.decision import decide
+from labctl.core.events.verdict.findings import Backoff, Unexplained
 from labctl.core.execution import sandbox
 from labctl.core.execution.context import Caller
 from labctl.core.execution.sandbox import Sandbox

@@ -9,9 +9,9 @@ import pytest
 
 from labctl.base.i18n.text import CATALOG, Text
 from labctl.core.config.topology import PATIENT_SETTINGS
-from labctl.core.events import absences
-from labctl.core.events.ensemble import Ensemble
-from labctl.core.events.findings import Backoff
+from labctl.core.events.verdict import absences
+from labctl.core.events.verdict.ensemble import Ensemble
+from labctl.core.events.verdict.findings import Backoff
 from tests.labctl.core.forecasts import search, steps
 from tests.labctl.core.forecasts.forecasts import CHECKS
 from tests.labctl.core.forecasts.labs import RealLab

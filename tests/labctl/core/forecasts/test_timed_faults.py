@@ -4,7 +4,7 @@ from unittest.mock import patch
 
 import pytest
 
-from labctl.core.events import outlook
+from labctl.core.events.verdict import outlook
 from tests.labctl.core.forecasts import search
 from tests.labctl.core.forecasts.sentences import find
 from tests.support.messages import says

@@ -2,15 +2,15 @@
 
 from collections.abc import Iterator
 
-from labctl.core.events.ensemble import Ensemble, distinct
-from labctl.core.events.findings import (
+from labctl.core.events.lab_events import FaultSet
+from labctl.core.events.verdict.ensemble import Ensemble, distinct
+from labctl.core.events.verdict.findings import (
     Caveat,
     ClientsHindered,
     SlowCommits,
     SlowHandshakes,
     Uncounted,
 )
-from labctl.core.events.lab_events import FaultSet
 
 _NOTICEABLE_MS = 1000  # a slower write is worth a remark
 _HANDSHAKE_TIMEOUT_S = 10  # as in node/clients/service.py

@@ -8,10 +8,13 @@ best case after a fault's end, in which the servers that it kept out are back at
 from collections.abc import Callable, Iterator, Sequence
 from math import inf
 
-from labctl.core.events import patience
-from labctl.core.events.caveats import find_caveats
-from labctl.core.events.ensemble import Ensemble
-from labctl.core.events.findings import (
+from labctl.core.events.lab_events import FaultSet
+from labctl.core.events.states import FOLLOWING, LEADING
+from labctl.core.events.timed_faults import Ending
+from labctl.core.events.verdict import patience
+from labctl.core.events.verdict.caveats import find_caveats
+from labctl.core.events.verdict.ensemble import Ensemble
+from labctl.core.events.verdict.findings import (
     HeldWrites,
     Outlook,
     SilentFollowers,
@@ -21,10 +24,7 @@ from labctl.core.events.findings import (
     SlowWrites,
     Wait,
 )
-from labctl.core.events.lab_events import FaultSet
-from labctl.core.events.stalls import find_stall
-from labctl.core.events.states import FOLLOWING, LEADING
-from labctl.core.events.timed_faults import Ending
+from labctl.core.events.verdict.stalls import find_stall
 
 _TICK_S = 2  # a server may notice a timeout this much later
 # A write that is lost, or that meets a full disk, does its harm at once.

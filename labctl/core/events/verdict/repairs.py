@@ -1,9 +1,15 @@
 """Finds a few steps after which a quorum runs and can reach each other."""
 
-from labctl.core.events.absences import may_defeat_any_election
-from labctl.core.events.ensemble import Ensemble, lies_between
-from labctl.core.events.findings import Hindered, Repair, SilentLeader, Stall, Wait
 from labctl.core.events.lab_events import silent_host_of
+from labctl.core.events.verdict.absences import may_defeat_any_election
+from labctl.core.events.verdict.ensemble import Ensemble, lies_between
+from labctl.core.events.verdict.findings import (
+    Hindered,
+    Repair,
+    SilentLeader,
+    Stall,
+    Wait,
+)
 
 
 def find_repair(ensemble: Ensemble, wait: Wait | None) -> Repair:

@@ -15,13 +15,21 @@ in flight, a quorum takes a majority of the proposed voters too.
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
-from labctl.core.events import patience
-from labctl.core.events.absences import find_absence, suspects_files, unheard_votes
-from labctl.core.events.beliefs import Server, awaited
-from labctl.core.events.caveats import find_caveats, write_ms
-from labctl.core.events.ensemble import Ensemble
 from labctl.core.events.fault_kinds import Lose
-from labctl.core.events.findings import (
+from labctl.core.events.lab_events import FaultSet, QuorumRuleChanged
+from labctl.core.events.quorum import Quorum, most_common
+from labctl.core.events.states import FOLLOWING, LEADING, STANDALONE
+from labctl.core.events.timed_faults import Ending
+from labctl.core.events.verdict import patience
+from labctl.core.events.verdict.absences import (
+    find_absence,
+    suspects_files,
+    unheard_votes,
+)
+from labctl.core.events.verdict.beliefs import Server, awaited
+from labctl.core.events.verdict.caveats import find_caveats, write_ms
+from labctl.core.events.verdict.ensemble import Ensemble
+from labctl.core.events.verdict.findings import (
     Caveat,
     Outlook,
     Repair,
@@ -30,13 +38,9 @@ from labctl.core.events.findings import (
     Standalone,
     Wait,
 )
-from labctl.core.events.lab_events import FaultSet, QuorumRuleChanged
-from labctl.core.events.outlook import find_outlook
-from labctl.core.events.quorum import Quorum, most_common
-from labctl.core.events.repairs import find_repair
-from labctl.core.events.stalls import find_stall
-from labctl.core.events.states import FOLLOWING, LEADING, STANDALONE
-from labctl.core.events.timed_faults import Ending
+from labctl.core.events.verdict.outlook import find_outlook
+from labctl.core.events.verdict.repairs import find_repair
+from labctl.core.events.verdict.stalls import find_stall
 
 
 class Verdict(NamedTuple):

@@ -47,11 +47,11 @@ disagree. Any two quorums have a voter in common, which follows only one leader.
 
 from collections.abc import Collection, Iterable
 
-from labctl.core.events.beliefs import Server
 from labctl.core.events.fault_kinds import Unplug
 from labctl.core.events.lab_events import FaultSet, QuorumRuleChanged
 from labctl.core.events.quorum import Quorum
 from labctl.core.events.states import FOLLOWING, LEADING
+from labctl.core.events.verdict.beliefs import Server
 
 Link = tuple[int, int]  # sender, receiver
 _USUAL_SYNC_LIMIT_S = 10.0  # until a server has said what it runs with

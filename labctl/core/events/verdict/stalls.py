@@ -2,9 +2,10 @@
 
 from collections.abc import Sequence
 
-from labctl.core.events.beliefs import Server
-from labctl.core.events.ensemble import Ensemble, distinct
-from labctl.core.events.findings import (
+from labctl.core.events.states import FOLLOWING, LEADING
+from labctl.core.events.verdict.beliefs import Server
+from labctl.core.events.verdict.ensemble import Ensemble, distinct
+from labctl.core.events.verdict.findings import (
     Abstentions,
     FullDisks,
     HeldWrites,
@@ -14,7 +15,6 @@ from labctl.core.events.findings import (
     SlowWrites,
     Stall,
 )
-from labctl.core.events.states import FOLLOWING, LEADING
 
 
 def find_stall(ensemble: Ensemble) -> Stall | None:

@@ -4,9 +4,11 @@ Each function tests one explanation, and returns None if it does not apply. Its
 `committer` is the leader that can commit a write, if there is one.
 """
 
-from labctl.core.events.beliefs import Server
-from labctl.core.events.ensemble import Ensemble, distinct, links_of
-from labctl.core.events.findings import (
+from labctl.core.events.lab_events import FaultSet
+from labctl.core.events.states import LOOKING, STANDALONE
+from labctl.core.events.verdict.beliefs import Server
+from labctl.core.events.verdict.ensemble import Ensemble, distinct, links_of
+from labctl.core.events.verdict.findings import (
     Absence,
     Backoff,
     Hindered,
@@ -18,8 +20,6 @@ from labctl.core.events.findings import (
     UnheardVotes,
     Wait,
 )
-from labctl.core.events.lab_events import FaultSet
-from labctl.core.events.states import LOOKING, STANDALONE
 from node.members.members import JoinProgress
 
 LOOP_MIN = 2  # after this many failed roles in a row, a server is said to loop

@@ -1,8 +1,10 @@
 """Works out how long a command should wait for an ensemble to change."""
 
-from labctl.core.events.absences import suspects_files
-from labctl.core.events.ensemble import Ensemble
-from labctl.core.events.findings import (
+from labctl.core.events.lab_events import FaultSet
+from labctl.core.events.states import LEADING, LOOKING
+from labctl.core.events.verdict.absences import suspects_files
+from labctl.core.events.verdict.ensemble import Ensemble
+from labctl.core.events.verdict.findings import (
     Backoff,
     Looping,
     SilentLeader,
@@ -11,8 +13,6 @@ from labctl.core.events.findings import (
     Unexplained,
     Wait,
 )
-from labctl.core.events.lab_events import FaultSet
-from labctl.core.events.states import LEADING, LOOKING
 
 PATIENCE_S = 60.0  # no command waits for a longer timeout
 _LOOP_MAX = 20  # after this many failed roles in a row, stop waiting
