@@ -13,11 +13,11 @@ import tempfile
 import time
 from pathlib import Path
 
-from labctl.base.system.home import environment
 from labctl.classroom.assignments.check import TRACKS
 from labctl.classroom.assignments.track import filename_of
 from labctl.cli.commands import load as load_commands
 from labctl.core.execution.sandbox import Sandbox
+from labctl.core.files.home import environment
 from node import rules
 from tools.harness.browser.site import open_reader, serve_site
 

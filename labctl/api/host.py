@@ -18,8 +18,8 @@ from labctl.api.connection import IDLE_FOLDER, KEY_BYTES
 from labctl.base.console.streams import redirected
 from labctl.base.errors import LabError
 from labctl.base.i18n.text import CATALOG
-from labctl.base.system.home import use_temporary_home
 from labctl.core.config.capabilities import HostProcesses, VirtualTime, has
+from labctl.core.files.home import use_temporary_home
 
 _BACKLOG = 128  # the threads of a test may connect at the same time
 

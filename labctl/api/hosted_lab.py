@@ -21,9 +21,7 @@ from labctl.base.errors import ENVIRONMENT, USAGE, LabError
 from labctl.base.i18n.quoting import join_command
 from labctl.base.i18n.text import Text, translations
 from labctl.base.system.atomic import write_output
-from labctl.base.system.home import lab_folder
 from labctl.base.system.ports import LOOPBACK, is_port_in_use
-from labctl.base.system.program_files import read_program, read_programs
 from labctl.cli.reports.why import WhyReport
 from labctl.core.clients.background import stop_all
 from labctl.core.config.capabilities import OwnBridge, VirtualTime, has
@@ -35,6 +33,8 @@ from labctl.core.execution.parser import Invocation, parse, tokenize
 from labctl.core.execution.recorded import invocation_of
 from labctl.core.execution.sandbox import CaptureStream, Sandbox
 from labctl.core.faults.firings import has_fired
+from labctl.core.files.home import lab_folder
+from labctl.core.files.program_files import read_program, read_programs
 from labctl.core.lab.open_lab import OpenLab, open_lab
 from labctl.core.lab.runs import current_recording
 from labctl.core.narration.timeline import Timeline

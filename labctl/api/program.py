@@ -11,7 +11,7 @@ from labctl.api.fault import Fault, Selection
 from labctl.base.console.results import ProgramStatus, Status
 from labctl.base.console.values import Change
 from labctl.base.i18n.text import Text, text
-from labctl.base.system.program_log import (
+from labctl.core.files.program_log import (
     ENDED,
     KEEPER,
     STARTED,

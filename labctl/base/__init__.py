@@ -2,7 +2,7 @@
 
 console/    prints lines by their role, as text or JSON
 i18n/       the messages, in English and Chinese; `diagnosis/` has its own
-system/     files, locks, ports, processes and the clock
+system/     files, ports, processes and the clock
 usercode/   reads a student's Python file, and puts its failures into words
 errors.py   `LabError` and the exit codes
 shipped.py  finds the bundled `node/`, `simulator/` and `conf/`

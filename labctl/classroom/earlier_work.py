@@ -10,8 +10,6 @@ from labctl.base.console.console import Console
 from labctl.base.errors import LabError
 from labctl.base.i18n.text import Text
 from labctl.base.system.atomic import write_new
-from labctl.base.system.home import home
-from labctl.base.system.outputs import holds_submission
 from labctl.classroom.attempts import code_files, storage, submission
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.partners import partners_of
@@ -22,6 +20,8 @@ from labctl.classroom.journal import CodeAttached, is_journal_record
 from labctl.classroom.scoring.marking import Marks
 from labctl.classroom.scoring.verdicts import is_action
 from labctl.core.events.lab_events import LabOpened
+from labctl.core.files.home import home
+from labctl.core.files.outputs import holds_submission
 from node.events.events import Record
 
 

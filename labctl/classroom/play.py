@@ -11,12 +11,12 @@ from labctl.base.console.theme import Mark
 from labctl.base.console.typed import plain_answer, yes_or_no
 from labctl.base.errors import TIMED_OUT, USAGE, LabError, ServerSilent
 from labctl.base.i18n.text import Text
-from labctl.base.system.home import lab_folder
 from labctl.core.clients.endpoints import TIMEOUT_S, run_command, run_in_session
 from labctl.core.clients.execute import CommandResult, result_text
 from labctl.core.clients.grammar import parse_command
 from labctl.core.clients.node_reads import read
 from labctl.core.config.topology import LabSpec, free_base_port
+from labctl.core.files.home import lab_folder
 from labctl.core.lab.open_lab import OpenLab, open_for_change, open_lab
 from labctl.core.lab.status import select_sids
 from labctl.core.operations import kill_start as change

@@ -19,14 +19,14 @@ from labctl.base.console.roles import Role
 from labctl.base.console.streams import configure_stream
 from labctl.base.errors import CONFLICT, USAGE, LabError
 from labctl.base.shipped import our_environment, python
-from labctl.base.system.home import home, lab_folder, make_home_private
-from labctl.base.system.lock import locked, locked_in_turn
 from labctl.cli.commands import load
 from labctl.core.config.capabilities import HostProcesses, has
 from labctl.core.execution.breakpoint_hook import ignoring_breakpoints
 from labctl.core.execution.context import Caller
 from labctl.core.execution.execute import as_lab_error, run_command_line
 from labctl.core.execution.language import usable_language
+from labctl.core.files.home import home, lab_folder, make_home_private
+from labctl.core.files.lock import locked, locked_in_turn
 
 LAB = "ide"
 _REAL_ARGS = re.compile(r"(?P<target>[123]|watch)(?: (?P<port>[0-9]{4,5}))?")
@@ -78,8 +78,8 @@ def _simulate(command: Sequence[str]) -> int:
 
 def _create_lab(base_port: int | None, console: Console) -> None:
     """Write the files of three servers, unless they exist; start none of them."""
-    from labctl.base.system.ownership import check_free
     from labctl.core.config import topology  # these import source that may not compile
+    from labctl.core.files.ownership import check_free
     from labctl.core.lab.open_lab import OpenLab
     from labctl.core.operations.port_checks import check_ports_free
     from labctl.core.operations.prepare import prepare

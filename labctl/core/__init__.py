@@ -17,4 +17,5 @@ config/      a lab's description: topology, config files, active faults
 narration/   events as sentences: `why`, `votes`, `log`, the clients' stories
 glossary/    `explain`
 events/      recordings, the kinds of fault, the cluster's state and its verdict
+files/       LABCTL_HOME: a lab's files, its lock, and what labctl may delete
 """

@@ -11,7 +11,7 @@ from typing import Any
 from zipfile import BadZipFile, ZipFile
 
 from labctl.base.system.atomic import write_atomically
-from labctl.base.system.home import home
+from labctl.core.files.home import home
 
 FILE = "site-cache.zip"
 

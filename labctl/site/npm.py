@@ -7,7 +7,7 @@ from hashlib import sha256
 from pathlib import Path
 
 from labctl.base.system.atomic import write_atomically
-from labctl.base.system.home import home
+from labctl.core.files.home import home
 
 
 class DownloadFailed(Exception):

@@ -5,11 +5,11 @@ from typing import Any, Self
 
 from labctl.base.console.spans import Span, SpanStream
 from labctl.base.i18n.text import ENGLISH, LANGUAGES
-from labctl.base.system.home import environment
 from labctl.core.events.cluster_state import initial_state
 from labctl.core.events.lab_events import LabOpened
 from labctl.core.events.recording import Recording
 from labctl.core.execution.sandbox import Sandbox
+from labctl.core.files.home import environment
 from labctl.site import terminal
 from labctl.web.pictures.entries import Entries, Entry
 from labctl.web.pictures.html import diagram

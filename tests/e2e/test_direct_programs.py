@@ -9,8 +9,8 @@ import psutil
 import pytest
 
 from labctl import LabError
-from labctl.base.system.program_files import read_program
 from labctl.core.config.fault_ledger import environment
+from labctl.core.files.program_files import read_program
 from labctl.testing.lab import ZooKeeperLab
 from tests.support.messages import says
 from tools.harness.kazoos import connected

@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from labctl.base.system.home import DOWN_MARKER
 from labctl.classroom.journal import read_records
+from labctl.core.files.home import DOWN_MARKER
 from node.events.events import encode
 from tests.labctl.classroom.students import Student, commands
 from tests.support.messages import says

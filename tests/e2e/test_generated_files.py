@@ -6,8 +6,8 @@ import subprocess
 
 import pytest
 
-from labctl.base.system.lock import locked
 from labctl.core.config.topology import load
+from labctl.core.files.lock import locked
 from labctl.core.runtimes.registry import make_runtime
 from tests.support.messages import pattern_of, says
 

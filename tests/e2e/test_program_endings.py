@@ -16,7 +16,7 @@ import psutil
 import pytest
 
 from labctl.base.system.processes.family import Family, Member
-from labctl.base.system.program_files import read_program, write_pids, write_program
+from labctl.core.files.program_files import read_program, write_pids, write_program
 from labctl.testing.lab import ZooKeeperLab
 from tests.support.messages import says
 from tests.systems.support import SYSTEM

@@ -11,8 +11,8 @@ from pathlib import Path
 import pytest
 from kazoo.client import KazooClient
 
-from labctl.base.system.lock import locked
 from labctl.base.system.processes.local import is_alive
+from labctl.core.files.lock import locked
 from tests.e2e.narration import assert_in_order, shows_sync
 from tests.support.messages import pattern_of, says, wording
 from tools.harness.labs import Cli, sample_config_files

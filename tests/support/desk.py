@@ -6,10 +6,10 @@ from contextlib import chdir
 from pathlib import Path
 
 from labctl.base.console.streams import redirected
-from labctl.base.system.home import environment
 from labctl.core.execution.context import Caller
 from labctl.core.execution.execute import run_command_line
 from labctl.core.execution.sandbox import Captured, CaptureStream
+from labctl.core.files.home import environment
 
 
 class Desk:

@@ -32,7 +32,7 @@ POSIX_ONLY_TESTS = {
         labctl/base/console/test_console.py::test_broken_pipe_is_recorded
         labctl/web/live/test_security.py::test_token_is_created_once
     """,
-    "symbolic links": "labctl/base/system/test_ownership.py::test_links_are_neither",
+    "symbolic links": "labctl/core/files/test_ownership.py::test_links_are_neither",
     "the modules that Python loads on POSIX": """
         labctl/cli/test_app.py::test_command_imports_only_the_modules_it_needs
         labctl/cli/test_completion.py::test_completion_imports_no_slow_module

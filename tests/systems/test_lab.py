@@ -15,12 +15,12 @@ from pathlib import Path
 import psutil
 import pytest
 
-from labctl.base.system.lock import locked
 from labctl.base.system.processes.local import is_alive
 from labctl.base.system.processes.table import is_paused, kill
-from labctl.base.system.program_files import read_program
 from labctl.classroom.grader.limits import CpuLimitExceeded, cpu_limit
 from labctl.core.clients.background import running
+from labctl.core.files.lock import locked
+from labctl.core.files.program_files import read_program
 from labctl.testing.lab import ZooKeeperLab
 from node.shell.files import Files
 from tests.support.messages import says

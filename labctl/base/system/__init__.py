@@ -1,1 +1,1 @@
-"""Files, locks, ports, processes and the clock of the machine that labctl runs on."""
+"""Files, ports, processes and the clock of the machine that labctl runs on."""

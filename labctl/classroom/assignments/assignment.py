@@ -24,7 +24,6 @@ from labctl.base.i18n.quoting import join_command
 from labctl.base.i18n.text import Text
 from labctl.base.system import clock
 from labctl.base.system.atomic import write_new
-from labctl.base.system.home import lab_folder
 from labctl.base.usercode.source import Source, read_source
 from labctl.classroom.assignments import show
 from labctl.classroom.assignments.check import TRACKS, check
@@ -34,6 +33,7 @@ from labctl.classroom.assignments.report import Failure, Report, Status
 from labctl.classroom.assignments.track import filename_of
 from labctl.core.clients.stored_input import RENEWAL_MARKER
 from labctl.core.execution.context import Context
+from labctl.core.files.home import lab_folder
 from labctl.core.runtimes.sim_script import Script, read_script, simulated
 from node.usercode.parts import REPLICATION
 

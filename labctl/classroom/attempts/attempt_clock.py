@@ -4,7 +4,6 @@ from hashlib import sha256
 
 from labctl.base.console.console import Console
 from labctl.base.system.clock import Clock
-from labctl.base.system.home import default_runtime, lab_folder
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.evidence import all_records, keep, saved_runs
 from labctl.classroom.attempts.storage import clock_offset_ms, update_header
@@ -13,6 +12,7 @@ from labctl.classroom.journal import (
 )
 from labctl.core.config.capabilities import VirtualTime, has
 from labctl.core.events.recorder import read_events
+from labctl.core.files.home import default_runtime, lab_folder
 from labctl.core.runtimes.sim_script import read_cached_status, simulated
 from simulator.lab import EPOCH_MS
 

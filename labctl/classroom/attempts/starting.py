@@ -10,8 +10,6 @@ from typing import NamedTuple
 from labctl.base.errors import CONFLICT, LabError
 from labctl.base.system.atomic import replacing_folder, write_atomically
 from labctl.base.system.inputs import read_text
-from labctl.base.system.layout import ATTEMPT
-from labctl.base.system.ownership import check_free, contents, copy_foreign
 from labctl.classroom.attempts.attempt import Attempt, classroom
 from labctl.classroom.attempts.journaling import append, note
 from labctl.classroom.attempts.storage import (
@@ -38,6 +36,8 @@ from labctl.classroom.journal import (
     StudentNamed,
     events_of,
 )
+from labctl.core.files.layout import ATTEMPT
+from labctl.core.files.ownership import check_free, contents, copy_foreign
 from labctl.core.lab.runs import (
     run_id,
     saved_paths,

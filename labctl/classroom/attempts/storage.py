@@ -17,9 +17,6 @@ from pathlib import Path
 from labctl.base.errors import CONFLICT, NO_MATCH, LabError, UnknownExercise
 from labctl.base.i18n.text import Text
 from labctl.base.system.atomic import write_atomically
-from labctl.base.system.home import home
-from labctl.base.system.lock import locked_in_turn
-from labctl.base.system.ownership import may_replace
 from labctl.classroom.attempts.attempt import (
     Attempt,
     classroom,
@@ -42,6 +39,9 @@ from labctl.classroom.journal import (
 )
 from labctl.classroom.scoring.marking import Marks
 from labctl.core.events.recorder import FILE
+from labctl.core.files.home import home
+from labctl.core.files.lock import locked_in_turn
+from labctl.core.files.ownership import may_replace
 from node.events.events import Record
 from node.system.folder_lock import LockHeldError
 

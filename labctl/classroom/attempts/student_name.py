@@ -6,7 +6,7 @@ An attempt cannot stand in for it: one that was begun without a name stays commo
 from pathlib import Path
 
 from labctl.base.system.atomic import write_atomically
-from labctl.base.system.ownership import may_replace
+from labctl.core.files.ownership import may_replace
 
 _FILE = "student"
 _CONTENT = r".{0,200}"  # one line, without a line break

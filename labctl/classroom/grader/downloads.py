@@ -18,7 +18,6 @@ from typing import IO, NamedTuple
 from labctl.base.errors import NO_MATCH, USAGE, LabError
 from labctl.base.i18n.decoding import CHINESE_ONLY, encoding_of
 from labctl.base.i18n.text import Text
-from labctl.base.system.outputs import HEAD_BYTES, starts_submission
 from labctl.classroom.attempts.submission import (
     Refused,
     has_submission_name,
@@ -26,6 +25,7 @@ from labctl.classroom.attempts.submission import (
     read_file,
     read_limited,
 )
+from labctl.core.files.outputs import HEAD_BYTES, starts_submission
 from labctl.diagnosis.archives.members import BOUNDED_ZIP_METHODS
 
 FILES_MAX = 2000  # submissions

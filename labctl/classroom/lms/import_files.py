@@ -7,13 +7,13 @@ from labctl.base.console.console import Console
 from labctl.base.console.theme import Mark
 from labctl.base.i18n.text import Text
 from labctl.base.system.atomic import is_stream, write_output
-from labctl.base.system.outputs import is_gradebook, refuse_overwrite
 from labctl.classroom.exercises.folders import by_id
 from labctl.classroom.exercises.names import public_name
 from labctl.classroom.grader.grading import Graded
 from labctl.classroom.lms import advice, layouts
 from labctl.classroom.lms.gradebook import CLASS_TABLE, Gradebook, Sheet
 from labctl.classroom.reports.terminal import scoring_rules
+from labctl.core.files.outputs import is_gradebook, refuse_overwrite
 
 _REPLACEMENTS = "replacements"
 

@@ -10,12 +10,12 @@ import typer
 
 from labctl.base.console.theme import Mark
 from labctl.base.errors import ASKED_FALSE, DONE, USAGE, LabError
-from labctl.base.system.home import has_started_exercise
 from labctl.cli.commands import completers
 from labctl.cli.commands.common import TEXT_RE, BasePort, OutputFile, WebPort, format_of
 from labctl.core.execution.context import Context
 from labctl.core.execution.declaration import Command, command
 from labctl.core.execution.params import Traits
+from labctl.core.files.home import has_started_exercise
 
 GRADE_FORMATS = tuple(
     "text json junit csv html markdown gradescope github nbgrader moodle canvas".split()

@@ -8,7 +8,7 @@ from collections.abc import Iterable
 from contextlib import suppress
 from pathlib import Path
 
-from labctl.base.system.home import home, lab_names
+from labctl.core.files.home import home, lab_names
 
 ROLES = ("leader", "follower", "followers", "observers", "voters", "up", "down", "all")
 
@@ -30,7 +30,7 @@ def nodes(folder: Path) -> Iterable[str]:
 
 def programs(folder: Path) -> Iterable[str]:
     """Return the names of the lab's programs."""
-    from labctl.base.system.program_files import program_names
+    from labctl.core.files.program_files import program_names
 
     return program_names(folder)
 

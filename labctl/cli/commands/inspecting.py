@@ -79,8 +79,8 @@ def _story_target(ctx: Context, targets: list[str], run: str) -> str:
 
     if names_nodes(targets):
         return ""
-    from labctl.base.system.program_files import program_names
     from labctl.cli.reports.client_story import asks_for_story, clients_named
+    from labctl.core.files.program_files import program_names
 
     target = re.sub(r"^client (?=\w+$)", "client:", " ".join(targets))
     if asks_for_story(target) or (not run and target in program_names(ctx.folder)):
@@ -171,8 +171,8 @@ def export(
     real_time: bool = False,
 ) -> None:
     """Export a recording as a diagram, an HTML page or text."""
-    from labctl.base.system.outputs import refuse_overwrite
     from labctl.cli.reports.export import TimeOptions, draw
+    from labctl.core.files.outputs import refuse_overwrite
     from labctl.core.lab.runs import find
     from labctl.web.pictures.saving import save
 

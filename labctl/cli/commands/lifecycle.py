@@ -8,7 +8,6 @@ import typer
 
 from labctl.base.console.results import Result
 from labctl.base.errors import CONFLICT, DONE, USAGE, LabError
-from labctl.base.system.home import default_runtime, has_started_exercise
 from labctl.cli.commands import completers
 from labctl.cli.commands.common import (
     NAMED_RE,
@@ -21,6 +20,7 @@ from labctl.cli.commands.programs import program_files, users_environment
 from labctl.core.execution.context import Context, lab_name
 from labctl.core.execution.declaration import Access, command
 from labctl.core.execution.params import Traits
+from labctl.core.files.home import default_runtime, has_started_exercise
 
 if TYPE_CHECKING:
     from labctl.core.config.topology import LabSpec
@@ -106,9 +106,9 @@ def up(
 
 def _create_or_start(ctx: Context, spec: "LabSpec", options: _RunOptions) -> int:
     """Check the options against the lab, bring the lab up, and print its status."""
-    from labctl.base.system.ownership import check_free, remove_files
     from labctl.core.config.capabilities import VirtualTime, has
     from labctl.core.execution.simulated import run_in_virtual_time
+    from labctl.core.files.ownership import check_free, remove_files
     from labctl.core.lab.status import status_of
     from labctl.core.operations.ended_lab import retire_ended_lab
     from labctl.core.operations.up import up
@@ -168,9 +168,9 @@ def _new_script(
     ctx: Context, seed: int | None, bug: str | None, rules: Path | None
 ) -> "Script":
     """Return an empty command script for a new simulated lab, with its seed and bug."""
-    from labctl.base.system.ownership import has_server_data
     from labctl.base.usercode.source import read_source
     from labctl.core.config.code_store import store_source
+    from labctl.core.files.ownership import has_server_data
     from labctl.core.runtimes.sim_script import Script
 
     if has_server_data(ctx.folder):  # of a lab that lost its lab.json

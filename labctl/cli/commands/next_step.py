@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING
 from labctl.base.console.roles import Role
 from labctl.base.errors import USAGE, LabError, NoLab
 from labctl.base.i18n.text import Text
-from labctl.base.system.home import DOWN_MARKER, may_be_in_exercise
 from labctl.core.execution.context import Context, Outcome
 from labctl.core.execution.declaration import Access, names_of
+from labctl.core.files.home import DOWN_MARKER, may_be_in_exercise
 
 if TYPE_CHECKING:
     from labctl.classroom.attempts.attempt import Attempt

@@ -11,7 +11,7 @@ from labctl.core.execution.declaration import Access, command
 from labctl.core.execution.params import Traits
 
 if TYPE_CHECKING:
-    from labctl.base.system.program_files import ProgramFile
+    from labctl.core.files.program_files import ProgramFile
 
 
 def _no_command() -> LabError:
@@ -69,7 +69,7 @@ def users_environment(ctx: Context) -> Mapping[str, str]:
 
 def program_files(ctx: Context) -> "list[ProgramFile]":
     """Return the files of the command's programs, in its order."""
-    from labctl.base.system.program_files import read_programs
+    from labctl.core.files.program_files import read_programs
 
     files = {program.name: program for program in read_programs(ctx.folder)}
     return [files[name] for name in ctx.programs if name in files]

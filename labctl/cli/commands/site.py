@@ -27,7 +27,7 @@ def site(
     """Build the lab as a website that runs in any browser."""
     import asyncio
 
-    from labctl.base.system.outputs import refuse_overwrite
+    from labctl.core.files.outputs import refuse_overwrite
     from labctl.site import build
     from labctl.site.serve import serve
     from labctl.web.live.serve import Address

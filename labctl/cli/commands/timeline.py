@@ -10,12 +10,12 @@ import typer
 from labctl.base.console.results import Result
 from labctl.base.errors import NO_MATCH, USAGE, LabError
 from labctl.base.i18n.text import Text
-from labctl.base.system.home import has_started_exercise
 from labctl.cli.commands import completers
 from labctl.cli.commands.common import RecordingArgument
 from labctl.core.execution.context import Context
 from labctl.core.execution.declaration import Access, command
 from labctl.core.execution.params import Traits
+from labctl.core.files.home import has_started_exercise
 
 timeline_command = partial(command, topic="stepping")
 
@@ -64,9 +64,9 @@ def go(ctx: Context) -> None:
 def undo(ctx: Context, count: Annotated[int, typer.Argument(min=1)] = 1) -> None:
     """Take back the last commands of a simulated lab."""
     from labctl.base.system import clock
-    from labctl.base.system.home import lab_folder
     from labctl.core.config.rewrites import reporting_rewrites
     from labctl.core.execution.simulated import simulation_of
+    from labctl.core.files.home import lab_folder
     from labctl.core.lab.conclusion import conclude
     from labctl.core.runtimes.sim_script import CachedClock, read_script, simulated
 

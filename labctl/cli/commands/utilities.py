@@ -62,8 +62,8 @@ def sim(
     gallery: Annotated[Path | None, typer.Option(metavar="FOLDER")] = None,
 ) -> int:
     """Run random schedules in the simulator; exit 8 if a guarantee is broken."""
-    from labctl.base.system.outputs import refuse_overwrite
     from labctl.cli.reports.simulation import SimRequest, list_bugs, simulate
+    from labctl.core.files.outputs import refuse_overwrite
 
     run_options = (*SimRequest._fields, "export")
     if bugs:

@@ -9,9 +9,9 @@ from labctl.base.console.content import Content
 from labctl.base.console.results import Json, Result, Status
 from labctl.base.errors import LabError
 from labctl.base.i18n.text import Text
-from labctl.base.system.home import lab_folder, lab_names
 from labctl.core.config.capabilities import VirtualTime, has
 from labctl.core.config.topology import Topology, load
+from labctl.core.files.home import lab_folder, lab_names
 from labctl.core.lab.resources import LEFT_OVER, Inventory, find, is_listed, ownership
 from labctl.core.operations.prune import description
 from labctl.core.runtimes.base import Resource

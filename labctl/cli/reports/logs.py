@@ -8,8 +8,8 @@ from operator import itemgetter
 from labctl.base.console.console import Console
 from labctl.base.i18n.text import Text
 from labctl.base.system import clock
-from labctl.base.system.program_log import KEEPER, LogLine, LogTail
 from labctl.core.config.capabilities import HostProcesses, has
+from labctl.core.files.program_log import KEEPER, LogLine, LogTail
 from labctl.core.lab.open_lab import OpenLab
 from labctl.core.lab.status import select_sids
 

@@ -10,13 +10,13 @@ from labctl.base.console.results import Json, ProgramStatus, Result, Status
 from labctl.base.console.roles import Role
 from labctl.base.console.theme import Mark
 from labctl.base.i18n.text import Text
-from labctl.base.system.lock import is_being_started
 from labctl.core.clients.background import running
 from labctl.core.config.capabilities import Adopted, VirtualTime, has
 from labctl.core.config.topology import DOCKER_RUN
 from labctl.core.events.lab_events import GuaranteeBroken, network_fault
 from labctl.core.faults.active import Fault, faults
 from labctl.core.faults.matrix import print_faults
+from labctl.core.files.lock import is_being_started
 from labctl.core.lab.conclusion import print_verdict
 from labctl.core.lab.divergence import mismatch_texts, mismatches
 from labctl.core.lab.open_lab import OpenLab

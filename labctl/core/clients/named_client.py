@@ -24,7 +24,6 @@ from labctl.base.errors import CONFLICT, NO_MATCH, USAGE, LabError
 from labctl.base.i18n.text import Text
 from labctl.base.system import clock
 from labctl.base.system.processes.local import is_alive
-from labctl.base.system.program_files import program_names
 from labctl.core.clients.background import (
     create_status_file,
     read_status,
@@ -56,6 +55,7 @@ from labctl.core.faults.client_targets import (
     NAMED_CLIENT,
     session_name,
 )
+from labctl.core.files.program_files import program_names
 from labctl.core.lab.open_lab import OpenLab, open_lab
 from labctl.core.runtimes.base import wait_until
 from node.wire.client import password_of

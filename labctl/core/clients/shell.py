@@ -11,7 +11,6 @@ from importlib import import_module
 from labctl.base.errors import ASKED_FALSE, DONE, USAGE, LabError
 from labctl.base.i18n.text import Text
 from labctl.base.system import clock
-from labctl.base.system.home import home
 from labctl.base.system.inputs import set_input_encoding
 from labctl.core.clients.client import Client
 from labctl.core.clients.endpoints import (
@@ -26,6 +25,7 @@ from labctl.core.clients.history import EVENT_NAMES, Event
 from labctl.core.clients.reply_output import print_line, print_shell_reply
 from labctl.core.clients.stored_input import Input
 from labctl.core.faults.client_targets import session_name
+from labctl.core.files.home import home
 from labctl.core.lab.open_lab import OpenLab
 from node.wire.client import Err
 

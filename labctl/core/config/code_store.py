@@ -10,8 +10,8 @@ from pathlib import Path
 
 from labctl.base.errors import USAGE, LabError
 from labctl.base.system.atomic import write_atomically
-from labctl.base.system.home import home
 from labctl.base.usercode.source import Source
+from labctl.core.files.home import home
 
 
 def store_source(source: Source) -> str:

@@ -7,7 +7,6 @@ from pathlib import Path
 
 from labctl.base.errors import ENVIRONMENT, LabError
 from labctl.base.system.atomic import write_atomically
-from labctl.base.system.ownership import remove_files
 from labctl.base.system.ports import LOOPBACK
 from labctl.core.config.capabilities import (
     Containers,
@@ -24,6 +23,7 @@ from labctl.core.config.topology import (
     Node,
     Topology,
 )
+from labctl.core.files.ownership import remove_files
 from node import VERSION
 from node.config.config_keys import JVM_PREFIX
 from node.config.dynamic_files import with_members

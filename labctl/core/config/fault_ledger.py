@@ -15,7 +15,6 @@ from typing import Any, NamedTuple
 
 from labctl.base.system import clock
 from labctl.base.system.atomic import load_or_create_secret, write_atomically
-from labctl.base.system.program_files import read_programs
 from labctl.base.system.small_files import read_file
 from labctl.core.events.fault_kinds import (
     CLIENT_FAULTS,
@@ -27,6 +26,7 @@ from labctl.core.events.fault_kinds import (
 )
 from labctl.core.events.lab_events import FaultSet
 from labctl.core.events.timed_faults import TimedFault
+from labctl.core.files.program_files import read_programs
 from node.usercode.parts import VARIABLES
 
 LEDGER_FILE = "faults.json"

@@ -11,9 +11,9 @@ from typing import NamedTuple
 from labctl.base.errors import ENVIRONMENT, USAGE, LabError, newer_format_error
 from labctl.base.i18n.text import Text
 from labctl.base.system.atomic import write_atomically
-from labctl.base.system.ownership import is_ours
 from labctl.base.system.ports import LOOPBACK, is_port_in_use
 from labctl.core.config.capabilities import LocalServers, VirtualTime, has
+from labctl.core.files.ownership import is_ours
 from node.usercode.parts import ELECTION, REPLICATION
 
 # Increase this whenever `lab.json` changes. Older files get defaults for the fields

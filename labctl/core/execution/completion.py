@@ -4,11 +4,11 @@ from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 
 from labctl.base.errors import LabError
-from labctl.base.system.home import lab_folder
 from labctl.core.execution.context import Caller, lab_name
 from labctl.core.execution.declaration import subcommands
 from labctl.core.execution.params import Param
 from labctl.core.execution.parser import Invocation, tokenize
+from labctl.core.files.home import lab_folder
 
 
 def complete(args: Sequence[str], prefix: str) -> dict[str, str]:

@@ -9,9 +9,9 @@ from typing import TYPE_CHECKING, NamedTuple, TextIO
 
 from labctl.base.errors import DONE, USAGE, LabError
 from labctl.base.i18n.text import LANGUAGES, Text
-from labctl.base.system.home import lab_folder
 from labctl.core.execution.language import requested_language
 from labctl.core.execution.parser import Invocation
+from labctl.core.files.home import lab_folder
 
 if TYPE_CHECKING:  # help and completion need none of these
     from labctl.base.console.console import Console

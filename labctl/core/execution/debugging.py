@@ -7,12 +7,12 @@ from typing import TYPE_CHECKING
 
 from labctl.base.errors import NO_MATCH, USAGE, LabError
 from labctl.base.i18n.text import Text
-from labctl.base.system.home import default_runtime
 from labctl.core.config import topology
 from labctl.core.config.capabilities import VirtualTime, has
 from labctl.core.execution.breakpoint_hook import handling_breakpoints
 from labctl.core.execution.context import Context
 from labctl.core.execution.parser import parse
+from labctl.core.files.home import default_runtime
 from labctl.core.runtimes.sim_script import simulated
 
 if TYPE_CHECKING:

@@ -17,12 +17,12 @@ from labctl.base.errors import (
     os_error,
 )
 from labctl.base.i18n.text import CATALOG, Text
-from labctl.base.system.home import home, make_home_private
 from labctl.core.execution.breakpoint_hook import ignoring_breakpoints
 from labctl.core.execution.context import Caller, Context, Outcome, lab_name
 from labctl.core.execution.declaration import Access
 from labctl.core.execution.language import usable_language
 from labctl.core.execution.parser import Invocation, parse, try_tokenize
+from labctl.core.files.home import home, make_home_private
 from node import VERSION
 
 # Each is called around a command. The classroom records it, or locks the attempt, here.

@@ -5,10 +5,10 @@ from collections.abc import Callable
 from labctl.base.errors import DONE, LabError
 from labctl.base.i18n.text import Text
 from labctl.base.system import clock
-from labctl.base.system.home import DOWN_MARKER
-from labctl.base.system.lock import is_being_started
 from labctl.core.execution.context import Context
 from labctl.core.execution.simulated import run_simulated
+from labctl.core.files.home import DOWN_MARKER
+from labctl.core.files.lock import is_being_started
 from labctl.core.lab.open_lab import OpenLab
 from labctl.core.runtimes.sim_script import simulated
 

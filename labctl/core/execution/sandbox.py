@@ -21,7 +21,6 @@ from labctl.base.console.streams import redirected
 from labctl.base.errors import USAGE, LabError
 from labctl.base.i18n.text import ENGLISH
 from labctl.base.system import clock
-from labctl.base.system.home import environment
 from labctl.base.system.small_files import read_file
 from labctl.core.events.order import causal_order
 from labctl.core.events.recorder import FILE
@@ -29,6 +28,7 @@ from labctl.core.events.recording import decode_line
 from labctl.core.events.signatures import signed_lines
 from labctl.core.execution.context import Caller
 from labctl.core.execution.execute import run_command_line
+from labctl.core.files.home import environment
 from labctl.core.runtimes.sim_script import (
     CachedClock,
     Script,

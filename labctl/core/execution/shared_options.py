@@ -5,9 +5,9 @@ from typing import Annotated
 
 import typer
 
-from labctl.base.system.home import lab_names
 from labctl.core.execution.params import Traits
 from labctl.core.execution.typer_adapter import params_of
+from labctl.core.files.home import lab_names
 
 _LAB_NAMES = Traits(complete=lambda _folder: lab_names())
 _WORDINGS = Traits(

@@ -12,7 +12,6 @@ from labctl.base.console.line import Action
 from labctl.base.console.theme import Mark
 from labctl.base.errors import NO_MATCH, TIMED_OUT, USAGE, LabError
 from labctl.base.i18n.text import Text
-from labctl.base.system.program_files import program_names
 from labctl.core.config.capabilities import Containers, has
 from labctl.core.events.fault_kinds import ALL_CLIENTS, CLIENT_FAULTS, ClientFault
 from labctl.core.events.lab_events import FaultSet
@@ -26,6 +25,7 @@ from labctl.core.faults.client_targets import (
 )
 from labctl.core.faults.inject import inject, next_fault_id
 from labctl.core.faults.outcome import conclude_fault, skips_settling
+from labctl.core.files.program_files import program_names
 from labctl.core.lab.conclusion import conclude
 from labctl.core.lab.monitor import EventMonitor
 from labctl.core.lab.open_lab import OpenLab

@@ -11,10 +11,10 @@ from pathlib import Path
 
 from labctl.base.console.json_console import JsonConsole
 from labctl.base.errors import LabError, LabLocked
-from labctl.base.system.lock import TIMEKEEPER_COMMAND, locked
 from labctl.core.config.fault_ledger import Ledger
 from labctl.core.config.topology import load
 from labctl.core.faults.inject import expire_fault
+from labctl.core.files.lock import TIMEKEEPER_COMMAND, locked
 from labctl.core.lab.open_lab import OpenLab
 
 _POLL_S = 1.0  # how often to check whether the fault was healed early

@@ -20,7 +20,6 @@ from typing import TYPE_CHECKING
 from labctl.base.errors import LabError
 from labctl.base.system import clock
 from labctl.base.system.atomic import write_atomically
-from labctl.base.system.lock import locked_if_free
 from labctl.core.config.capabilities import ContainerControl, Sighting, VirtualTime, has
 from labctl.core.config.fault_ledger import Ledger
 from labctl.core.events.fault_kinds import CONTAINER_FAULTS
@@ -29,6 +28,7 @@ from labctl.core.events.lab_events import (
     NodeResumed,
     NodeStartedOutside,
 )
+from labctl.core.files.lock import locked_if_free
 from labctl.core.lab.admin import admin_client
 from labctl.core.lab.fault_sync import (
     apply_container_faults,

@@ -21,9 +21,6 @@ from labctl.base.errors import NO_MATCH, LabError, NoLab
 from labctl.base.i18n.quoting import lab_option
 from labctl.base.i18n.text import Text
 from labctl.base.system import clock
-from labctl.base.system.home import DOWN_MARKER, default_runtime, lab_folder
-from labctl.base.system.lock import is_being_started, locked
-from labctl.base.system.ownership import remove_lab_folder
 from labctl.core.config.capabilities import (
     Adopted,
     HostProcesses,
@@ -38,6 +35,9 @@ from labctl.core.config.topology import Topology, load, save
 from labctl.core.events.fault_kinds import EVERY_MESSAGE, Effect
 from labctl.core.events.lab_events import LabOpened, QuorumRuleChanged
 from labctl.core.events.verdict.decision import Verdict
+from labctl.core.files.home import DOWN_MARKER, default_runtime, lab_folder
+from labctl.core.files.lock import is_being_started, locked
+from labctl.core.files.ownership import remove_lab_folder
 from labctl.core.lab.admin import AdminClient, admin_client
 from labctl.core.lab.change_detector import ChangeDetector
 from labctl.core.lab.fault_sync import end_orphaned_fault, reconcile_faults

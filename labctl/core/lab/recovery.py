@@ -12,10 +12,10 @@ from labctl.base.console.console import Console
 from labctl.base.errors import LabError
 from labctl.base.i18n.text import Text
 from labctl.base.system.atomic import write_secret
-from labctl.base.system.home import home
 from labctl.core.config.capabilities import EngineProvisioning
 from labctl.core.config.fault_ledger import TOKEN_FILE
 from labctl.core.config.topology import Topology, from_json, save
+from labctl.core.files.home import home
 from labctl.core.runtimes import servers
 from labctl.core.runtimes.owner import LabelTest, names_folder
 from labctl.core.runtimes.registry import make_runtime

@@ -1,6 +1,6 @@
 """Finds the labs' resources on this machine, even without their state folders.
 
-Only what passes the rule in `system/ownership.py` is a resource. Each names its state
+Only what passes the rule in `files/ownership.py` is a resource. Each names its state
 folder, and is classified as:
 
     of a lab    the folder has a lab and, for a process, records that process
@@ -18,19 +18,19 @@ from typing import NamedTuple
 
 from labctl.base.errors import PARTLY, LabError
 from labctl.base.i18n.text import Text
-from labctl.base.system import layout
-from labctl.base.system.home import home, lab_folder
-from labctl.base.system.lock import locked
-from labctl.base.system.ownership import (
+from labctl.base.system.processes.local import nodes
+from labctl.core.config.capabilities import Containers, has
+from labctl.core.config.topology import load
+from labctl.core.files import layout
+from labctl.core.files.home import home, lab_folder
+from labctl.core.files.lock import locked
+from labctl.core.files.ownership import (
     contents,
     is_ours,
     is_same_folder,
     remove_files,
     trash_of,
 )
-from labctl.base.system.processes.local import nodes
-from labctl.core.config.capabilities import Containers, has
-from labctl.core.config.topology import load
 from labctl.core.runtimes.base import Resource
 from labctl.core.runtimes.local import check_unlocked
 

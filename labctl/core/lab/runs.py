@@ -23,19 +23,19 @@ from labctl.base.errors import NO_MATCH, USAGE, LabError, NoLab, newer_format_er
 from labctl.base.i18n.text import Text
 from labctl.base.system import clock
 from labctl.base.system.atomic import write_atomically
-from labctl.base.system.home import home, lab_folder, lab_names
 from labctl.base.system.inputs import read_limited
-from labctl.base.system.outputs import (
-    GZIP_MAGIC,
-    HEAD_BYTES,
-    holds_submission,
-    starts_submission,
-)
 from labctl.core.config.capabilities import Adopted, VirtualTime, has
 from labctl.core.config.starts import may_reconfigure
 from labctl.core.events.lines import batches, in_time_order
 from labctl.core.events.recorder import pending_since_ms
 from labctl.core.events.recording import Parse, Recording, parse, parse_condensed
+from labctl.core.files.home import home, lab_folder, lab_names
+from labctl.core.files.outputs import (
+    GZIP_MAGIC,
+    HEAD_BYTES,
+    holds_submission,
+    starts_submission,
+)
 from labctl.core.lab.open_lab import OpenLab, find_topology, missing_lab_hint, open_lab
 from labctl.core.lab.saved_members import record_java_members
 from labctl.core.runtimes.java.streams import event_streams

@@ -16,7 +16,6 @@ from labctl.base.i18n.decoding import decode_text
 from labctl.base.i18n.text import Text
 from labctl.base.system import clock
 from labctl.base.system.inputs import read_limited
-from labctl.base.system.lock import locked
 from labctl.core.clients.client import Client
 from labctl.core.clients.endpoints import client_session, nodes_by_port, with_timeout
 from labctl.core.clients.execute import ERROR_NAMES, execute_command
@@ -24,6 +23,7 @@ from labctl.core.clients.grammar import Command, parse_command
 from labctl.core.clients.history import EVENT_NAMES, Call, Event
 from labctl.core.clients.steps import run_in_steps
 from labctl.core.config.topology import JAVA, LabSpec, free_base_port
+from labctl.core.files.lock import locked
 from labctl.core.lab.open_lab import OpenLab
 from labctl.core.operations.rollback import kill_nodes
 from labctl.core.operations.up import up

@@ -10,10 +10,6 @@ from labctl.base.console.theme import Mark
 from labctl.base.errors import CONFLICT, ENVIRONMENT, NO_SPACE_ERRNOS, LabError
 from labctl.base.i18n.text import Text
 from labctl.base.system import clock
-from labctl.base.system.home import default_runtime, lab_folder, lab_names
-from labctl.base.system.lock import lock_holder, locked
-from labctl.base.system.ownership import contents, remove_files, remove_if_empty
-from labctl.base.system.program_files import read_programs
 from labctl.core.clients.background import stop_all as end_helpers
 from labctl.core.config.capabilities import (
     Adopted,
@@ -28,6 +24,10 @@ from labctl.core.config.starts import read_starts
 from labctl.core.config.topology import Topology, load
 from labctl.core.events.lab_events import NodeEnded
 from labctl.core.faults.signals import end_processes
+from labctl.core.files.home import default_runtime, lab_folder, lab_names
+from labctl.core.files.lock import lock_holder, locked
+from labctl.core.files.ownership import contents, remove_files, remove_if_empty
+from labctl.core.files.program_files import read_programs
 from labctl.core.lab.open_lab import OpenLab
 from labctl.core.lab.resources import Inventory, find, foreign_paths, is_in_this_home
 from labctl.core.lab.runs import archive_lab, run_id

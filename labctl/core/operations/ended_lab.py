@@ -2,10 +2,10 @@
 
 from labctl.base.console.console import Console
 from labctl.base.i18n.text import Text
-from labctl.base.system.home import lab_folder
-from labctl.base.system.lock import locked
 from labctl.core.config import topology as plans
 from labctl.core.config.capabilities import Adopted, has
+from labctl.core.files.home import lab_folder
+from labctl.core.files.lock import locked
 from labctl.core.lab.open_lab import open_lab
 
 

@@ -6,7 +6,6 @@ from collections.abc import Sequence
 from labctl.base.console.console import Console
 from labctl.base.errors import CONFLICT, USAGE, LabError
 from labctl.base.i18n.text import Text
-from labctl.base.system.home import lab_folder
 from labctl.base.system.ports import LOOPBACK
 from labctl.core.config import topology as plans
 from labctl.core.config.adopt import adopt, matches, new_members
@@ -18,6 +17,7 @@ from labctl.core.config.capabilities import (
     has,
 )
 from labctl.core.config.topology import MAX_NODES_UNCONFIRMED, LabSpec, Topology
+from labctl.core.files.home import lab_folder
 from labctl.core.lab.open_lab import OpenLab, find_topology
 from labctl.core.operations.config_checks import BEFORE_ADOPTING
 from labctl.core.operations.progress import waiting

@@ -6,9 +6,9 @@ from labctl.base.console.console import Console
 from labctl.base.errors import ENVIRONMENT, LabError
 from labctl.base.i18n.text import Text
 from labctl.base.system.ephemeral_ports import ephemeral_range
-from labctl.base.system.home import lab_folder
 from labctl.base.system.ports import describe_listener, is_port_in_use
 from labctl.core.config.topology import Topology
+from labctl.core.files.home import lab_folder
 from labctl.core.runtimes.port_owner import other_lab_on
 
 

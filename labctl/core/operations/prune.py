@@ -7,8 +7,8 @@ from labctl.base.console.console import Console
 from labctl.base.console.theme import Mark
 from labctl.base.errors import USAGE, LabError
 from labctl.base.i18n.text import Text
-from labctl.base.system.home import home
-from labctl.base.system.ownership import remove_if_empty
+from labctl.core.files.home import home
+from labctl.core.files.ownership import remove_if_empty
 from labctl.core.lab.resources import (
     count_attempts,
     find,

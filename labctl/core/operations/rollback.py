@@ -7,9 +7,9 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from labctl.base.errors import TIMED_OUT, LabError, NotSettled, SlowStart, StartFailed
 from labctl.base.i18n.text import Text
-from labctl.base.system.home import home
-from labctl.base.system.ownership import has_server_data, remove_files
 from labctl.core.events.lab_events import NodeEnded
+from labctl.core.files.home import home
+from labctl.core.files.ownership import has_server_data, remove_files
 from labctl.core.lab.open_lab import OpenLab
 from labctl.core.operations.progress import waiting_for_engine
 from labctl.core.runtimes.base import DOWN, wait_until

@@ -6,8 +6,6 @@ from labctl.base.console.console import Console
 from labctl.base.console.roles import Role
 from labctl.base.errors import TIMED_OUT, LabError, NotSettled
 from labctl.base.i18n.text import Text
-from labctl.base.system.home import lab_folder
-from labctl.base.system.lock import locked
 from labctl.core.config.capabilities import (
     ForwardedPorts,
     LocalServers,
@@ -17,6 +15,8 @@ from labctl.core.config.capabilities import (
 from labctl.core.config.server_config import parse_config
 from labctl.core.config.topology import LabSpec, Topology
 from labctl.core.faults.stepping import is_step_mode
+from labctl.core.files.home import lab_folder
+from labctl.core.files.lock import locked
 from labctl.core.lab.conclusion import conclude
 from labctl.core.lab.open_lab import OpenLab
 from labctl.core.lab.status import NodeView, connect_text, verdict

@@ -14,10 +14,10 @@ from labctl.base.console.console import Console
 from labctl.base.errors import DONE
 from labctl.base.i18n.text import Text
 from labctl.base.system import clock
-from labctl.base.system.home import environment, lab_folder
-from labctl.base.system.ownership import contents
 from labctl.core.config.code_store import store_source, stored_source
 from labctl.core.config.fault_ledger import Ledger
+from labctl.core.files.home import environment, lab_folder
+from labctl.core.files.ownership import contents
 from labctl.core.lab.open_lab import OpenLab, open_lab
 from labctl.core.lab.spent_faults import remove_used_up
 from labctl.core.runtimes.base import DOWN, PAUSED, UP

@@ -14,8 +14,8 @@ from labctl.base.errors import ASKED_FALSE, CONFLICT, USAGE, LabError, ProgramFa
 from labctl.base.i18n.text import Text
 from labctl.base.system import clock
 from labctl.base.system.ports import LOOPBACK, describe_listener, is_port_in_use
-from labctl.base.system.program_files import ProgramFile, read_programs
-from labctl.base.system.program_log import STDOUT, LogLine, latest_output
+from labctl.core.files.program_files import ProgramFile, read_programs
+from labctl.core.files.program_log import STDOUT, LogLine, latest_output
 from labctl.core.lab.open_lab import OpenLab
 from labctl.core.programs.command_line import passes_address
 from labctl.core.programs.requests import ask

@@ -6,11 +6,11 @@ from pathlib import Path
 
 from labctl.base.errors import LabError
 from labctl.base.system.processes.family import Family, Member
-from labctl.base.system.program_files import ProgramFile, read_pids, write_pids
-from labctl.base.system.program_log import ENDED, KEEPER, LogWriter
 from labctl.core.config.topology import load
 from labctl.core.events.lab_events import ProgramChanged
 from labctl.core.events.recorder import Recorder
+from labctl.core.files.program_files import ProgramFile, read_pids, write_pids
+from labctl.core.files.program_log import ENDED, KEEPER, LogWriter
 from labctl.core.programs.requests import asking
 from labctl.core.runtimes.base import wait_until
 

@@ -19,8 +19,11 @@ from labctl.base.system import clock
 from labctl.base.system.processes.family import Family, Member
 from labctl.base.system.processes.sockets import Socket, sockets_of
 from labctl.base.system.processes.table import cpu_seconds
-from labctl.base.system.program_files import ProgramFile, read_program, write_pids
-from labctl.base.system.program_log import (
+from labctl.core.config.topology import load
+from labctl.core.events.lab_events import ProgramChanged, ProgramConnected
+from labctl.core.events.recorder import Recorder
+from labctl.core.files.program_files import ProgramFile, read_program, write_pids
+from labctl.core.files.program_log import (
     ENDED,
     KEEPER,
     STARTED,
@@ -28,9 +31,6 @@ from labctl.base.system.program_log import (
     STDOUT,
     LogWriter,
 )
-from labctl.core.config.topology import load
-from labctl.core.events.lab_events import ProgramChanged, ProgramConnected
-from labctl.core.events.recorder import Recorder
 from labctl.core.programs.direct import DirectConnections
 from labctl.core.programs.launch import Process, has_children, launch
 from labctl.core.programs.naming import NamingRelay

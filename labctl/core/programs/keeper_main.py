@@ -18,8 +18,8 @@ from contextlib import suppress
 from pathlib import Path
 
 from labctl.base.system.processes.family import Family
-from labctl.base.system.program_files import read_program
 from labctl.base.system.relay import LOOPBACK
+from labctl.core.files.program_files import read_program
 from labctl.core.programs.ending import kill_family, listed_processes
 from labctl.core.programs.keeper import Keeper
 from labctl.core.programs.keeper_start import serve_forks

@@ -6,8 +6,8 @@ import subprocess
 import sys
 from collections.abc import Mapping, Sequence
 
-from labctl.base.system.program_files import ProgramFile
 from labctl.base.system.relay import LOOPBACK
+from labctl.core.files.program_files import ProgramFile
 from labctl.core.programs.command_line import executable_of, filled
 
 # Gradle would hand the program to a daemon that other copies share.

@@ -9,9 +9,9 @@ from labctl.base.console.content import Content
 from labctl.base.console.glyphs import one_line
 from labctl.base.console.results import ProgramStatus
 from labctl.base.i18n.text import Text
-from labctl.base.system.program_files import read_programs
-from labctl.base.system.program_log import STDOUT, latest_output
 from labctl.core.events.lab_events import ProgramChanged, ProgramConnected
+from labctl.core.files.program_files import read_programs
+from labctl.core.files.program_log import STDOUT, latest_output
 
 _STATE_AFTER = {
     "started": "running",

@@ -12,8 +12,8 @@ from dataclasses import dataclass
 from typing import IO
 
 from labctl.base.system import clock
-from labctl.base.system.program_log import STDERR, STDIN, STDOUT, LogWriter
 from labctl.core.events.lab_events import OutputUnrecorded, ProgramPrinted, ProgramTyped
+from labctl.core.files.program_log import STDERR, STDIN, STDOUT, LogWriter
 from labctl.core.programs.crash_summary import CrashSummary
 from labctl.core.programs.terminal_text import plain
 from node.budgets import SECOND_MS, Budget, Rate

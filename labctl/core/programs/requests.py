@@ -12,7 +12,7 @@ from typing import Any
 
 from labctl.base.errors import CONFLICT, LabError, ProgramFailed
 from labctl.base.system.ports import LOOPBACK
-from labctl.base.system.program_files import ProgramFile
+from labctl.core.files.program_files import ProgramFile
 
 REQUEST_BYTES_MAX = 1 << 20
 _PROGRAMS_FAULTS = ("program.state.ended", "program.input.full", "program.input.closed")

@@ -6,8 +6,8 @@ from contextlib import contextmanager, nullcontext, suppress
 from labctl.base.errors import ENVIRONMENT, NO_MATCH, USAGE, LabError, ProgramFailed
 from labctl.base.i18n.text import Text
 from labctl.base.system import clock
-from labctl.base.system.program_files import ProgramFile
 from labctl.core.faults.client_faults import apply_to_sessions
+from labctl.core.files.program_files import ProgramFile
 from labctl.core.lab.open_lab import OpenLab
 from labctl.core.programs.ending import kill_programs
 from labctl.core.programs.listing import program_states

@@ -19,11 +19,11 @@ from labctl.base.i18n.quoting import join_command
 from labctl.base.i18n.text import Text
 from labctl.base.system import clock
 from labctl.base.system.processes.local import start_time
-from labctl.base.system.program_files import ProgramFile, read_program, write_program
-from labctl.base.system.program_log import latest_output
 from labctl.base.system.virtual_env import activation_command
 from labctl.core.config.capabilities import Containers, has
 from labctl.core.events.lab_events import ProgramChanged
+from labctl.core.files.program_files import ProgramFile, read_program, write_program
+from labctl.core.files.program_log import latest_output
 from labctl.core.lab.open_lab import OpenLab
 from labctl.core.programs.command_line import checked_command, passes_address
 from labctl.core.programs.crash_summary import may_lack_address

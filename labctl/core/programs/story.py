@@ -9,9 +9,9 @@ from math import inf
 from labctl.base.console.line import Line
 from labctl.base.i18n.text import Text
 from labctl.base.system import clock
-from labctl.base.system.program_files import program_names
 from labctl.core.events.recording import parse_with_clients
 from labctl.core.events.settled import blocked_links, settled
+from labctl.core.files.program_files import program_names
 from labctl.core.lab.conclusion import conclude
 from labctl.core.lab.monitor import Hooks
 from labctl.core.lab.open_lab import OpenLab

@@ -5,9 +5,9 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from labctl.base.errors import CONFLICT, NO_MATCH, USAGE, LabError
-from labctl.base.system.program_files import program_names
 from labctl.core.config.selectors import is_node_selector
 from labctl.core.faults.client_targets import named_client_path, resolve_client
+from labctl.core.files.program_files import program_names
 from labctl.core.lab.open_lab import OpenLab
 from labctl.core.lab.session_names import read_owners
 

@@ -8,9 +8,9 @@ from typing import IO, TYPE_CHECKING
 
 from labctl.base.errors import CONFLICT, LabError
 from labctl.base.system.atomic import write_atomically
-from labctl.base.system.layout import SERVER_DATA
-from labctl.base.system.lock import lock_holder
-from labctl.base.system.ownership import remove_lab_folder
+from labctl.core.files.layout import SERVER_DATA
+from labctl.core.files.lock import lock_holder
+from labctl.core.files.ownership import remove_lab_folder
 from labctl.core.runtimes.base import LineTail, Runtime
 from labctl.core.runtimes.files import FileTail, last_lines, log_files, saved_lines
 from node.system.folder_lock import LOCK_FILE

@@ -13,8 +13,8 @@ from functools import partial
 from pathlib import Path
 
 from labctl.base.system.atomic import write_atomically
-from labctl.base.system.ownership import is_same_folder
 from labctl.core.config.fault_ledger import token
+from labctl.core.files.ownership import is_same_folder
 from labctl.core.runtimes.base import Resource
 
 LAB = "quorumlab.lab"

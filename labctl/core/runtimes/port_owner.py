@@ -4,8 +4,8 @@ import contextlib
 from pathlib import Path
 
 from labctl.base.errors import LabError
-from labctl.base.system.home import user_lab_folders
 from labctl.core.config import topology as plans
+from labctl.core.files.home import user_lab_folders
 from labctl.core.runtimes.base import DOWN
 from labctl.core.runtimes.registry import make_runtime
 

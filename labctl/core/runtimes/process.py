@@ -18,13 +18,13 @@ from labctl.base.errors import ENVIRONMENT, LabError
 from labctl.base.i18n.text import Text
 from labctl.base.shipped import our_environment, python
 from labctl.base.system.atomic import write_atomically
-from labctl.base.system.ownership import is_same_folder
 from labctl.base.system.processes import table
 from labctl.base.system.processes.local import BOOT, node_process, nodes
 from labctl.base.system.processes.spawn import spawn
 from labctl.core.config.capabilities import ProcessCapabilities
 from labctl.core.config.fault_ledger import environment as lab_environment
 from labctl.core.config.topology import Topology
+from labctl.core.files.ownership import is_same_folder
 from labctl.core.runtimes.base import DOWN, PAUSED, UP, NodeRun, Signal
 from labctl.core.runtimes.local import LocalFiles
 from labctl.core.runtimes.source import source_digest

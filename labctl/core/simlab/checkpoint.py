@@ -21,8 +21,8 @@ from labctl.base.system.atomic import (
     naming_errors,
     write_atomically,
 )
-from labctl.base.system.ownership import contents, remove_files
 from labctl.base.system.small_files import read_file
+from labctl.core.files.ownership import contents, remove_files
 from labctl.core.runtimes.sim_script import BUSY_MARKER, Script, loaded_source_ns
 from node import VERSION
 from simulator.lab.machine import Events, VirtualMachine

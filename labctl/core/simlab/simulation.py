@@ -30,12 +30,12 @@ from labctl.base.errors import (
 )
 from labctl.base.i18n.text import Text
 from labctl.base.system import clock
-from labctl.base.system.ownership import remove_files, remove_if_empty
 from labctl.base.system.server_source import SourceError
 from labctl.base.usercode.source import CodeError
 from labctl.core.config.code_store import stored_source
 from labctl.core.config.rewrites import reporting_rewrites
 from labctl.core.events.lines import in_time_order
+from labctl.core.files.ownership import remove_files, remove_if_empty
 from labctl.core.lab import runs
 from labctl.core.narration.guarantees import record_verdicts
 from labctl.core.runtimes.sim_script import (

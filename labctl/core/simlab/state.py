@@ -13,8 +13,8 @@ from pathlib import Path
 
 from labctl.base.system import clock
 from labctl.base.system.atomic import replacing_file, write_atomically
-from labctl.base.system.lock import locked
-from labctl.base.system.ownership import remove_if_empty
+from labctl.core.files.lock import locked
+from labctl.core.files.ownership import remove_if_empty
 from labctl.core.runtimes.sim import cached_status_of
 from labctl.core.runtimes.sim_script import (
     BUSY_MARKER,

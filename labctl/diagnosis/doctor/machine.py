@@ -16,9 +16,9 @@ from labctl.base.errors import LabError
 from labctl.base.i18n.quoting import join_command
 from labctl.base.i18n.text import Text
 from labctl.base.system.ephemeral_ports import ephemeral_range
-from labctl.base.system.home import home, lab_folder, lab_names
 from labctl.base.system.ports import describe_listener, is_port_in_use
 from labctl.core.config.topology import Topology, load
+from labctl.core.files.home import home, lab_folder, lab_names
 from labctl.core.lab.resources import LEFT_OVER, find, is_listed, ownership
 from labctl.core.runtimes.base import DOWN
 from labctl.core.runtimes.registry import make_runtime

@@ -17,13 +17,13 @@ from labctl.base.console.console import Console
 from labctl.base.console.theme import Mark
 from labctl.base.errors import ENVIRONMENT, LabError
 from labctl.base.i18n.text import Text
-from labctl.base.system.lock import is_being_started
 from labctl.core.config.topology import Topology, load
 from labctl.core.events.cluster_state import ClusterState
 from labctl.core.events.recording import parse_condensed
 from labctl.core.execution.context import Context
 from labctl.core.execution.following import follow_labs
 from labctl.core.faults import stepping
+from labctl.core.files.lock import is_being_started
 from labctl.core.lab.monitor import Hooks
 from labctl.core.lab.open_lab import OpenLab
 from labctl.core.lab.runs import current_recording, follow

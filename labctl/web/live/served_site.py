@@ -4,8 +4,8 @@ import json
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager, suppress
 
-from labctl.base.system.home import home
-from labctl.base.system.lock import lock_holder, locked_in_turn
+from labctl.core.files.home import home
+from labctl.core.files.lock import lock_holder, locked_in_turn
 from node.system.folder_lock import LockHeldError
 
 _LOCK = ".site.lock"  # so the address goes with its server, however that ends

@@ -9,7 +9,7 @@ from labctl.base.console.theme import Mark
 from labctl.base.errors import ENVIRONMENT, LabError
 from labctl.base.i18n.text import Text
 from labctl.base.system.atomic import write_output
-from labctl.base.system.outputs import refuse_overwrite
+from labctl.core.files.outputs import refuse_overwrite
 
 
 def save(file: Path, content: str, console: Console) -> None:

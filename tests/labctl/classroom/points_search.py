@@ -9,7 +9,7 @@ import re
 from collections import Counter
 from random import Random
 
-from labctl.base.system.home import environment
+from labctl.core.files.home import environment
 from labctl.site.card import card
 from tests.labctl.core.forecasts.sentences import find, pattern_of
 

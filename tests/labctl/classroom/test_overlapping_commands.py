@@ -7,7 +7,6 @@ from itertools import permutations
 import pytest
 
 from labctl.base.errors import CONFLICT
-from labctl.base.system import lock
 from labctl.classroom.attempts import journaling, storage, submission
 from labctl.classroom.attempts.step_status import current_status
 from labctl.classroom.journal import (
@@ -22,6 +21,7 @@ from labctl.classroom.journal import (
 )
 from labctl.core.execution.context import Caller
 from labctl.core.execution.execute import run_command_line
+from labctl.core.files import lock
 from tests.support.desk import Desk
 
 

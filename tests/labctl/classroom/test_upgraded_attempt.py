@@ -8,10 +8,10 @@ import subprocess
 import pytest
 
 from labctl.base.console.console import Console
-from labctl.base.system.home import environment
 from labctl.classroom.attempts.step_status import current_status
 from labctl.classroom.exercises import folders, library
 from labctl.classroom.exercises.exercise import fill
+from labctl.core.files.home import environment
 from tests.support.desk import Desk
 from tests.support.messages import says
 from tests.support.next_release import next_release

@@ -182,8 +182,8 @@ IN_PLACE = {
     "core/simlab/checkpoint.py": "logs, which the lab's script reproduces",
     "base/system/atomic.py": "it implements the safe writes",
     "base/system/folder_copy.py": "a temporary folder",
-    "base/system/lock.py": "the name of a lock's holder",
-    "base/system/program_log.py": "a program's output",
+    "core/files/lock.py": "the name of a lock's holder",
+    "core/files/program_log.py": "a program's output",
 }
 
 

@@ -14,11 +14,11 @@ from docker.models.containers import Container
 from labctl.base.errors import USAGE, LabError
 from labctl.base.i18n.text import Text
 from labctl.base.system.atomic import write_secret
-from labctl.base.system.ownership import check_free
 from labctl.core.config.fault_ledger import TOKEN_FILE, token
 from labctl.core.config.topology import COMPOSE, DOCKER_RUN, VOTER, Node, Topology, save
 from labctl.core.events.lab_events import LabOpened
 from labctl.core.events.recorder import Recorder
+from labctl.core.files.ownership import check_free
 from labctl.core.runtimes.docker import advice, engine
 from labctl.core.runtimes.docker.compose_services import (
     LAB_VARIABLE,

@@ -12,7 +12,7 @@ from labctl.base.errors import ENVIRONMENT, LabError, PullFailed
 from labctl.base.i18n.progress import ProgressUpdate
 from labctl.base.i18n.text import Text
 from labctl.base.system.atomic import write_atomically
-from labctl.base.system.home import home
+from labctl.core.files.home import home
 from labctl.core.runtimes.docker.download import Download
 from labctl.core.runtimes.docker.engine import call, find
 from labctl.core.runtimes.docker.streams import error_in, messages_of

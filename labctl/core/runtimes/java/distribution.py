@@ -12,9 +12,9 @@ from pathlib import Path
 
 from labctl.base.errors import ENVIRONMENT, LabError
 from labctl.base.system.atomic import write_atomically
-from labctl.base.system.layout import SERVER_DATA
 from labctl.base.system.processes.local import JAVA_NODE_ARGS
 from labctl.core.config.lab_configs import config_bytes
+from labctl.core.files.layout import SERVER_DATA
 from node.config.config_keys import JVM_PROPERTIES
 from node.config.properties import decode_settings, parse_properties
 

@@ -18,12 +18,12 @@ from subprocess import PIPE
 from labctl.base.errors import ENVIRONMENT, LabError
 from labctl.base.shipped import python
 from labctl.base.system.atomic import write_atomically
-from labctl.base.system.ownership import is_same_folder
 from labctl.base.system.ports import LOOPBACK
 from labctl.base.system.processes import table
 from labctl.base.system.processes.spawn import spawn
 from labctl.core.config.config_files import CONTAINER_ADMIN, CONTAINER_CLIENT
 from labctl.core.config.topology import load
+from labctl.core.files.ownership import is_same_folder
 from labctl.core.runtimes.base import wait_until
 from labctl.core.runtimes.kubernetes.cluster import Cluster, connect
 

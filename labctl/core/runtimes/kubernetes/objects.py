@@ -9,7 +9,7 @@ from pathlib import Path
 
 from labctl.base.errors import PARTLY, LabError
 from labctl.base.system.atomic import write_atomically
-from labctl.base.system.home import home
+from labctl.core.files.home import home
 from labctl.core.runtimes.base import Resource, wait_until
 from labctl.core.runtimes.kubernetes.cluster import (
     CONFIGS,

@@ -4,8 +4,8 @@ import pytest
 from rich.cells import cell_len
 
 from labctl.base.console.spans import SpanStream
-from labctl.base.system.home import environment
 from labctl.core.execution.sandbox import Sandbox
+from labctl.core.files.home import environment
 
 
 @pytest.mark.parametrize("lang", ["en", "zh"])

@@ -1,8 +1,8 @@
 """In a narrow terminal, `log` keeps each transaction on one line."""
 
 from labctl.base.console.spans import SpanStream
-from labctl.base.system.home import environment
 from labctl.core.execution.sandbox import Sandbox
+from labctl.core.files.home import environment
 
 
 def test_log_of_three_servers_is_one_table_from_62_columns_on():

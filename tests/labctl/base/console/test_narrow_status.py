@@ -3,8 +3,8 @@
 import pytest
 
 from labctl.base.console.spans import SpanStream
-from labctl.base.system.home import environment
 from labctl.core.execution.sandbox import Sandbox
+from labctl.core.files.home import environment
 
 
 @pytest.mark.system(in_quick=["en"])

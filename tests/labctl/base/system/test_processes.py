@@ -15,10 +15,10 @@ import pytest
 from labctl.base.console.console import Console
 from labctl.base.errors import ENVIRONMENT, LabError
 from labctl.base.i18n.text import Text
-from labctl.base.system.home import lab_folder
 from labctl.base.system.processes import local, table
 from labctl.base.system.processes.spawn import spawn
 from labctl.core.config.topology import LabSpec, plan, save
+from labctl.core.files.home import lab_folder
 from labctl.core.operations.down import down
 from node.system.folder_lock import take
 from tools.harness.waiting import wait_for

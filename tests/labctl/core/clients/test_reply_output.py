@@ -5,8 +5,8 @@ from collections.abc import Iterator
 import pytest
 
 from labctl.base.console.spans import SpanStream
-from labctl.base.system.home import environment
 from labctl.core.execution.sandbox import Sandbox
+from labctl.core.files.home import environment
 
 
 @pytest.fixture

@@ -5,8 +5,8 @@ from contextlib import contextmanager
 from itertools import takewhile
 
 from labctl.base.i18n.text import CATALOG
-from labctl.base.system.home import environment
 from labctl.core.execution.sandbox import Sandbox
+from labctl.core.files.home import environment
 from tests.labctl.core.forecasts.forecasts import CHECKS
 from tests.labctl.core.forecasts.labs import SimulatedLab
 from tests.labctl.core.forecasts.repairs import REPAIRS, follow_advice, next_advice

@@ -6,8 +6,8 @@ from pathlib import Path
 import pytest
 
 from labctl.base.errors import PARTLY, LabError
-from labctl.base.system.lock import locked
 from labctl.core.config.topology import LabSpec, plan, save
+from labctl.core.files.lock import locked
 from labctl.core.lab import resources as belongings
 from labctl.core.lab.resources import (
     IN_OTHER_HOME,

@@ -7,8 +7,8 @@ import pytest
 from labctl.base.console.console import Console
 from labctl.base.errors import ENVIRONMENT, LabError
 from labctl.base.i18n.text import Text
-from labctl.base.system.home import lab_folder
 from labctl.core.config.topology import LabSpec
+from labctl.core.files.home import lab_folder
 from labctl.core.operations import up
 from tools.harness.ensemble import free_ports
 

@@ -8,11 +8,11 @@ import sys
 import pytest
 
 from labctl.base.errors import USAGE, LabError
-from labctl.base.system.program_files import ProgramFile, read_programs, write_program
 from labctl.classroom.attempts.scripted_lab import ScriptedLab
 from labctl.core.execution.context import Caller
 from labctl.core.execution.execute import FINAL_HOOKS, run_command_line
 from labctl.core.execution.sandbox import Sandbox
+from labctl.core.files.program_files import ProgramFile, read_programs, write_program
 from labctl.core.programs.command_line import checked_command, filled
 from labctl.core.programs.launch import windows_command_line
 from labctl.core.programs.listing import program_states

@@ -5,8 +5,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from labctl.base.system.program_log import LogTail, LogWriter, latest_output
 from labctl.core.events.lab_events import OutputUnrecorded, ProgramPrinted, ProgramTyped
+from labctl.core.files.program_log import LogTail, LogWriter, latest_output
 from labctl.core.programs.crash_summary import CrashSummary
 from labctl.core.programs.output import OutputReader
 from labctl.core.programs.terminal_text import plain

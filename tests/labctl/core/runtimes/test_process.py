@@ -11,10 +11,10 @@ from pathlib import Path
 import pytest
 
 from labctl.base.errors import LabError
-from labctl.base.system.lock import locked
 from labctl.base.system.ports import describe_listener, is_port_in_use
 from labctl.base.system.processes import table
 from labctl.core.config.topology import LabSpec, plan
+from labctl.core.files.lock import locked
 from labctl.core.runtimes.base import DOWN, PAUSED, UP, NodeRun
 from labctl.core.runtimes.files import FileTail, last_lines
 from labctl.core.runtimes.process import ProcessRuntime, launch
@@ -244,7 +244,7 @@ def test_last_lines_handles_long_lines(tmp_path):
 
 
 def test_an_interrupt_while_locking_releases_the_lock(tmp_path, monkeypatch):
-    from labctl.base.system import lock
+    from labctl.core.files import lock
 
     def lock_then_interrupt(descriptor):
         real_take(descriptor)

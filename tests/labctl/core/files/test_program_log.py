@@ -1,5 +1,5 @@
-from labctl.base.system import program_log
-from labctl.base.system.program_log import LogTail, LogWriter, latest_output
+from labctl.core.files import program_log
+from labctl.core.files.program_log import LogTail, LogWriter, latest_output
 
 
 def test_a_reader_misses_no_line_while_old_files_are_deleted(tmp_path, monkeypatch):

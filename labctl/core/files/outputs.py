@@ -10,7 +10,7 @@ from pathlib import Path
 
 from labctl.base.errors import CONFLICT, USAGE, LabError
 from labctl.base.system.atomic import is_stream
-from labctl.base.system.home import home
+from labctl.core.files.home import home
 
 # The files of labs, recordings and attempts, which commands read without being told to.
 _STATE_GLOBS = (

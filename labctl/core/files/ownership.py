@@ -3,7 +3,7 @@
     a file        its folder holds a file in which labctl has named that folder, and
                   its own name is in `layout.py`
     a process     labctl started it, and it works in the lab's folder; see
-                  `processes/local.py`
+                  `base/system/processes/local.py`
     a container   its labels name the lab's folder; see `runtimes/owner.py`
 
 LABCTL_HOME may be any folder of the user's, so a name or a place alone proves nothing.
@@ -20,7 +20,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from labctl.base.errors import CONFLICT, LabError
-from labctl.base.system.layout import LAB, Layout
+from labctl.core.files.layout import LAB, Layout
 from node.system.sharing import LOCKS_FILES, retry_while_in_use
 
 _HEAD_BYTES = 1 << 16

@@ -4,9 +4,9 @@ import sys
 
 import pytest
 
-from labctl.base.system.home import home
 from labctl.core.execution.context import Caller
 from labctl.core.execution.execute import run_command_line
+from labctl.core.files.home import home
 
 
 @pytest.mark.parametrize(
