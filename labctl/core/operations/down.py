@@ -1,8 +1,10 @@
 """`labctl down`: stop the lab and delete it with its data; calling it twice is safe."""
 
+from collections.abc import Callable
 from contextlib import suppress
 from itertools import product
 from pathlib import Path
+from typing import NamedTuple
 
 from labctl.base.console.console import Console
 from labctl.base.console.roles import Role
@@ -157,8 +159,8 @@ def _take_down(
         with waiting_for_engine(lab, Text("down.waiting")):
             _end_programs(folder, console)
             end_helpers(folder)
-            running = _running_nodes(lab)
-            record = _stop_and_archive(lab, running)
+            stopped = _stop_nodes(lab)
+            record = _archive(lab, stopped)
             removed_names = lab.remove()
     except BaseException as error:
         lab.down_marker.unlink(missing_ok=True)  # the lab is still there
@@ -173,7 +175,7 @@ def _take_down(
     key = "down.done" if deleted_all else "down.done.without-data"
     console.result(Mark.GOOD, Text(key, params))
     if not console.summarizes:
-        _print_details(lab, running, removed_names, record)
+        _print_details(lab, stopped.sids, removed_names, record)
     for note in _what_is_left(lab.runtime):
         console.print(note)
     print_kept([folder / name for name in contents(folder).foreign], console)
@@ -225,51 +227,56 @@ def _running_nodes(lab: OpenLab) -> list[int]:
         return lab.nodes(UP, PAUSED)
 
 
-def _stop_and_archive(lab: OpenLab, running: list[int]) -> Path | None:
-    """Stop the nodes even if nothing can be written, then save the recording.
+class _StoppedNodes(NamedTuple):
+    """The nodes that `down` has stopped."""
+
+    sids: list[int]
+    unrecorded: list[int]  # those whose end could not be written to the recording
+
+
+def _stop_nodes(lab: OpenLab) -> _StoppedNodes:
+    """Kill the running nodes, even if nothing can be written."""
+    running = _running_nodes(lab)
+    boots = running_boots(lab, running)
+    with suppress(OSError):  # `_archive` records what is missing
+        lab.record_command("down", (), running)
+    stopped, unrecorded = [], []
+    for sid in running:
+        try:
+            end_processes(lab, [sid], graceful=False)
+        except LabError:
+            if not isinstance(lab.runtime, SeveralHosts):
+                raise
+            boots.pop(sid, None)  # unreachable; it ends when its resources go
+            continue
+        except OSError:
+            unrecorded.append(sid)
+        stopped.append(sid)
+    await_exit(lab, boots)
+    return _StoppedNodes(stopped, unrecorded)
+
+
+def _archive(lab: OpenLab, stopped: _StoppedNodes) -> Path | None:
+    """Complete the recording and save it.
 
     If it cannot be saved, the lab's folder stays: it has the only copy of the events,
-    which may be a student's work. A node that proves unreachable leaves `running`.
+    which may be a student's work.
     """
-    is_simulated = has(lab.topology.runtime, VirtualTime)
-    unrecorded = list(running)
-    boots = running_boots(lab, running)
+    unrecorded = list(stopped.unrecorded)
 
-    def record_down() -> None:
+    def save() -> Path | None:
         if not lab.command_id:
-            lab.record_command("down", (), running)
+            lab.record_command("down", (), stopped.sids)
         while unrecorded:
             lab.record_event(NodeEnded(unrecorded[0], "killed"))
-            del unrecorded[0]
-
-    def archive() -> Path | None:
-        record_down()
+            del unrecorded[0]  # a second try must not record it again
         return archive_lab(lab)
 
-    with suppress(OSError):  # `archive` records what is missing
-        lab.record_command("down", (), running)
-    for sid in running.copy():
-        with suppress(OSError):
-            try:
-                end_processes(lab, [sid], graceful=False)
-            except LabError:  # a cluster ends the node when its resources go
-                if not isinstance(lab.runtime, SeveralHosts):
-                    raise
-                running.remove(sid)
-                boots.pop(sid, None)
-            unrecorded.remove(sid)
-    await_exit(lab, boots)
+    if has(lab.topology.runtime, VirtualTime):
+        return save()  # on an error, the simulation undoes the whole command
     try:
-        try:
-            return archive()
-        except OSError as error:
-            if is_simulated or error.errno not in NO_SPACE_ERRNOS:
-                raise
-            _delete_node_data(lab)
-            return archive()
+        return _retry_if_full(lab, save)
     except OSError as error:
-        if is_simulated:
-            raise  # the simulation undoes the command, so nothing is stopped
         raise LabError.of(
             "down.unsaved",
             ENVIRONMENT,
@@ -278,6 +285,17 @@ def _stop_and_archive(lab: OpenLab, running: list[int]) -> Path | None:
             path=error.filename or lab.folder,
             why=error.strerror or error,
         ) from error
+
+
+def _retry_if_full(lab: OpenLab, save: Callable[[], Path | None]) -> Path | None:
+    """Call `save`; if the disk is full, make room and call it once more."""
+    try:
+        return save()
+    except OSError as error:
+        if error.errno not in NO_SPACE_ERRNOS:
+            raise
+    _delete_node_data(lab)
+    return save()
 
 
 def _delete_node_data(lab: OpenLab) -> None:
