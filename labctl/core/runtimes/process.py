@@ -201,8 +201,7 @@ class ProcessRuntime(LocalFiles, ProcessCapabilities):
         if not command:
             return command is not None  # it is exiting
         folder = self.node_folder(sid)
-        # Its nodes look like it. Another release may have it in another package.
-        if command.endswith(".fork_server"):
+        if command.endswith(" labctl.core.runtimes.fork_server"):  # a fork of it
             return table.runs_in(pid, folder)
         node = node_process(pid, command)
         if node is None:

@@ -56,8 +56,7 @@ def end(folder: Path) -> None:
 def _pid(folder: Path) -> int:
     """Return the pid of the lab's running port forwarder; 0 if there is none."""
     command = table.find(pid) if (pid := _recorded_pid(folder)) else None
-    # Another release may have this module in another package.
-    _, _, its_folder = (command or "").partition(".forwarding ")
+    _, _, its_folder = (command or "").partition(f" {__name__} ")
     return pid if is_same_folder(its_folder, folder) else 0
 
 

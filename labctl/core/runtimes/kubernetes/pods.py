@@ -161,7 +161,7 @@ class KubernetesRuntime(RemoteRuntime, KubernetesCapabilities):
             self._check_owner(old)
             self._remove_pod(f"{self.prefix}-{sid}")
         boot = secrets.token_hex(4)
-        pod = self._new_pod(sid, old)
+        pod = self._new_pod(sid)
         env = {**lab_environment(self.folder, sid), "QUORUMLAB_BOOT": boot}
         container_of(pod)["env"] += [{"name": n, "value": v} for n, v in env.items()]
         self._apply(pod, {BOOT: boot})
@@ -261,7 +261,7 @@ class KubernetesRuntime(RemoteRuntime, KubernetesCapabilities):
         needed = [manifests.config_map(topology, {})]
         needed += [make(topology) for make in _SHARED_OBJECTS]
         for sid in topology.sids:
-            needed += [manifests.volume_claim(topology, sid), self._new_pod(sid, None)]
+            needed += [manifests.volume_claim(topology, sid), self._new_pod(sid)]
         names = {(item["kind"], item["metadata"]["name"]) for item in needed}
         for kind in sorted({kind for kind, _ in names}):
             for item in self.cluster.list_by_labels(cluster.KINDS[kind], {}):
@@ -289,15 +289,13 @@ class KubernetesRuntime(RemoteRuntime, KubernetesCapabilities):
         pod = self.cluster.get(cluster.PODS, f"{self.prefix}-{sid}")
         return pod if pod and self.owns(annotations_of(pod)) else None
 
-    def _new_pod(self, sid: int, old: Object | None) -> Object:
+    def _new_pod(self, sid: int) -> Object:
         """Return a pod without restarts or probes, so it can stay killed or paused."""
         pod = manifests.pod_of(self.topology, sid)
         container = container_of(pod)
         del container["startupProbe"], container["livenessProbe"]
-        # Earlier releases did not store the image.
-        earlier_image = container_of(old)["image"] if old else cluster_image()
-        container["image"] = self.topology.image or earlier_image
-        if container["image"].startswith("quorumlab/node:"):  # the default before 0.8
+        container["image"] = self.topology.image or cluster_image()
+        if container["image"].startswith("quorumlab/node:"):  # stored before 0.8
             container["imagePullPolicy"] = "Never"  # on Docker Hub, it is not ours
         if self._avoided_hosts:
             pod["spec"]["affinity"] = manifests.avoiding(self._avoided_hosts)
@@ -364,7 +362,7 @@ class KubernetesRuntime(RemoteRuntime, KubernetesCapabilities):
     @contextmanager
     def _idle_pod(self, sid: int, is_ready: Callable[[Object], bool]) -> Iterator[str]:
         """Yield the name of a temporary pod that only mounts the node's disk."""
-        pod = self._new_pod(sid, self._pod(sid))
+        pod = self._new_pod(sid)
         name = pod["metadata"]["name"] = f"{self.prefix}-{sid}-disk"
         del pod["spec"]["hostname"], pod["spec"]["subdomain"]  # not a server
         pod["spec"]["activeDeadlineSeconds"] = _DISK_POD_LIFETIME_S

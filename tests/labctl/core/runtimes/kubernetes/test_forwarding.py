@@ -1,4 +1,4 @@
-"""A release's helper processes are recognized, although their modules have moved."""
+"""The process that forwards a lab's ports to its pods."""
 
 import os
 
@@ -6,10 +6,9 @@ from labctl.base.system.processes import table
 from labctl.core.runtimes.kubernetes import forwarding
 
 
-def test_port_forwarder_of_a_release_is_stopped(tmp_path, monkeypatch):
+def test_end_stops_the_recorded_forwarder(tmp_path, monkeypatch):
     pid = os.getpid()
-    module = "labctl.runtimes.kubernetes.forwarding"
-    running = {pid: f"python -P -m {module} {tmp_path}"}
+    running = {pid: f"python -P -m {forwarding.__name__} {tmp_path}"}
     monkeypatch.setattr(table, "find", running.get)
     monkeypatch.setattr(table, "terminate", running.pop)
     (tmp_path / "forwarding.pid").write_text(str(pid))
