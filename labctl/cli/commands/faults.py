@@ -172,7 +172,10 @@ def resume(ctx: Context, targets: NodesOrPrograms) -> None:
 def crash(
     ctx: Context,
     targets: Targets,
-    _lose_unsynced: Annotated[bool, typer.Option("--lose-unsynced")] = True,
+    # A crash always does this; stored command lines may still have the option.
+    _lose_unsynced: Annotated[
+        bool, typer.Option("--lose-unsynced", hidden=True)
+    ] = True,
     torn_tail: bool = False,
 ) -> None:
     """Simulate a power loss on nodes, discarding data that was not fsynced."""
