@@ -87,11 +87,6 @@ def header_of(entry: bytes) -> TxnHeader:
         raise MalformedRecord(f"TxnHeader: {error}") from error
 
 
-def pack_entry(header: TxnHeader, record: bytes) -> bytes:
-    """Encode an entry from its header and its record."""
-    return HEADER.pack(*header) + record
-
-
 def with_digest(entry: bytes, digest: int) -> bytes:
     """Append the tree digest that results from applying this entry."""
     return entry + DIGEST.pack(DIGEST_VERSION, digest)

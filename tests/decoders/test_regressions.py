@@ -11,11 +11,12 @@ from node.wire.errors import ProtocolViolation
 from node.wire.jute import INT, LONG, pack, ustring_bytes
 from node.wire.notification import Notification, pack_notification
 from node.wire.quorum import AUTHINFO_BYTES_MAX, unpack_packets
-from node.wire.txn import CloseSessionTxn, CreateTxn, TxnHeader, pack_entry
+from node.wire.txn import CloseSessionTxn, CreateTxn, TxnHeader
 from tests.decoders import run, seeds
 from tests.decoders.decoders import DECODERS
 from tests.node.durability.histories import OPEN
 from tests.node.durability.power import PowerCutDisk
+from tests.support.txns import pack_entry
 
 CHECKS = {decoder.name: decoder.check for decoder in DECODERS}
 

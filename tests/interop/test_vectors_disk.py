@@ -17,6 +17,7 @@ from node.tree.znodes import Tree
 from node.wire import txn
 from node.wire.client import Op
 from node.wire.jute import pack, read
+from tests.support.txns import pack_entry
 from tests.vectors.load import DISK_DIR, conversation
 
 RECORD_TYPES: dict[int, Any] = {
@@ -71,7 +72,7 @@ def test_every_transaction_survives_decoding_and_encoding():
             assert digest == b""  # a refused write changes nothing
         else:
             assert txn.DIGEST.unpack(digest)[0] == txn.DIGEST_VERSION
-        assert txn.pack_entry(header, pack(record)) + digest == entry
+        assert pack_entry(header, pack(record)) + digest == entry
         kinds[header.type] += 1
     assert {Op.CREATE, Op.SET_DATA, Op.DELETE, Op.MULTI, Op.ERROR} <= set(kinds)
     assert {Op.CREATE_SESSION, Op.CLOSE_SESSION, Op.SET_ACL} <= set(kinds)

@@ -8,7 +8,8 @@ from node.effects import note
 from node.events.events import SyncReceived
 from node.wire.client import Op
 from node.wire.quorum import Batch, PacketType, pack_request
-from node.wire.txn import Proposal, TxnHeader, pack_entry
+from node.wire.txn import Proposal, TxnHeader
+from tests.support.txns import pack_entry
 from tools.harness.client_messages import create, set_data
 
 ZXID = 0x200000001

@@ -21,7 +21,6 @@ from node.wire.txn import (
     SetDataTxn,
     SubTxn,
     TxnHeader,
-    pack_entry,
 )
 from simulator.checkers.history import AgreedHistory
 from simulator.checkers.model import Model, difference, fingerprint
@@ -30,6 +29,7 @@ from simulator.checkers.sessions import SessionChecker
 from simulator.checkers.spec import SpecChecker
 from simulator.checkers.violation import Violation
 from tests.simulator.test_spec import EMPTY_RECOVERY, record
+from tests.support.txns import pack_entry
 
 OPEN_ACL = (ACL(31, Id("world", "anyone")),)
 SESSION, OTHER_SESSION = 0x100000000000001, 0x200000000000001

@@ -18,7 +18,8 @@ from node.wire.client import (
     unpack_connect_response,
 )
 from node.wire.jute import INT, pack
-from node.wire.txn import MultiTxn, SubTxn, TxnHeader, pack_entry
+from node.wire.txn import MultiTxn, SubTxn, TxnHeader
+from tests.support.txns import pack_entry
 from tools.harness.client_messages import read_connect_response, read_request
 from tools.harness.standalone import (
     SETTINGS,

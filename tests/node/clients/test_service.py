@@ -13,7 +13,8 @@ from node.wire.client import (
     frame,
 )
 from node.wire.jute import INT, ustring_bytes
-from node.wire.txn import TxnHeader, pack_entry
+from node.wire.txn import TxnHeader
+from tests.support.txns import pack_entry
 from tools.harness.client_messages import (
     REPLY_HEADER_BYTES,
     create,

@@ -3,7 +3,8 @@
 from node.clients.write_times import WriteTimes
 from node.measures import Summary
 from node.wire.client import Op
-from node.wire.txn import TxnHeader, pack_entry
+from node.wire.txn import TxnHeader
+from tests.support.txns import pack_entry
 
 
 def txns_at(*times_ms: int) -> list[bytes]:

@@ -15,9 +15,10 @@ from node.tree.apply import apply
 from node.tree.znodes import Tree
 from node.wire.client import ACL, Id, Op
 from node.wire.jute import pack
-from node.wire.txn import CreateTxn, TxnHeader, pack_entry
+from node.wire.txn import CreateTxn, TxnHeader
 from node.zxid import counter_of, epoch_of
 from tests.node.durability.power import DiskImage, PowerCutDisk
+from tests.support.txns import pack_entry
 
 OPEN = (ACL(31, Id("world", "anyone")),)
 EMPTY_SNAPSHOT = b"".join(file_chunks(Tree(), 0))

@@ -9,8 +9,9 @@ from node.tree.acl import OPEN_ACL_ID
 from node.tree.znodes import Tree, Znode
 from node.wire.client import ACL, Id, Op
 from node.wire.jute import pack
-from node.wire.txn import CreateTxn, TxnHeader, pack_entry
+from node.wire.txn import CreateTxn, TxnHeader
 from tests.support.memory_disk import MemoryDisk
+from tests.support.txns import pack_entry
 
 OPEN = (ACL(31, Id("world", "anyone")),)
 

@@ -17,7 +17,6 @@ from node.wire.txn import (
     SetACLTxn,
     SetDataTxn,
     TxnHeader,
-    pack_entry,
 )
 from tests.node.storage.test_snapshot import (
     READ_ACL,
@@ -25,6 +24,7 @@ from tests.node.storage.test_snapshot import (
     create,
     populated_tree,
 )
+from tests.support.txns import pack_entry
 
 
 def change(tree: Tree, rng: Random) -> None:

@@ -15,11 +15,11 @@ from node.wire.txn import (
     CloseSessionTxn,
     digest_in,
     header_of,
-    pack_entry,
     with_digest,
 )
 from tests.node.clients.preparing import OPEN
 from tests.node.tree.history import TreeHistory, full_state
+from tests.support.txns import pack_entry
 
 SESSION = 1
 PARENTS = [f"/parent{n}" for n in range(5)]

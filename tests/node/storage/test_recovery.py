@@ -10,10 +10,11 @@ from node.tree.apply import apply
 from node.tree.znodes import Tree
 from node.wire.client import ACL, Id, Op
 from node.wire.limits import COMMIT_LOG_COUNT
-from node.wire.txn import TxnHeader, pack_entry
+from node.wire.txn import TxnHeader
 from tests.node.storage.stores import create
 from tests.support.java_traffic import LOG, SNAPSHOT
 from tests.support.memory_disk import MemoryDisk
+from tests.support.txns import pack_entry
 
 OPEN = (ACL(31, Id("world", "anyone")),)
 

@@ -25,10 +25,11 @@ from node.tree.apply import apply
 from node.tree.znodes import Tree
 from node.wire.client import ACL, Id, Op
 from node.wire.jute import MalformedRecord, pack
-from node.wire.txn import CreateTxn, DeleteTxn, SetDataTxn, TxnHeader, pack_entry
+from node.wire.txn import CreateTxn, DeleteTxn, SetDataTxn, TxnHeader
 from tests.node.storage.stores import wide_tree
 from tests.support.java_traffic import LOG, SNAPSHOT
 from tests.support.memory_disk import MemoryDisk
+from tests.support.txns import pack_entry
 
 OPEN = (ACL(31, Id("world", "anyone")),)
 READ_ACL = (ACL(1, Id("world", "anyone")),)

@@ -6,9 +6,10 @@ from hypothesis import strategies as st
 
 from node.storage.disk import StorageError
 from node.storage.txnlog import HEADER, TxnLog, check_files, files_after, log_names
-from node.wire.txn import TxnHeader, pack_entry, zxid_of
+from node.wire.txn import TxnHeader, zxid_of
 from tests.support.java_traffic import LOG
 from tests.support.memory_disk import MemoryDisk
+from tests.support.txns import pack_entry
 
 
 def entry(zxid: int, size: int = 10) -> bytes:

@@ -24,10 +24,10 @@ from node.wire.txn import (
     DeleteTxn,
     MultiTxn,
     header_of,
-    pack_entry,
 )
 from tests.node.clients.preparing import Leader
 from tests.support.memory_disk import MemoryDisk
+from tests.support.txns import pack_entry
 
 
 class Moment(NamedTuple):

@@ -24,8 +24,8 @@ from node.wire.txn import (
     SetDataTxn,
     SubTxn,
     TxnHeader,
-    pack_entry,
 )
+from tests.support.txns import pack_entry
 
 OPEN_ACL = (ACL(31, Id("world", "anyone")),)
 DIGEST = struct.pack(">iq", 2, 12345)

@@ -24,9 +24,10 @@ from node.wire.client import (
     SetDataRequest,
 )
 from node.wire.jute import INT, pack, ustring_bytes
-from node.wire.txn import HEADER_BYTES, CreateTxn, TxnHeader, pack_entry
+from node.wire.txn import HEADER_BYTES, CreateTxn, TxnHeader
 from tests.node.clients.preparing import OPEN, multi
 from tests.node.tree.history import TreeHistory, full_state
+from tests.support.txns import pack_entry
 
 ADA_ACL, BOB_ACL = ((ACL(31, digest_id(user)),) for user in ("ada:1", "bob:2"))
 Step = tuple[Any, ...]  # a request, and optionally its session

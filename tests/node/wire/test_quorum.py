@@ -29,10 +29,10 @@ from node.wire.txn import (
     TxnHeader,
     digest_in,
     header_of,
-    pack_entry,
     with_digest,
 )
 from tests.support.packets import single_packets
+from tests.support.txns import pack_entry
 
 LONGS = st.integers(-(2**63), 2**63 - 1)
 AUTH_IDS = st.lists(st.tuples(st.text(max_size=9), st.text(max_size=9))).map(tuple)

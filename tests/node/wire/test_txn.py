@@ -9,9 +9,9 @@ from node.wire.txn import (
     CreateTxn,
     TxnHeader,
     header_of,
-    pack_entry,
     zxid_of,
 )
+from tests.support.txns import pack_entry
 
 # A record of a live ensemble, with a digest behind it.
 SAMPLE_ENTRY = bytes.fromhex(

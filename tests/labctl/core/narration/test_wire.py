@@ -9,7 +9,8 @@ from labctl.core.narration.narrator.wire import fields, narrate_captured_message
 from node.events.events import MessageTapped
 from node.wire.notification import Notification, pack_notification
 from node.wire.quorum import Batch, PacketType, pack_packets
-from node.wire.txn import TxnHeader, pack_entry
+from node.wire.txn import TxnHeader
+from tests.support.txns import pack_entry
 
 EPOCH_1 = 1 << 32
 CLUSTER_STATE = initial_state((1, 2, 3), ())
