@@ -69,8 +69,8 @@ sys.exit("A gives up")
 # Makes A print after `send` has read the recording, and well before it types.
 SLOW_START = """
 import time
-from labctl.base.system.program_files import read_program
-from labctl.base.system.program_log import latest_output
+from labctl.core.files.program_files import read_program
+from labctl.core.files.program_log import latest_output
 from labctl.core.programs import requests, story
 
 def follow(lab, *args, real=story.follow, **options):
