@@ -14,6 +14,7 @@ from labctl.classroom.lint.lint import perform
 from labctl.classroom.scoring.marking import mark
 from tests.browser.test_slides import open_slides
 from tests.labctl.classroom.test_present import ONE_SHOT
+from tests.support.messages import wording
 
 pytestmark = pytest.mark.browser
 
@@ -25,6 +26,13 @@ ROWS_JS = """(quorumlab.go({index}), [...document.querySelectorAll("#evidence li
     return row.checkVisibility() && box.top >= list.top - 1 && box.bottom <= bottom;
   }})
   .map((row) => [row.innerText.replace(/\\s+/g, " "), "cited" in row.dataset]))"""
+# The second slide gets more context than fits, and already lacks two rows.
+CROWD_JS = """{
+  const slide = quorumlab.slides[1];
+  const context = {...slide.evidence[0], is_cited: false, is_context: true};
+  slide.evidence.unshift(...Array(12).fill(context));
+  slide.omitted = 2;
+}"""
 EXERCISES = {
     path.stem: path
     for path in (*library.files(), ONE_SHOT)
@@ -134,6 +142,18 @@ def test_a_missing_a_wrong_and_a_hidden_row_are_noticed(browser, tmp_path):
     assert unstated(browser, slides, events) == [2, 8]
     browser.evaluate("document.querySelector('#evidence').style.maxHeight = '60px'")
     assert unstated(browser, slides, events) == [2, 5, 8]
+
+
+def test_crowded_slide_counts_the_rows_that_it_leaves_out(browser, tmp_path):
+    open_slides(browser, tmp_path, str(ONE_SHOT))
+    browser.evaluate(CROWD_JS)
+    shown = len(rows_of(browser, 2))
+    dropped = browser.evaluate("quorumlab.slides[1].evidence.length") - shown
+    text = "document.querySelector('.slide').innerText"
+    assert dropped > 0
+    assert wording("page.slides.more", count=dropped + 2) in browser.evaluate(text)
+    browser.evaluate("quorumlab.go(1, {plays: true})")
+    assert wording("page.slides.more", count=2) not in browser.evaluate(text)
 
 
 @pytest.mark.full(in_system=["refused-write"])

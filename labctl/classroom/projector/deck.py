@@ -16,7 +16,9 @@ def deck(
     documents = []
     for slide in slides:
         document = slide._asdict()
-        document["evidence"] = [row._asdict() for row in slide.evidence]
+        # The page words the count itself, since it may leave out more rows.
+        document["evidence"] = [x._asdict() for x in slide.evidence if not x.omitted]
+        document["omitted"] = sum(row.omitted for row in slide.evidence)
         if shot := slide.shot:
             recordings[id(shot.recording)] = shot.recording
             number = list(recordings).index(id(shot.recording))

@@ -31,6 +31,7 @@ class EvidenceRow(NamedTuple):
     time: str = ""  # since the first row
     is_cited: bool = False
     is_context: bool = False  # it goes if the slide is too full
+    omitted: int = 0  # of a row that only counts those that were left out
 
 
 class Rank(IntEnum):
@@ -105,8 +106,9 @@ def evidence_rows(
     shown = sorted(ranked[:limit], key=facts.index)
     shown.sort(key=lambda fact: fact.at_ms)
     rows = [_row(fact, shown[0].at_ms) for fact in shown]
-    if count := sum(fact.rank <= Rank.REQUEST for fact in ranked[limit:]):
-        rows.append(EvidenceRow(translations(Text("slides.more", {"count": count}))))
+    if count := len(ranked[limit:]):
+        note = translations(Text("page.slides.more", {"count": count}))
+        rows.append(EvidenceRow(note, omitted=count))
     return rows
 
 

@@ -21,11 +21,11 @@ from labctl.classroom.projector.present import (
     Position,
     Talk,
 )
-from labctl.classroom.projector.slides import slides_of
+from labctl.classroom.projector.slides import StepSlides, slides_of
 from labctl.classroom.projector.talk import prepare_talk
 from labctl.core.execution.sandbox import Sandbox
 from tests.labctl.classroom.handing_in import hand_in, idle_records, solved
-from tests.support.messages import says
+from tests.support.messages import says, wording
 
 COLUMNS, ROWS = 80, 23  # and one for what is typed
 NAME = "first-quorum"
@@ -215,6 +215,17 @@ def test_answer_page_has_the_evidence_of_the_answer_slide(lang: str) -> None:
         what = row.what[0 if lang == "en" else -1]
         cells = f"{'→' if row.is_cited else ''} {row.time} {row.who} {what}"
         assert "".join(cells.split()) in page
+
+
+def test_evidence_counts_every_row_beyond_its_limit() -> None:
+    talk = prepare_talk(library.find("paused-holder"), None)
+    for step in talk.exercise.steps:
+        for question in step.questions:
+            slides = StepSlides(talk, step)
+            whole = [row for row in slides.rows(question, 1000) if row.time]
+            last_rows = [row.what[0] for row in slides.rows(question, 1)[-2:]]
+            if len(whole) > 1:
+                assert wording("page.slides.more", count=len(whole) - 1) in last_rows
 
 
 def test_crowded_answer_page_keeps_the_cited_evidence() -> None:

@@ -19,9 +19,10 @@ const votes = new Votes(drawVotes);
 const tally = el("p", { id: "tally" });
 const words = el("div", { id: "words" });
 const evidence = el("ul", { id: "evidence" });
+const omission = el("p", { id: "omission" });
 const place = el("span", { id: "place" });
 const progress = el("div", { id: "progress" });
-const frame = el("section", { class: "slide", onclick: onClick }, byId("name").parentElement, viewer.element, words, evidence, progress);
+const frame = el("section", { class: "slide", onclick: onClick }, byId("name").parentElement, viewer.element, words, evidence, omission, progress);
 const printout = el("div", { id: "printout" });
 let index = 0;
 let isCounting = false; // the poll has closed, and its histogram is shown
@@ -34,7 +35,7 @@ let notesWindow = null;
 function wordedSlide() {
   const slide = slides[index];
   if (!player.playing || slide.kind === "ask") return slide;
-  if (slide.kind === "answer") return { ...slide, kind: /** @type {const} */ ("ask"), title: slide.asked, asked: [], rule: [], evidence: [], poll: "" };
+  if (slide.kind === "answer") return { ...slide, kind: /** @type {const} */ ("ask"), title: slide.asked, asked: [], rule: [], evidence: [], omitted: 0, poll: "" };
   return slides[index - 1]?.kind === "ask" ? { ...slides[index - 1], poll: "" } : slide;
 }
 
@@ -57,6 +58,8 @@ function draw() {
   progress.style.width = `${(100 * (index + 1)) / slides.length}%`;
   drawVotes();
   makeRoom();
+  const omitted = slide.omitted + slide.evidence.length - evidence.children.length;
+  omission.textContent = omitted ? t("slides.more", { count: omitted }) : "";
   drawNotes();
 }
 

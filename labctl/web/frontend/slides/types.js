@@ -10,7 +10,7 @@
  * }} Shot
  * @typedef {Record<"part" | "title" | "say" | "rule" | "asked", Translated> & Record<"points" | "notes", Translated[]> & {
  *   kind: "title" | "tell" | "ask" | "answer", shot: Shot | null, sheets: Sheet[], commands: string[],
- *   poll: string, choices: [answer: string, label: Translated][], right: string[], evidence: EvidenceRow[],
+ *   poll: string, choices: [answer: string, label: Translated][], right: string[], evidence: EvidenceRow[], omitted: number,
  * }} Slide
  */
 
