@@ -12,6 +12,10 @@ _TEXT_IN_VIEW_JS = """[...document.querySelectorAll("#panel *, #tools *")]
   .filter((part) => !part.children.length && [...part.getClientRects()].some(
     (box) => document.elementFromPoint(box.x + 2, box.y + box.height / 2) === part))
   .map((part) => part.value || part.textContent).join(" ")"""
+_SCROLL_JS = """document.querySelectorAll("html, #panel, #panel *").forEach((part) => {
+  if (!part.matches("html") && getComputedStyle(part).overflowY !== "auto") return;
+  part.scrollTop = %s * (part.scrollHeight - part.clientHeight);
+})"""
 _PANEL_TEXT_JS = """[document.querySelector("#panel").innerText,
   ...[...document.querySelectorAll("#panel input")].map(({value}) => value)].join()"""
 _CATCH_DOWNLOAD_JS = """{
@@ -33,6 +37,15 @@ def text_in_view_of(reader: Reader, selector: str) -> str:
     part = f"document.querySelector({json.dumps(selector)})"
     reader.page.evaluate(f"void {part}.scrollIntoView({{block: 'center'}})")
     return reader.page.evaluate(_TEXT_IN_VIEW_JS)
+
+
+def text_in_view_while_scrolling(reader: Reader) -> list[str]:
+    """Return the text on the screen at five places, from the top to the bottom."""
+    texts = []
+    for fraction in (0, 0.25, 0.5, 0.75, 1):
+        reader.page.evaluate(_SCROLL_JS % fraction)
+        texts.append(reader.page.evaluate(_TEXT_IN_VIEW_JS))
+    return texts
 
 
 def names_shown(reader: Reader, names: Iterable[str]) -> set[str]:

@@ -5,10 +5,18 @@ import pytest
 from labctl.base.console.console import Console
 from labctl.classroom.attempts.submission import PARTNERS_MAX
 from labctl.classroom.grader.grading import grade
+from labctl.classroom.lms.identify import RosterIndex
+from labctl.classroom.lms.name_lists import split_names
+from labctl.classroom.lms.roster import Roster, Student
 from tests.browser.axe import axe_violations, load_axe
 from tests.browser.exercises import begin, hand_in
 from tests.browser.levels import solve_level
-from tests.browser.students import change, credited_by, retype, working
+from tests.browser.students import (
+    change,
+    credited_by,
+    text_in_view_while_scrolling,
+    working,
+)
 from tests.browser.tabs import SOURCE_JS, Tabs, finish, ticked, type_code
 from tests.support.messages import wording
 from tools.harness.waiting import wait_for
@@ -49,16 +57,40 @@ def test_corrected_name_signs_every_attempt_and_keeps_its_points(still_reader, u
         assert (graded.student, graded.why) == ("Mei Chen", None)
 
 
+@pytest.mark.parametrize("size", [(390, 600), (1366, 650)], ids=["phone", "laptop"])
+def test_name_never_scrolls_out_of_view_while_work_is_recorded(still_reader, url, size):
+    reader, tabs = still_reader, Tabs(still_reader, url)
+    reader.visit(f"{url}#exercise=kill-leader", size)
+    begin(reader, "kill-leader")
+    nameless = []
+    for address in (
+        "exercise=kill-leader",
+        "level=two-of-three",
+        "code=counter",
+        "course=election",
+    ):
+        tabs.go(address)
+        if not all("Ada" in text for text in text_in_view_while_scrolling(reader)):
+            nameless.append(address)
+    assert nameless == []
+
+
 def test_dialog_takes_no_more_partners_than_the_grader_credits(still_reader, url):
     reader = still_reader
     reader.visit(f"{url}#exercise=start-order")
     begin(reader, "start-order")
-    names = [f"Partner {number}" for number in range(PARTNERS_MAX + 1)]
-    change(reader, partners="; ".join(names))
-    assert working(reader) == "Ada"
-    retype(reader, "#student-name-partners", "; ".join(names[1:]))
-    reader.click("#student-save")
-    assert working(reader) == "; ".join(["Ada", *names[1:]])
+    names = [f"{family}和平" for family in "赵钱孙李周吴郑王"][: PARTNERS_MAX + 1]
+    students = [Student(line, {"name": name}) for line, name in enumerate(names)]
+    index = RosterIndex(Roster({"name": "name"}, students))
+    for separator in ("; ", ", ", " & ", " and ", " 与 ", *"；，、/+和"):
+        too_many, allowed = separator.join(names), separator.join(names[1:])
+        assert split_names(too_many, index) == names
+        before = working(reader)
+        reader.click("#panel .student")
+        for partners, shown in ((too_many, before), (allowed, f"Ada; {allowed}")):
+            reader.paste("#student-name-partners", partners)
+            reader.click("#student-save")
+            assert working(reader) == shown
 
 
 def test_next_student_begins_afresh_and_the_first_finds_everything(still_reader, url):

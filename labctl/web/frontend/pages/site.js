@@ -10,11 +10,13 @@ import { Python } from "../site/python.js";
 import { Session } from "../site/session.js";
 import { followProfile, readSetting, writeSetting } from "../site/storage.js";
 import { StoriesScreen } from "../site/stories.js";
+import { setPartnersMax } from "../site/student-view.js";
 import { Stage } from "../stage/stage.js";
 import { PACE_NAMES } from "../stage/transport.js";
 import { expose, startPage } from "./shell.js";
 
 const data = startPage();
+setPartnersMax(data.partnersMax);
 migrateSettings();
 followProfile();
 const stage = new Stage();

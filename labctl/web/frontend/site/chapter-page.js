@@ -28,7 +28,7 @@ export class ChapterPage {
   #stopNotice = el("div", { id: "chapter-stop" }, this.#stopReason, this.#skipQuestion,
     button({ id: "show-chapter", class: "plain skip" }, () => this.#skip(this.chapter.blocks), t("course.show-all")));
   #score = el("p", { id: "chapter-finished", class: "finished" });
-  #student = el("div");
+  #student = el("div", { id: "chapter-working" });
   #ending;
 
   /**

@@ -41,10 +41,10 @@ export class LevelPanel {
   briefView() {
     const { screen, level } = this;
     if (screen.result) {
-      return [studentLine(level), ...this.#premise(), button({ id: "level-brief-result", class: "primary" }, () => screen.scrollToResult(), `${t("level.solved")} ↓`)];
+      return [...this.#premise(), button({ id: "level-brief-result", class: "primary" }, () => screen.scrollToResult(), `${t("level.solved")} ↓`)];
     }
     const limits = level.moves.filter((name) => level.limits[name]).map((name) => this.#describeMove(name));
-    return [studentLine(level), ...this.#premise(), this.#undoButton("brief-undo"), limits.length > 0 && el("p", { class: "limits" }, limits.join(" · "))];
+    return [...this.#premise(), this.#undoButton("brief-undo"), limits.length > 0 && el("p", { class: "limits" }, limits.join(" · "))];
   }
 
   #premise() {

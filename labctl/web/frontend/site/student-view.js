@@ -6,7 +6,15 @@ import { profile, profileCount, readSetting } from "./storage.js";
 import { changeSignature, handOver, signatureOf, studentName } from "./student.js";
 
 const TEXT_FIELD = { type: "text", maxlength: 200 };
-const PARTNERS_MAX = 5; // as in submission.py
+// Wherever the grader may split (lms/name_lists.py). Only its roster can tell whether "Lee, Ada" is one name, so here it is two.
+const NAME_SEPARATOR = /[;；,，、&/]|\+(?![^\s@]*@)|\s(?:and|和|与)\s/i;
+const AND_BETWEEN_CHINESE_NAMES = /(\p{sc=Han}{2})[和与](?=\p{sc=Han}{2})/gu; // 王和平 is one name
+let partnersMax = 0;
+
+/** @param {number} limit How many partners the grader credits. */
+export function setPartnersMax(limit) {
+  partnersMax = limit;
+}
 
 const otherProfiles = () => [...Array(profileCount()).keys()].filter((number) => number !== profile);
 
@@ -47,10 +55,9 @@ export function studentLine(work = {}) {
 function signatureFields(id, signature) {
   const name = el("input", { id, ...TEXT_FIELD, autocomplete: "name", required: true, pattern: ".*\\S.*", value: signature.student });
   const partners = el("input", { id: `${id}-partners`, ...TEXT_FIELD, autocomplete: "off", value: signature.partners });
-  // A comma may be part of one name, which only the teacher's roster can tell.
   partners.addEventListener("input", () => {
-    const count = partners.value.split(/[;；、]/).filter((part) => part.trim()).length;
-    partners.setCustomValidity(count > PARTNERS_MAX ? t("student.many", { limit: PARTNERS_MAX }) : "");
+    const count = partners.value.replace(AND_BETWEEN_CHINESE_NAMES, "$1;").split(NAME_SEPARATOR).filter((part) => part.trim()).length;
+    partners.setCustomValidity(count > partnersMax ? t("student.many", { limit: partnersMax }) : "");
   });
   return {
     name,
