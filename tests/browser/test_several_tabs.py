@@ -67,7 +67,6 @@ class SharedBrowser:
         self.addresses: dict[str, str] = {}  # by tab
         self.student, self.other = Student(), Student()
         self.names: list[str] = []  # all that were ever typed
-        self.file_count = 0
 
     def new_name(self) -> str:
         self.names.append(f"Kim{len(self.names):02}")
@@ -94,6 +93,16 @@ class SharedBrowser:
             self.student.name = self.new_name()
             change(self.reader, name=self.student.name)
         self.work(self.addresses[tab])
+
+    def work_with_a_partner_and_then_alone(self) -> None:
+        """Take the steps that chance may have left out."""
+        for partners in ([self.new_name()], []):
+            for address in (f"exercise={EXERCISES[0]}", f"level={LEVELS[0]}"):
+                self.tabs.go(address)
+                if self.student.name and self.student.partners != partners:
+                    self.student.partners = partners
+                    change(self.reader, partners="".join(partners))
+                self.work(address)
 
     def hand_over(self) -> None:
         if not self.student.name:
@@ -166,7 +175,6 @@ class SharedBrowser:
         credited = credited_by(self.reader, selector)
         assert credited == [self.student.name, *self.student.partners]
         assert set(credited) == shown
-        self.file_count += 1
 
     def check_code(self) -> None:
         source = self.reader.page.evaluate(f"{SOURCE_JS}.value")
@@ -209,7 +217,7 @@ def test_work_survives_tabs_reloads_and_restarts(browser, seed, url, tmp_path):
             tabs.restart_browser()
         tabs.open("levels")
         shared.check_everything()
-        assert shared.file_count
+        shared.work_with_a_partner_and_then_alone()
 
 
 @pytest.mark.full
