@@ -314,9 +314,7 @@ class Node:
         """Shut down cleanly; `stopped` resolves to the exit code."""
         if self.stopped.done():
             return
-        for conn in self.client_port.clients:
-            if conn.trace:
-                conn.trace.closed()
+        self._record_unanswered()
         self.publish(note(NodeStopped(why, exit_code)))
         self.server.audit("serverStop", "invoked")
         self.timers.stop_all()
@@ -333,12 +331,19 @@ class Node:
     def disk_failed(self, error: OSError) -> None:
         """Exit immediately: after a failed write the disk's state is unknown."""
         try:
+            if hasattr(self, "client_port"):  # the recovery comes before it
+                self._record_unanswered()
             self.publish(note(NodeStopped(f"disk: {error}", EXIT_DISK)))
             self.events.flush()
             self.log.close(LOG_CLOSE_TIMEOUT_S)
             self.system.print_error(f"cannot write to the disk: {error}")
         finally:  # whatever cannot be written on a full disk, the process ends
             self.system.exit(EXIT_DISK)
+
+    def _record_unanswered(self) -> None:
+        for conn in self.client_port.clients:
+            if conn.trace:
+                conn.trace.closed()
 
     def _lose_power(self, torn: bool) -> None:  # noqa: FBT001
         """Drop all unsynced writes and exit with the code of a SIGKILL, 137."""

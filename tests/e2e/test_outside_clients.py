@@ -5,6 +5,7 @@ from contextlib import ExitStack
 from threading import Event
 
 import pytest
+from kazoo.exceptions import ConnectionLoss
 from kazoo.security import make_acl, make_digest_acl
 
 from labctl.core.events.cluster_state import initial_state
@@ -183,3 +184,13 @@ def test_picture_drops_kazoos_watch_with_its_connection(lab_cli):
         wait_for(lambda: "/other" in watches(), "the new watch to be drawn")
         assert "/watched" not in lab_cli.ok("watches")
         assert watches() == ["/other"]
+
+
+def test_write_that_finds_the_disks_full_is_in_its_clients_story(cli):
+    cli.runtime = "process"
+    cli.up()
+    with connected(cli.status()["connection"].split(",")[0]) as client:  # a follower
+        cli.ok("disk", "all", "--full")
+        with pytest.raises(ConnectionLoss):
+            client.create("/last")
+        assert cli.ok("why", "clients").count("create /last") == 1

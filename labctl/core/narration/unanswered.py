@@ -39,6 +39,9 @@ class UnansweredWrites:
                     is_recorded = session.is_outside and not session.is_unrecorded
                     if request and is_recorded and session.server is not None:
                         self._add(session_id, zxid, _as_sent(request, flags.split()))
+            case ClientDid(by_server=True) if event.outcome.is_unknown:
+                self._pending.pop(event.session, None)  # its server has told of them
+                self._doubtful.pop(event.session, None)
             case ClientDid(by_server=True):
                 self._answered[event.session] = event.zxid
             case _:

@@ -88,6 +88,9 @@ def _narrate_fault_healed(
     fault = cluster.faults.get(event.fault)
     if fault is None:  # for example, one that has used up its count
         return story("FaultHealed.no-kind", "FaultHealed.{why}")
+    running = {peer.sid for peer in cluster.peers.values() if peer.up}
+    if fault.kind == "pause" and running.isdisjoint(fault.nodes):
+        return story("FaultHealed", "FaultHealed.ended", kind=fault.kind)
     return story("FaultHealed", "FaultHealed.{why}", kind=fault.kind)
 
 

@@ -272,3 +272,10 @@ def test_end_of_a_pause_has_its_own_time_although_it_is_seen_late(box, monkeypat
 
     monkeypatch.setattr(waiting._Wait, "run", run_late)
     assert "t+3.00  n1     resumed" in ok(box, "pause", "1", "--for", "3s")
+
+
+@pytest.mark.parametrize(("verb", "why"), [("resume", "asked"), ("kill", "ended")])
+def test_pause_says_whether_it_was_healed_or_its_server_has_ended(box, verb, why):
+    for words in (("pause", "1"), (verb, "1"), ("do", "--client", "A", "get /cfg")):
+        ok(box, *words)
+    assert says(ok(box, "why", "A"), f"FaultHealed.{why}")

@@ -9,9 +9,13 @@ from node.events.client_events import ClientDid
 from node.events.events import NodeStarted, Record, SessionOpened, TxnsProposed
 
 REPLY = ClientDid("", 1, "create", "/a", "", "ok 0x5", 0, 0, 7, zxid=5, by_server=True)
+GIVEN_UP = REPLY._replace(result="unknown", zxid=0)
 
 
-@pytest.mark.parametrize(("late", "told"), [([], "unknown"), ([(1, REPLY)], "ok 0x5")])
+@pytest.mark.parametrize(
+    ("late", "told"),
+    [([], "unknown"), ([(1, REPLY)], "ok 0x5"), ([(1, GIVEN_UP)], "unknown")],
+)
 def test_reply_in_a_servers_last_moment_counts(late, told):
     started = NodeStarted("participant", (1, 2), (), 2181, 0, 2000, 10, 5, 0, False)
     events = [
