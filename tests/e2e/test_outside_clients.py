@@ -11,6 +11,7 @@ from kazoo.security import make_acl, make_digest_acl
 from labctl.core.events.cluster_state import initial_state
 from labctl.core.events.recording import parse
 from labctl.web.pictures.entries import Entries
+from node.events.client_events import ClientDid
 from tests.labctl.classroom.own_exercise import save
 from tests.support.messages import says
 from tools.harness.kazoos import connected
@@ -194,3 +195,6 @@ def test_write_that_finds_the_disks_full_is_in_its_clients_story(cli):
         with pytest.raises(ConnectionLoss):
             client.create("/last")
         assert cli.ok("why", "clients").count("create /last") == 1
+    # The server says so itself, since the leader's proposal may be recorded too late.
+    events = [record.event for record in recording(cli).records]
+    assert [it.result for it in events if isinstance(it, ClientDid)] == ["unknown"]
