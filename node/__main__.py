@@ -7,12 +7,11 @@ invocation or configuration, 3 no access to the data directory, 10 disk error,
 
 import asyncio
 import errno
-import gc
 import os
 import socket
 import sys
 from collections.abc import Sequence
-from contextlib import suppress
+from contextlib import closing, suppress
 from io import TextIOWrapper
 from typing import NoReturn
 
@@ -27,6 +26,7 @@ from node.shell.secure import credentials_of
 from node.shell.server import Node
 from node.shell.zklog import ZkLog, log_configuration, log_context
 from node.storage.disk import StorageError
+from node.system import collector
 from node.system.loop import new_loop
 from node.system.ports import bind, listen_on_free_port
 from node.system.resources import raise_file_limit
@@ -64,8 +64,11 @@ def main() -> None:
                 _exit_with_error(*describe_port_failure(config, port_error))
             raise_file_limit()
             config = config._replace(warnings=config.warnings + warnings)
-            with asyncio.Runner(loop_factory=new_loop) as runner:
-                code = runner.run(serve(config, client_sockets))
+            with (
+                closing(open_event_log(config)) as events,
+                asyncio.Runner(loop_factory=new_loop) as runner,
+            ):
+                code = runner.run(serve(config, events, client_sockets))
     except ConfigError as error:
         _exit_with_error(EXIT_CONFIG, str(error))
     except FolderError as error:
@@ -73,16 +76,22 @@ def main() -> None:
     sys.exit(code)
 
 
-async def serve(config: Config, client_sockets: Sequence[socket.socket] = ()) -> int:
-    """Run one node until it is stopped; return the exit code."""
-    log = ZkLog(log_context(config))
-    events = EventLog(
+def open_event_log(config: Config) -> EventLog:
+    """Open the event stream that zoo.cfg names, if any."""
+    return EventLog(
         config.extra.get("quorumlab.events", ""),
         config.extra.get("quorumlab.lab", ""),
         config.my_id,
         os.environ.get("QUORUMLAB_BOOT", os.urandom(4).hex()),
     )
-    gc.disable()  # a tree that is read back is all new, and has no cycles
+
+
+async def serve(
+    config: Config, events: EventLog, client_sockets: Sequence[socket.socket] = ()
+) -> int:
+    """Run one node until it is stopped; return the exit code."""
+    log = ZkLog(log_context(config))
+    collector.pause()
     try:
         limits.buffer_max = config.number(
             "jute.maxbuffer", limits.BUFFER_MAX, limits.BUFFER_MIN
@@ -99,11 +108,7 @@ async def serve(config: Config, client_sockets: Sequence[socket.socket] = ()) ->
         if isinstance(error, PermissionError):
             message += "; the user that runs the server must own these files"
         return _print_error(EXIT_DATA_DIR, message)
-    # What exists now lives as long as the process: keep it out of every
-    # collection, and collect seldom, for the garbage of requests has no cycles.
-    gc.freeze()
-    gc.enable()
-    gc.set_threshold(50_000, 20, 20)
+    collector.resume()
     on_stop_signal(node.stop)
     if events.lab:
         publish_exceptions(node.publish)

@@ -5,13 +5,13 @@ an upload to each server. Here the leader installs the tree and sends it to all 
 in a new epoch, so it is on a majority's disks before it is served.
 """
 
-import gc
 from collections.abc import Callable
 
 from node.admin.permission import RateLimiter, Response, auth_error, json_response
 from node.admin.view import View
 from node.storage.disk import StorageError
 from node.storage.image import ImageReader
+from node.system import collector
 from node.wire.jute import MalformedRecord
 from node.wire.notification import PeerState
 
@@ -50,7 +50,7 @@ class IncomingTree:
             self.reader.feed(piece)
         except (MalformedRecord, StorageError) as error:
             return json_response(500, NAMES[0], str(error))
-        gc.freeze()  # znodes have no cycles: no collection need look at them
+        collector.freeze()  # znodes have no cycles: no collection need look at them
         return None
 
     def end(self, reply: Callable[[Response], None]) -> None:

@@ -32,12 +32,15 @@ def serving() -> str:
 def _query_server_mode(config: dict[str, str]) -> str:
     host = config.get("clientPortAddress", "127.0.0.1").strip()
     sock = socket()
-    sock.settimeout(_TIMEOUT_S)
-    sock.connect((host, int(config.get("clientPort", "2181"))))
-    sock.sendall(b"srvr")
     reply = b""
-    while data := sock.recv(4096):
-        reply += data
+    try:
+        sock.settimeout(_TIMEOUT_S)
+        sock.connect((host, int(config.get("clientPort", "2181"))))
+        sock.sendall(b"srvr")
+        while data := sock.recv(4096):
+            reply += data
+    finally:
+        sock.close()
     return reply.decode().partition("Mode: ")[2].partition("\n")[0]
 
 

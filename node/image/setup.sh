@@ -2,6 +2,9 @@
 set -e
 cd /opt/quorumlab
 fail() { echo "quorumlab: $*"; exit 1; }
+if ! command -v python3 >/dev/null && pypy=$(command -v pypy3); then
+  ln -s "$pypy" /usr/local/bin/python3
+fi
 python3 -c 'import sys; sys.exit(sys.version_info < (3, 11))' ||
   fail "the base image has no Python 3.11 or newer"
 

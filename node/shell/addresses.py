@@ -137,6 +137,13 @@ async def _connect_first(host_ports: HostPorts) -> tuple[socket.socket, HostPort
     ]
     last_error = OSError("no address")
     first_connection = None
+
+    def close_if_unused(attempt: asyncio.Task[tuple[socket.socket, HostPort]]) -> None:
+        has_connected = not attempt.cancelled() and attempt.exception() is None
+        if has_connected and attempt.result() is not first_connection:
+            sock, _ = attempt.result()
+            sock.close()
+
     try:
         for completed in asyncio.as_completed(attempts):
             try:
@@ -149,9 +156,7 @@ async def _connect_first(host_ports: HostPorts) -> tuple[socket.socket, HostPort
     finally:
         for attempt in attempts:
             attempt.cancel()
-        for result in await asyncio.gather(*attempts, return_exceptions=True):
-            if isinstance(result, tuple) and result is not first_connection:
-                result[0].close()
+            attempt.add_done_callback(close_if_unused)
 
 
 async def _connect_after(

@@ -77,9 +77,17 @@ async def listen(
     def new_protocol() -> _AdmissionProtocol:
         return _AdmissionProtocol(factory, admission)
 
-    if not (has_few_descriptors and isinstance(loop, asyncio.SelectorEventLoop)):
+    if not isinstance(loop, asyncio.SelectorEventLoop):
         return await loop.create_server(new_protocol, **listen_args)
-    server = await loop.create_server(new_protocol, backlog=1, **listen_args)
+    backlog = 1 if has_few_descriptors else BACKLOG
+    server = await loop.create_server(
+        new_protocol, backlog=backlog, start_serving=False, **listen_args
+    )
+    try:
+        await server.start_serving()
+    except BaseException:  # if it is cancelled, asyncio leaves the port open
+        server.close()
+        raise
     for listening in server.sockets:
         with suppress(OSError), listening.dup() as duplicate_socket:
             duplicate_socket.listen(BACKLOG)

@@ -94,16 +94,16 @@ class EventLog:
 
     def _reopen(self) -> None:
         """Reopen the file after a write error, dropping the unwritten events."""
-        with contextlib.suppress(OSError):
-            self.close()
+        self.close()
         self.out = None  # for good, if it cannot be opened either
         with contextlib.suppress(OSError):
             self.out = _open(self.target)
 
     def close(self) -> None:
-        """Close the file."""
+        """Close the file; events that cannot be written are dropped."""
         if self.out is not None and self.out is not sys.stderr:
-            self.out.close()
+            with contextlib.suppress(OSError):
+                self.out.close()
 
 
 def message_id(sender: Any, receiver: Any, ordinal: int) -> str:

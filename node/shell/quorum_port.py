@@ -5,7 +5,6 @@ that a hundred proposals are one system call.
 """
 
 import asyncio
-import gc
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any, Protocol
 
@@ -24,6 +23,7 @@ from node.shell.eventlog import message_id
 from node.shell.failures import close_reason, connect_failure_reason, system_reason
 from node.shell.secure import Sockets
 from node.storage.snapshot import StreamReader
+from node.system import collector
 from node.wire.errors import ProtocolViolation
 from node.wire.jute import MalformedRecord
 from node.wire.quorum import (
@@ -273,7 +273,7 @@ class Link(asyncio.Protocol):
     def _read(self, data: bytes) -> None:
         if self.reader is not None:
             rest = self.reader.feed(data)
-            gc.freeze()  # znodes have no cycles: no collection need look at them
+            collector.freeze()  # znodes have no cycles: no collection need look at them
             self.port.owner.server.tree_progressed(self.number)
             if rest is None:
                 return

@@ -9,7 +9,7 @@ import asyncio
 import os
 import socket
 import ssl
-from collections.abc import Callable, Coroutine, Iterator
+from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 from typing import Any
@@ -321,13 +321,13 @@ class TlsListener:
         self.sockets = sockets
         self.factory = factory
         self.listening = listening
-        self.tasks: set[asyncio.Task[None]] = set()
+        self.handshakes: dict[asyncio.Task[None], socket.socket] = {}
         for sock in self.listening:
-            self._run(self._accept(sock))
+            self._start_accepting(sock)
 
     def close(self) -> None:
         """Stop listening, and drop the handshakes in progress."""
-        for task in self.tasks:
+        for task in self.handshakes:
             task.cancel()
         while self.listening:
             sock = self.listening.pop()
@@ -335,28 +335,31 @@ class TlsListener:
             asyncio.get_running_loop().remove_reader(sock)
             sock.close()
 
-    def _run(self, work: Coroutine[Any, Any, None]) -> None:
-        task = asyncio.get_running_loop().create_task(work)
-        self.tasks.add(task)
-        task.add_done_callback(self.tasks.discard)
+    def _start_accepting(self, listening: socket.socket) -> None:
+        if listening in self.listening:
+            asyncio.get_running_loop().add_reader(listening, self._accept, listening)
 
-    async def _accept(self, listening: socket.socket) -> None:
+    def _accept(self, listening: socket.socket) -> None:
+        """Accept in a callback: a cancelled `sock_accept` can drop an open socket."""
         loop = asyncio.get_running_loop()
-        while True:
-            try:
-                sock, address = await loop.sock_accept(listening)
-            except OSError:  # too many open files: as asyncio, try again soon
-                await asyncio.sleep(ACCEPT_RETRY_S)
-                continue
-            is_admitted = self.sockets.admission.admits(sock.fileno())
-            if not is_admitted:
-                sock.close()
-                continue
-            if len(self.tasks) > HANDSHAKES_MAX:
-                sock.close()
-                self.sockets.refused(format_address(address), "too many handshakes")
-                continue
-            self._run(self._admit(sock, format_address(address)))
+        try:
+            sock, address = listening.accept()
+        except (BlockingIOError, ConnectionAbortedError):  # the caller has gone
+            return
+        except OSError:  # too many open files: as asyncio, try again soon
+            loop.remove_reader(listening)
+            loop.call_later(ACCEPT_RETRY_S, self._start_accepting, listening)
+            return
+        if not self.sockets.admission.admits(sock.fileno()):
+            sock.close()
+        elif len(self.handshakes) >= HANDSHAKES_MAX:
+            sock.close()
+            self.sockets.refused(format_address(address), "too many handshakes")
+        else:
+            sock.settimeout(0)  # as the loop wants it
+            task = loop.create_task(self._admit(sock, format_address(address)))
+            self.handshakes[task] = sock
+            task.add_done_callback(self._end_handshake)
 
     async def _admit(self, sock: socket.socket, address: str) -> None:
         try:
@@ -364,9 +367,11 @@ class TlsListener:
         except (OSError, TimeoutError) as error:
             sock.close()
             self.sockets.refused(address, handshake_failure_reason(error))
-        except asyncio.CancelledError:  # the port closes
+
+    def _end_handshake(self, task: asyncio.Task[None]) -> None:
+        sock = self.handshakes.pop(task)
+        if task.cancelled():  # perhaps before its first line ran
             sock.close()
-            raise
 
 
 class PausedProtocol(asyncio.Protocol):

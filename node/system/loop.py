@@ -8,10 +8,12 @@ import asyncio
 import os
 import select
 import selectors
+import socket
 import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
+from typing import Any
 
 _SELECT_BATCH = 500  # select() on Windows takes at most 512 sockets
 _POLL_S = 0.001
@@ -30,9 +32,25 @@ def new_loop() -> asyncio.AbstractEventLoop:
             os.environ.setdefault("UV_THREADPOOL_SIZE", str(2 * _LOOKUP_THREADS))
             return uvloop.new_event_loop()
     selector = _BatchSelector() if sys.platform == "win32" else None
-    loop = asyncio.SelectorEventLoop(selector)
+    loop = _SelectorLoop(selector)
     loop.set_default_executor(ThreadPoolExecutor(_LOOKUP_THREADS))
     return loop
+
+
+class _SelectorLoop(asyncio.SelectorEventLoop):
+    """Closes a connection whose port was closed just after it was accepted.
+
+    asyncio only drops it. On PyPy, the peer would then wait until its own timeout.
+    """
+
+    def _make_socket_transport(
+        self, sock: socket.socket, *args: Any, **options: Any
+    ) -> Any:
+        server = options.get("server")
+        if server is not None and not server.is_serving():
+            sock.close()
+            raise ConnectionAbortedError
+        return super()._make_socket_transport(sock, *args, **options)  # type: ignore[misc]
 
 
 class _BatchSelector(selectors.SelectSelector):

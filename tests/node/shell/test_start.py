@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from node.__main__ import EXIT_CONFIG, serve
 from node.config.config import load_config
+from node.__main__ import EXIT_CONFIG, open_event_log, serve
 
 
 @pytest.mark.parametrize(
@@ -37,8 +37,9 @@ def test_invalid_setting_exits_with_its_file_and_line(
 ) -> None:
     path = tmp_path / "zoo.cfg"
     path.write_text(f"dataDir={tmp_path}/data\nclientPort=0\n{line}\n")
+    config = load_config(str(path))
     try:
-        assert asyncio.run(serve(load_config(str(path)))) == EXIT_CONFIG
+        assert asyncio.run(serve(config, open_event_log(config))) == EXIT_CONFIG
     finally:
         gc.enable()
     key = line.partition("=")[0]
