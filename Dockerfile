@@ -1,4 +1,4 @@
-# One quorum server. The base can be any image with Python 3.11 or newer:
+# One quorum server. The base can be any image with CPython or PyPy 3.11 or newer:
 #   docker build --build-arg BASE_IMAGE=MIRROR/library/python:3.14-slim -t quorumlab .
 ARG BASE_IMAGE=python:3.14-slim
 FROM ${BASE_IMAGE}

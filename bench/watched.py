@@ -14,6 +14,7 @@ from pathlib import Path
 
 from node import __main__ as program
 from node.shell.server import Node
+from node.system import collector
 
 INTERVAL_S = 0.002
 STALL_MIN_MS = 10.0
@@ -51,5 +52,6 @@ class WatchedNode(Node):
 
 
 if __name__ == "__main__":
+    collector.limit_nursery()
     vars(program)["Node"] = WatchedNode
     program.main()

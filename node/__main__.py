@@ -5,6 +5,11 @@ invocation or configuration, 3 no access to the data directory, 10 disk error,
 14 election port cannot be had.
 """
 
+from node.system import collector
+
+if __name__ == "__main__":
+    collector.limit_nursery()  # before the slow imports, since it may restart us
+
 import asyncio
 import errno
 import os
@@ -26,7 +31,6 @@ from node.shell.secure import credentials_of
 from node.shell.server import Node
 from node.shell.zklog import ZkLog, log_configuration, log_context
 from node.storage.disk import StorageError
-from node.system import collector
 from node.system.loop import new_loop
 from node.system.ports import bind, listen_on_free_port
 from node.system.resources import raise_file_limit
