@@ -15,14 +15,16 @@ import pytest
 from hypothesis import HealthCheck, settings
 
 from labctl.cli.commands import load
+from node.system import collector
 from tests.docker import engine, own_engine
 from tests.e2e import terminal
 from tests.support.kubernetes import own_cluster
-from tools.harness import java
+from tools.harness import java, pypy
 from tools.harness.browser import chromium, site
 
 load()  # the commands, for every Sandbox
-gc.set_threshold(50_000)  # as in `labctl`: the default collects too often
+if not collector.IS_PYPY:
+    gc.set_threshold(50_000)  # as in `labctl`: the default collects too often
 # Optimize only the hottest of Python's WebAssembly: the rest costs more than it saves.
 chromium.extra_flags.append("--js-flags=--wasm-tiering-budget=2000000000")
 
@@ -47,6 +49,7 @@ _REQUIREMENTS: dict[str, tuple[str, Callable[[], str]]] = {
     "docker": ("docker", cache(engine.missing)),
     "compose": ("compose", cache(engine.compose_missing)),
     "interop": ("java", cache(java.missing)),
+    "pypy": ("pypy", pypy.missing),
     "cclient": ("cli_mt", java.c_client_missing),
     "terminal": ("tmux", terminal.missing),
     "browser": ("chromium", chromium.missing),
@@ -96,7 +99,7 @@ def pytest_collection() -> Generator[None, object, object]:
     try:
         return (yield)
     finally:
-        gc.freeze()
+        collector.freeze()
         gc.enable()
 
 

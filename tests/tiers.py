@@ -23,7 +23,7 @@ PARTS = {
     "browser": {"browser", "site", "chinese"},
     "docker": {"docker", "compose", "engine"},
     "java": {"interop", "cclient"},
-    "processes": {"e2e", "terminal", "systemd", "promtool", "wine"},
+    "processes": {"e2e", "terminal", "systemd", "promtool", "pypy", "wine"},
     "python": {"slow"},
 }
 SYSTEM_MARKERS = set().union(*PARTS.values())

@@ -9,6 +9,7 @@ from labctl.core.runtimes.docker.build_context import build_context, pack
 
 IMAGE = "quorumlab-test:local"
 LOCAL_BASE_IMAGE = "quorumlab-base:local"  # made by .ci/docker-base, no registry needed
+PYPY_BASE_IMAGE = "quorumlab-base:pypy"  # made by `.ci/docker-base pypy`
 DEFAULT_BASE_IMAGE = "python:3.14-slim"
 
 
@@ -53,9 +54,14 @@ def base_image() -> str:
     """Return the base image: the configured one, or one that is available locally."""
     configured_image = os.environ.get("QUORUMLAB_BASE_IMAGE", "")
     for name in [configured_image, LOCAL_BASE_IMAGE, DEFAULT_BASE_IMAGE]:
-        if name and _docker("image", "inspect", name).returncode == 0:
+        if name and has_image(name):
             return name
     return ""
+
+
+def has_image(name: str) -> bool:
+    """Return whether the engine has this image."""
+    return _docker("image", "inspect", name).returncode == 0
 
 
 def build() -> str:
@@ -66,10 +72,11 @@ def build() -> str:
 
 
 def build_image(
-    context: dict[str, bytes], name: str
+    context: dict[str, bytes], name: str, base: str = ""
 ) -> subprocess.CompletedProcess[bytes]:
     """Build an image from these files, without network access."""
-    arguments = ["--network", "none", "--build-arg", f"BASE_IMAGE={base_image()}"]
+    base = base or base_image()
+    arguments = ["--network", "none", "--build-arg", f"BASE_IMAGE={base}"]
     return subprocess.run(
         ["docker", "build", "--force-rm", *arguments, "-t", name, "-"],
         input=pack(context),

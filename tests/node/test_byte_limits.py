@@ -1,7 +1,6 @@
 """Queues and tables are bounded in bytes, not only by their number of entries."""
 
 import gc
-import tracemalloc
 from pathlib import Path
 from unittest.mock import Mock
 
@@ -97,6 +96,8 @@ def test_learner_gives_up_an_oversized_diff_and_asks_for_a_snap(kind, monkeypatc
 
 
 def test_watches_and_sessions_release_their_memory() -> None:
+    import tracemalloc  # PyPy has none, and runs the other tests
+
     server = Standalone()
 
     def run_sessions_with_watches(sessions: int, watches: int) -> None:

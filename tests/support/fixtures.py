@@ -1,4 +1,4 @@
-"""Lab fixtures: a private lab per test."""
+"""Fixtures: a private lab per test, and servers on PyPy."""
 
 from collections.abc import Iterator
 from pathlib import Path
@@ -6,6 +6,7 @@ from pathlib import Path
 import pytest
 
 from tests.docker.engine import base_image
+from tools.harness import ensemble, pypy
 from tools.harness.labs import Cli, labs
 
 
@@ -24,3 +25,9 @@ def lab_cli(cli: Cli) -> Cli:
     """A new three-node lab, in which n2 leads epoch 1."""
     cli.up()
     return cli
+
+
+@pytest.fixture
+def on_pypy(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Run the servers of every `Ensemble` on PyPy. Mark the test `pypy`."""
+    monkeypatch.setattr(ensemble, "SERVER_PYTHON", pypy.PYTHON)

@@ -1,4 +1,4 @@
-"""Torture test setup: the seed and the final summary."""
+"""Torture test setup: the seed, the interpreter and the final summary."""
 
 import pytest
 
@@ -15,6 +15,15 @@ def pytest_configure() -> None:
 def seed() -> int:
     """The seed for all randomness."""
     return run_seed()
+
+
+@pytest.fixture(
+    params=["cpython", pytest.param("pypy", marks=[pytest.mark.pypy, pytest.mark.long])]
+)
+def each_interpreter(request: pytest.FixtureRequest) -> None:
+    """Run a test's servers on CPython and, with `--long`, again on PyPy."""
+    if request.param == "pypy":
+        request.getfixturevalue("on_pypy")
 
 
 def pytest_terminal_summary(

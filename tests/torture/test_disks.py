@@ -23,7 +23,7 @@ from tests.torture.verdict import (
 from tests.torture.workload import Workload, endpoints, read_all_znodes
 from tools.harness.ensemble import Ensemble, Launcher, Server, ours
 
-pytestmark = pytest.mark.torture
+pytestmark = [pytest.mark.torture, pytest.mark.usefixtures("each_interpreter")]
 
 FAILURE_COUNT = 20
 DISK_FAILURE_EXIT_CODE = 10

@@ -10,7 +10,7 @@ from tests.torture import figures
 from tests.torture.workload import Workload, endpoints
 from tools.harness.ensemble import Ensemble, Server, ours
 
-pytestmark = pytest.mark.torture
+pytestmark = [pytest.mark.torture, pytest.mark.usefixtures("each_interpreter")]
 
 STAGE = "large tree"
 FOLDER_COUNT, NODES_PER_FOLDER = 1_000, 1_000

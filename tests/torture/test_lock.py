@@ -18,7 +18,7 @@ from tests.torture import figures
 from tools.harness.ensemble import Ensemble, ours
 from tools.harness.kazoos import connected
 
-pytestmark = pytest.mark.torture
+pytestmark = [pytest.mark.torture, pytest.mark.usefixtures("each_interpreter")]
 
 LOCK_PATH = "/lock"
 CONTENDER_COUNT = 5

@@ -15,7 +15,7 @@ from tools.harness.ensemble import Ensemble, ours
 from tools.harness.kazoos import connected
 from tools.harness.standalone import OPEN_ACL, request
 
-pytestmark = pytest.mark.torture
+pytestmark = [pytest.mark.torture, pytest.mark.usefixtures("each_interpreter")]
 
 STAGE = "many sessions"
 CONNECT_BATCH_SIZE = 1_000

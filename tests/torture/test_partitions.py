@@ -24,7 +24,7 @@ from tests.torture.verdict import (
 from tests.torture.workload import Workload, endpoints
 from tools.harness.ensemble import Ensemble, Server, ours
 
-pytestmark = pytest.mark.torture
+pytestmark = [pytest.mark.torture, pytest.mark.usefixtures("each_interpreter")]
 
 NODE_COUNT = 5
 # Silence is noticed soon, so that ten partitions take a minute.  The slowest

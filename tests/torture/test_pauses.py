@@ -16,7 +16,7 @@ from tests.torture.verdict import (
 from tests.torture.workload import Workload, endpoints
 from tools.harness.ensemble import Ensemble, Server, ours
 
-pytestmark = pytest.mark.torture
+pytestmark = [pytest.mark.torture, pytest.mark.usefixtures("each_interpreter")]
 
 PAUSE_COUNT = 6
 SESSION_TIMEOUT_MS = 1200

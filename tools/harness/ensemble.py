@@ -25,6 +25,7 @@ from tools.harness.waiting import WAIT_LIMIT_S, wait_for
 T = TypeVar("T")
 ROOT = Path(__file__).resolve().parents[2]
 LOOPBACK = "127.0.0.1"
+SERVER_PYTHON = sys.executable  # tests and benchmarks may put PyPy here
 _PORT_BLOCKS = range(10_000, 20_000, 400)  # the same as those of `labctl.Lab`
 
 Launcher = Callable[[Path], list[str]]  # zoo.cfg -> command line
@@ -32,7 +33,7 @@ Launcher = Callable[[Path], list[str]]  # zoo.cfg -> command line
 
 def ours(config: Path) -> list[str]:
     """Return the command that runs our node with a zoo.cfg."""
-    return [sys.executable, "-m", "node", str(config)]
+    return [SERVER_PYTHON, "-m", "node", str(config)]
 
 
 # For a session that must not end by itself, however slow the machine is: its end

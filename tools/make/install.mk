@@ -53,3 +53,28 @@ $(CONDA_PACKAGES:%=.venv/%/ready):
 	  testing $(@D) http://deb.debian.org/debian
 	ln -s /etc/alternatives/iptables /etc/alternatives/ip6tables $(@D)/usr/sbin/
 	touch $@
+
+# Debian 13's PyPy 3.11, since Debian 12 and conda-forge have only 3.9. It is patched to
+# load the C library that is unpacked with it. Needs mmdebstrap and patchelf.
+PYPY_ROOT = $(CURDIR)/.venv/pypy/debian
+PYPY_LIBS = $(PYPY_ROOT)/usr/lib/$(shell uname -m)-linux-gnu
+PYPY_PROGRAM = $(PYPY_ROOT)/usr/bin/pypy3.11
+PYPY_PACKAGES = .venv/pypy/lib/pypy3.11/site-packages
+.venv/pypy/ready: | $(READY)
+	rm -rf $(@D) && mkdir -p $(PYPY_ROOT)
+	mmdebstrap --quiet --variant=extract --include=pypy3,pypy3-dev \
+	  trixie - http://deb.debian.org/debian | tar -x -C $(PYPY_ROOT) ./usr
+	patchelf --set-interpreter $(PYPY_LIBS)/ld-linux-*.so.? $(PYPY_PROGRAM)
+	patchelf --force-rpath --set-rpath $(PYPY_LIBS):$(PYPY_ROOT)/usr/lib $(PYPY_PROGRAM)
+	$(PYPY_PROGRAM) -m venv --without-pip $(@D)
+	$(INSTALL_INTO) $(PYPY_PACKAGES) --no-compile h11
+	touch $@
+
+# PyPy runs the tests with the pure Python packages of .venv. It needs its own psutil,
+# which cc compiles, and a Hypothesis from before that had compiled parts.
+.venv/pypy/test-ready: .venv/pypy/ready | $(QUICK)
+	$(BIN)/python -m pip --python $(@D)/bin/python install -q --disable-pip-version-check \
+	  --no-compile psutil
+	$(INSTALL_INTO) $(PYPY_PACKAGES) --no-compile hypothesis==6.140.0 attrs
+	echo $(CURDIR)/.venv/lib/python3*/site-packages >$(PYPY_PACKAGES)/shared.pth
+	touch $@
