@@ -3,7 +3,7 @@
 BENCH_ENV = .venv/python
 
 # Each suite is a module in bench/:
-#   compare     this server and Apache ZooKeeper, side by side
+#   compare     this server on CPython and PyPy, and Apache ZooKeeper, side by side
 #   pythons     this server on several Python interpreters
 #   scale       ensembles with more voters and observers
 #   steps       the calls, allocations and system calls of one write
@@ -38,6 +38,10 @@ bench: $(DEV)
 else
 bench:
 	$(error no suite '$(SUITE)'; choose one of: $(SERVER_SUITES) $(OTHER_SUITES))
+endif
+
+ifeq ($(SUITE),compare)
+bench: $(shell command -v mmdebstrap >/dev/null && command -v patchelf >/dev/null && echo .venv/pypy/ready)
 endif
 
 # The server benchmarks run on the image's CPython version, built with PGO and LTO like

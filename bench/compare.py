@@ -3,6 +3,7 @@
 The ensembles stand side by side as processes on loopback, fsync on, ZooKeeper's
 default timing; they are measured in turn, several rounds, and the medians are
 compared.  The load generator shares the cores with the servers, for all of them.
+PyPy gets a column if `make .venv/pypy/ready` has installed it.
 
     make bench ARGS="--part reads --part writes"
 
@@ -19,6 +20,7 @@ from pathlib import Path
 from bench import measure, speed
 from bench.parts import PARTS, Bench, Row
 from bench.sides import Side, java_side, python_side
+from tools.harness import pypy
 
 
 def new_parser(description: str) -> argparse.ArgumentParser:
@@ -73,7 +75,9 @@ def main() -> None:
         help="the jars of a ZooKeeper release, instead of Debian's",
     )
     options = parser.parse_args()
-    sides = [python_side(), *map(python_side, options.python), java_side(options.jars)]
+    pythons = [pypy.PYTHON] if Path(pypy.PYTHON).exists() else []
+    pythons += options.python
+    sides = [python_side(), *map(python_side, pythons), java_side(options.jars)]
     run_parts({name: PARTS[name] for name in options.part or PARTS}, sides, options)
 
 

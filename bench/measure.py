@@ -17,6 +17,7 @@ from tools.harness.ensemble import Ensemble, Server
 from tools.harness.kazoos import connected
 
 DATA_BYTES = 128
+LARGE_SET, LARGE_DATA_BYTES = "set of 10 kB", 10_000
 KEYS = 1000
 LIMIT_S = 300  # no single load may take longer, however busy the machine is
 
@@ -57,10 +58,13 @@ def load(
 
     The nodes that are read or set were made by `prepare`.
     """
+    data_bytes = DATA_BYTES
+    if operation == LARGE_SET:
+        operation, data_bytes = "set", LARGE_DATA_BYTES
     command = [
         *(str(tool), "-j", "-s", servers.hosts, "-o", operation, "-W", "0"),
         *("-c", str(shape.connections), "-w", str(shape.in_flight)),
-        *("-n", str(count), "-b", str(DATA_BYTES), "-t", str(LIMIT_S)),
+        *("-n", str(count), "-b", str(data_bytes), "-t", str(LIMIT_S)),
         *("-k", "1" if shape.connections == 1 else str(KEYS // 50)),
     ]
     before_us = sum(cpu_us(server) for server in servers.servers)

@@ -15,7 +15,7 @@ from tools.harness.ensemble import Ensemble, Launcher
 
 SETTINGS = {"tickTime": 2000, "initLimit": 10, "syncLimit": 5}
 MANY, CROWD, ALONE = Shape(6, 32), Shape(60, 64), Shape(1, 1)
-JVM_WARM_UP_S = 90.0  # at least: its throughput pauses before the last compiler tier
+JIT_WARM_UP_S = 90.0  # at least: a JVM's rate pauses before the last compiler tier
 IDLE_S = 3.0
 LARGE = (100_000, 1_000_000)  # znodes
 R = TypeVar("R")
@@ -80,11 +80,13 @@ class WarmServers:
         """Warm them up."""
         self.bench = bench
         self.ensembles = ensembles
+        self.windows: dict[Side, list[tuple[int, float]]] = {s: [] for s in ensembles}
         for side in ensembles:
-            if side.is_java:
-                self.steady_rate(side, "set", MANY, window_s=5, least_s=JVM_WARM_UP_S)
+            if side.warms_up_slowly:
+                self.steady_rate(side, "set", MANY, window_s=5, least_s=JIT_WARM_UP_S)
             else:
                 self.steady_rate(side, "set", MANY, window_s=2)
+        self.warm_up_s = list(map(warm_up.seconds_until_warm, self.windows.values()))
 
     def steady_rate(
         self, side: Side, operation: str, shape: Shape, **durations: float
@@ -94,6 +96,7 @@ class WarmServers:
         def run(count: int) -> float:
             servers = self.ensembles[side]
             load = measure.load(self.bench.tool, servers, operation, shape, count)
+            self.windows[side].append((count, load.ops_per_s))
             return load.ops_per_s
 
         return warm_up.steady_rate(run, **durations)
@@ -110,7 +113,7 @@ class WarmServers:
         """Warm each side up with this load, then load them in turn for as long."""
         counts: dict[Side, int] = {}
         for side in self.ensembles:
-            window_s = 1.5 if side.is_java else 0.5
+            window_s = 1.5 if side.warms_up_slowly else 0.5
             rate = self.steady_rate(side, operation, shape, window_s=window_s)
             counts[side] = int(rate * self.bench.seconds)
         return self.bench.in_turn(
@@ -132,10 +135,14 @@ def _column(loads: list[list[Load]], name: str) -> list[list[float]]:
 def writes(bench: Bench) -> Iterator[Row]:
     """Measure throughput, latency and CPU time of writes from many clients."""
     servers = bench.warm_servers()
+    yield Row("warm-up", "s", [[seconds] for seconds in servers.warm_up_s])
     for operation, shape in (
         ("set", MANY),
         ("set", CROWD),
         ("mixed", MANY),
+        ("multi", MANY),
+        ("watch", MANY),
+        (measure.LARGE_SET, MANY),
         ("create", MANY),  # last, because the tree grows
         ("create", CROWD),
     ):

@@ -13,14 +13,16 @@ JVM_HEAP = "-Xmx1000m"  # as in zkServer.sh
 _DESCRIBE_PYTHON = """
 import importlib.util, platform, sys, sysconfig
 jit = hasattr(sys, "_jit") and sys._jit.is_enabled()
-print("{}.{}".format(*sys.version_info) + (" JIT" if jit else ""))
+name = platform.python_implementation()
+print("{} {}.{}".format(name, *sys.version_info) + (" JIT" if jit else ""))
 # Without PGO and LTO, CPython takes about a third more time for the same work.
 built = sysconfig.get_config_var("CONFIG_ARGS") or ""
 options = {"--enable-optimizations": "PGO", "--with-lto": "LTO"}
 used = " and ".join(name for option, name in options.items() if option in built)
 loop = "uvloop" if importlib.util.find_spec("uvloop") else "asyncio"
-version = f"{platform.python_implementation()} {platform.python_version()}"
-print(f"{version} ({used or 'neither PGO nor LTO'}), {loop}")
+if name == "PyPy":
+    used = "release {}.{}.{}".format(*sys.pypy_version_info)
+print(f"{name} {platform.python_version()} ({used or 'neither PGO nor LTO'}), {loop}")
 """
 
 
@@ -32,6 +34,11 @@ class Side(NamedTuple):
     command: tuple[str, ...]
     is_java: bool = False
 
+    @property
+    def warms_up_slowly(self) -> bool:
+        """Whether it needs a long load to compile its hot code."""
+        return self.is_java or "PyPy" in self.name
+
     def launch(self, config: Path) -> list[str]:
         """Return the command that runs one server with this zoo.cfg."""
         return [*self.command, str(config)]
@@ -42,10 +49,9 @@ def python_side(
 ) -> Side:
     """Return our server on this interpreter; `checkout` holds another version of it."""
     command = ["env", f"PYTHON_JIT={int(jit)}", python]
-    version, runtime = _output([*command, "-c", _DESCRIBE_PYTHON]).splitlines()
-    if jit and not version.endswith("JIT"):
+    name, runtime = _output([*command, "-c", _DESCRIBE_PYTHON]).splitlines()
+    if jit and not name.endswith("JIT"):
         sys.exit(f"bench: {python} was built without the JIT; leave out --jit")
-    name = f"CPython {version}"
     if checkout:
         command[1:1] = ["-C", str(checkout)]
         name = f"{checkout.name}, {name}"

@@ -17,6 +17,11 @@ PAGES = {"docs/design/performance.md": 0, "docs/design/performance.zh.md": 1}
 SHOWN = (
     "set, 6×32",
     "set, 60×64",
+    "create, 6×32",
+    "mixed, 6×32",
+    "multi, 6×32",
+    "watch, 6×32",
+    "set of 10 kB, 6×32",
     "get, 6×32",
     "one set at a time: p50",
     "one set at a time: p99",
@@ -24,6 +29,7 @@ SHOWN = (
     "kazoo, one set at a time",
     "kazoo, one get at a time",
     "three started → all serve",
+    "warm-up",
     "leader killed → next write",
     "restart, 1,000,000 znodes",
     "memory, idle node",
@@ -37,6 +43,9 @@ _CHINESE = {
     "one get at a time": "一次一个 get",
     "three started → all serve": "三台启动 → 都在服务",
     "leader killed → next write": "杀掉 leader → 下一次写入",
+    "set of 10 kB": "10 kB 的 set",
+    "mixed": "读写混合",
+    "warm-up": "预热",
     "idle node": "空闲的服务器",
     "memory": "内存",
     "restart": "重新启动",
@@ -45,6 +54,7 @@ _CHINESE = {
     ", ": "，",
 }
 _RATIO = ("ratio", "比值")
+_RATIO_OF = ("ratio, {}", "比值，{}")
 _OURS_ON = ("ours on {}", "本项目，{}")
 _SUITES = {"scale": "`make bench SUITE=scale`", "pythons": "`make bench SUITE=pythons`"}
 _SCALE_HEADER = (
@@ -84,21 +94,18 @@ def _filled(page: Path, tables: dict[str, list[str]]) -> str:
 def _tables(results: dict[str, Any], language: int) -> dict[str, list[str]]:
     """Return each table by the name in its marker."""
     rows = {row["what"]: row for part in _COMPARED for row in results[part]["rows"]}
-    ours, *_, java = results["writes"]["sides"]
-    compared = []
-    for name in SHOWN:
-        our_samples, *_, java_samples = rows[name]["samples"]
-        compared.append(rows[name] | {"samples": [our_samples, java_samples]})
+    compared = [rows[name] for name in SHOWN if name in rows]
     return {
-        "java": _table(compared, [ours, java], language),
+        "java": _table(compared, results["writes"]["sides"], language),
         "scale": _scale_table(results["scale"]["points"], language),
         "hardware": _hardware(results),
     }
 
 
-def _ratio(row: dict[str, Any]) -> float:
-    """Return the first side's median divided by the last side's."""
-    return float(median(row["samples"][0]) / median(row["samples"][-1]))
+def _ratios(row: dict[str, Any]) -> list[float]:
+    """Return each other side's median divided by the last side's."""
+    *others, last = map(median, row["samples"])
+    return [other / last for other in others]
 
 
 def _hardware(results: dict[str, Any]) -> list[str]:
@@ -119,9 +126,8 @@ def _table(rows: list[dict[str, Any]], sides: list[str], language: int) -> list[
 
 
 def header(sides: list[str], language: int = 0) -> list[str]:
-    """Return the first two lines of a table; one that ends with Java has a ratio."""
-    ratio = [_RATIO[language]] if _is_java(sides[-1]) else []
-    return _columns([*_titles(sides, language), *ratio])
+    """Return the first two lines of a table; one that ends with Java has ratios."""
+    return _columns([*_titles(sides, language), *_ratio_titles(sides, language)])
 
 
 def line(row: dict[str, Any], sides: list[str], language: int = 0) -> str:
@@ -131,7 +137,7 @@ def line(row: dict[str, Any], sides: list[str], language: int = 0) -> str:
     if _is_java(sides[-1]):
         better = "↑" if row["unit"].endswith("/s") else "↓"
         cells[0] += f" {better}"
-        cells.append(_number(_ratio(row)))
+        cells += map(_number, _ratios(row))
     return f"| {' | '.join(cells)} |"
 
 
@@ -143,6 +149,15 @@ def _titles(sides: list[str], language: int) -> list[str]:
     if not _is_java(sides[-1]):
         return sides
     return [*map(_OURS_ON[language].format, sides[:-1]), sides[-1]]
+
+
+def _ratio_titles(sides: list[str], language: int) -> list[str]:
+    *ours, last = sides
+    if not _is_java(last):
+        return []
+    if len(ours) == 1:
+        return [_RATIO[language]]
+    return list(map(_RATIO_OF[language].format, ours))
 
 
 def _columns(titles: list[str]) -> list[str]:

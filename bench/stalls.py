@@ -10,7 +10,6 @@ import argparse
 import asyncio
 import json
 import os
-import sys
 import tempfile
 import time
 from pathlib import Path
@@ -20,6 +19,7 @@ from node.storage.snapshot import file_chunks
 from node.tree.znodes import Tree, Znode
 from node.wire.client import CreateRequest, Op
 from node.wire.jute import pack
+from tools.harness import ensemble
 from tools.harness.crowd import LoadClient, open_sessions
 from tools.harness.ensemble import Ensemble, Server
 from tools.harness.standalone import OPEN_ACL, request
@@ -42,7 +42,7 @@ class Stall(NamedTuple):
 
 def watched(config: Path) -> list[str]:
     """Return the command that runs a node and records its stalls."""
-    return [sys.executable, "-m", "bench.watched", str(config)]
+    return [ensemble.SERVER_PYTHON, "-m", "bench.watched", str(config)]
 
 
 def main() -> None:
@@ -50,7 +50,10 @@ def main() -> None:
     parser = argparse.ArgumentParser(description="Measure our event loop's stalls.")
     parser.add_argument("--znodes", type=int, default=1_000_000)
     parser.add_argument("--sessions", type=int, default=10_000)
+    parser.add_argument("--python", metavar="PATH", help="the servers' interpreter")
     options = parser.parse_args()
+    if options.python:
+        ensemble.SERVER_PYTHON = options.python
     with tempfile.TemporaryDirectory(prefix="quorumlab-stalls-") as top:
         snapshot = large_snapshot(options.znodes)
         stalls = of_a_large_tree(Path(top) / "tree", snapshot)

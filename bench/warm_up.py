@@ -1,6 +1,7 @@
 """Loads an ensemble until its throughput stops rising.
 
 On two cores a JVM compiles while it serves, and takes over a minute to reach its speed.
+PyPy compiles in the same way.
 """
 
 from collections.abc import Callable, Sequence
@@ -8,6 +9,7 @@ from statistics import median
 
 WINDOWS = 3  # the last ones are compared with as many before them
 RISE = 1.03  # less than this is noise
+WARM_SHARE = 0.9  # of the steady rate
 _FIRST_COUNT = 1000
 
 
@@ -17,6 +19,20 @@ def is_steady(rates: Sequence[float]) -> bool:
         return False
     before = median(rates[-2 * WINDOWS : -WINDOWS])
     return median(rates[-WINDOWS:]) <= before * RISE
+
+
+def seconds_until_warm(windows: Sequence[tuple[int, float]]) -> float:
+    """Return the seconds of load up to the end of the first nearly steady window.
+
+    Each window is a number of operations and their rate.
+    """
+    steady = median(rate for _, rate in windows[-WINDOWS:])
+    loaded_s = 0.0
+    for count, rate in windows:
+        loaded_s += count / rate
+        if rate >= WARM_SHARE * steady:
+            break
+    return loaded_s
 
 
 def steady_rate(

@@ -29,6 +29,18 @@ def test_figures_are_rounded_to_two_digits(samples, shown):
     assert speed.line(row, ["CPython 3.14"]) == f"| set (ms) | {shown} |"
 
 
+def test_each_interpreter_has_its_ratio_to_java():
+    sides = ["CPython 3.14", "PyPy 3.11", "Java 3.9.5"]
+    row = {"what": "set", "unit": "ops/s", "samples": [[30], [50], [20]]}
+    assert speed.header(sides)[0].endswith("| ratio, CPython 3.14 | ratio, PyPy 3.11 |")
+    assert speed.line(row, sides) == "| set (ops/s) ↑ | 30 | 50 | 20 | 1.5 | 2.5 |"
+
+
+def test_warm_up_time_ends_with_the_first_nearly_steady_window():
+    windows = [(100, 50), (400, 200), (950, 950), *[(1000, 1000)] * 3]
+    assert warm_up.seconds_until_warm(windows) == 2 + 2 + 1
+
+
 def test_part_of_other_servers_is_not_mixed_into_the_results(tmp_path, monkeypatch):
     stored = speed.RESULTS.read_text()
     monkeypatch.setattr(speed, "RESULTS", tmp_path / "results.json")
