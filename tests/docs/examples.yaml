@@ -2,7 +2,7 @@
 
 # Inline code is a command if it begins with one of these, or sets a variable on Windows.
 programs: [
-  labctl, make, '.\make', ., source, export, python, python3, pytest,
+  labctl, make, '.\make', ., source, export, python, python3, pypy3, pytest,
   .venv/bin/python, pip, pipx, uv, npm, git, docker, podman, kubectl, helm, systemctl,
   journalctl, curl, wget, nc, cp, mv, echo, openssl, java, zkServer.sh, zkCli.sh, sudo,
   apt, brew, xcode-select,
@@ -121,6 +121,7 @@ groups:
   by_hand: [python -m node zoo3.cfg]
   ide: ["labctl * --lab ide"]
   server: [python -m node zoo.cfg]
+  server_on_pypy: [pypy3 -m node zoo.cfg]
   tour: [labctl play]
   following: [labctl watch, "labctl logs -f *"]
   web: ["labctl * --web*", "labctl ex present * --host *"]

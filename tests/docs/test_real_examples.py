@@ -23,6 +23,7 @@ from tests.docs.examples import documented_command, documented_lines, scripts_of
 from tests.docs.shell import run, with_venv_on_path
 from tests.support.archives import extract
 from tests.support.messages import says
+from tools.harness import pypy
 from tools.harness.browser.site import open_reader
 from tools.harness.ensemble import Ensemble
 from tools.harness.pages import ROOT
@@ -177,6 +178,17 @@ def test_server_starts_from_a_config_file(tmp_path):
 
     def launch(config):
         return [sys.executable, *words(line, **{"zoo.cfg": config})[1:]]
+
+    with Ensemble(tmp_path, [launch]) as ensemble:
+        assert ensemble.start_alone().mode() == "standalone"
+
+
+@pytest.mark.pypy
+def test_server_starts_on_pypy(tmp_path):
+    (line,) = documented_lines("server_on_pypy")
+
+    def launch(config):
+        return [pypy.PYTHON, *words(line, **{"zoo.cfg": config})[1:]]
 
     with Ensemble(tmp_path, [launch]) as ensemble:
         assert ensemble.start_alone().mode() == "standalone"
