@@ -17,8 +17,6 @@ PAGES = {"docs/design/performance.md": 0, "docs/design/performance.zh.md": 1}
 SHOWN = (
     "set, 6×32",
     "set, 60×64",
-    "create, 6×32",
-    "mixed, 6×32",
     "multi, 6×32",
     "watch, 6×32",
     "set of 10 kB, 6×32",
