@@ -14,7 +14,7 @@ import pytest
 
 from node import __main__ as program
 from node.effects import note
-from node.events import TxnsLogged
+from node.events.events import TxnsLogged
 from node.image import quick_health
 from node.shell import addresses, secure
 from node.shell.secure import Sockets

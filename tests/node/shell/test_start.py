@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from node.config.config import load_config
 from node.__main__ import EXIT_CONFIG, open_event_log, serve
+from node.config.config import load_config
 
 
 @pytest.mark.parametrize(
