@@ -19,6 +19,8 @@ CPYTHON_ONLY = (
     "--deselect=tests/node/test_byte_limits.py::test_watches_and_sessions_release",
     "--ignore=tests/node/shell/test_handshakes.py",
     "--ignore=tests/node/tls/test_stores.py",
+    # A student's code gets its own builtins, which PyPy ignores.
+    "--ignore=tests/node/election/test_student.py",
 )
 
 
