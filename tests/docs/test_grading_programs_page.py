@@ -37,7 +37,12 @@ UPLOADS = [
     ("Fe Ox", "election.py", SELF_GRADING),
     ("Fe Ox", "election.py.xml", FORGED),
 ]
-LATE_UPLOAD = ("Gu Ra", "Election-1.java", f"{JAVA}// late\n")
+HELPER_FIRST = JAVA.replace("public class Election", "class Log {}\nclass Candidate")
+LATE_UPLOAD = (
+    "Gu Ra",
+    "Election-1.java",
+    HELPER_FIRST.replace("Election", "Candidate"),
+)
 STUDENTS = ["Ana Lima", "Bo Wu", "Cy Li", "Di Po", "Ed Ng", "Fe Ox", "Gu Ra"]
 
 

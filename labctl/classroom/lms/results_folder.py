@@ -60,7 +60,8 @@ def grade_results(
             "/".join(names)[:NAME_LENGTH_MAX],
             run.assignment if run.assignment in tests else usual,
             None,
-            run.problem(tests.get(run.assignment, ())),
+            _change_since(file, downloads)
+            or run.problem(tests.get(run.assignment, ())),
             lang=lang,
             rival_names=tuple(names) if len(names) > 1 else (),
             is_test_result=True,
@@ -75,14 +76,24 @@ def grade_results(
 def _current(
     files: Sequence[SubmissionFile], downloads: Downloads
 ) -> Iterator[SubmissionFile]:
-    """Leave out the result of an upload that its student has since replaced."""
+    """Leave out the result of an upload that was since replaced or withdrawn."""
     names = [*downloads.tested, *(x.name for x in downloads.visible_skipped)]
-    owners = set(map(_owner, names)) - {None}
+    is_from_lms = any(map(_owner, names))
     for file in files:
-        if file.name in downloads.tested or _owner(file.name) not in owners:
+        if file.name in downloads.tested or not (is_from_lms and _owner(file.name)):
             yield file
         else:
             downloads.skipped.append(Skipped(file.name, Text("skip.replaced")))
+
+
+def _change_since(result: SubmissionFile, downloads: Downloads) -> Text | None:
+    """Compare an upload with the copy that was tested, if one is beside its result."""
+    copy = Path(result.path).with_suffix("")
+    with suppress(Refused):
+        for upload in downloads.tested.get(result.name, ()):
+            if copy.is_file() and upload.read() != copy.read_bytes():
+                return Text("sub.tests.changed")
+    return None
 
 
 def _tests_by_assignment(runs: Iterable[Run]) -> dict[str, Counter[str]]:

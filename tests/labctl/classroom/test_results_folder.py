@@ -254,3 +254,20 @@ def test_every_format_reports_a_result(desk, name):
     assert result.code == INCONCLUSIVE
     assert says(unescape(result.out).replace("\\", ""), "sub.tests.skipped")
     assert not any(zero in result.out for zero in ('score": 0', ",0,", "0/0", "\n0"))
+
+
+@pytest.mark.parametrize("form", [MOODLE, CANVAS], ids=["moodle", "canvas"])
+def test_a_withdrawn_upload_loses_its_score(desk, form):
+    upload(desk, form, "Ana Lima", "election.py", junit(True))
+    upload(desk, form, "Bo Wu", "election.py", junit(True)).unlink()
+    assert imported(desk, form)[:2] == (DONE, {"Ana Lima": "10"})
+
+
+def test_an_upload_that_differs_from_the_tested_copy_has_no_score(desk):
+    for student in STUDENTS[:2]:
+        path = upload(desk, CANVAS, student, "election.py", junit(True))
+        save(desk.folder / "results", {path.name: path.read_text()})
+    path.write_text("a new version")
+    code, cells, output = imported(desk, CANVAS)
+    assert (code, cells) == (INCONCLUSIVE, {"Ana Lima": "10"})
+    assert says(output, "sub.tests.changed")
