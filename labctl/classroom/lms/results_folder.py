@@ -27,6 +27,8 @@ from labctl.classroom.lms.path_names import PathNames
 from labctl.classroom.lms.roster import Roster
 from node.usercode.runner import printable
 
+_REPLACED = Text("skip.replaced")
+
 
 def find_results(folder: Path, downloads: Sequence[Path]) -> list[SubmissionFile]:
     """Return a folder's results; LabError if students' files could be among them."""
@@ -83,7 +85,7 @@ def _current(
         if file.name in downloads.tested or not (is_from_lms and _owner(file.name)):
             yield file
         else:
-            downloads.skipped.append(Skipped(file.name, Text("skip.replaced")))
+            downloads.skipped.append(Skipped(file.name, _REPLACED))
 
 
 def _change_since(result: SubmissionFile, downloads: Downloads) -> Text | None:
@@ -129,7 +131,7 @@ def _untested(
     owners = {_owner(x.file) for x in graded} | {_owner(x.name) for x in others}
     for file in downloads.visible_skipped:
         uploader = uploader_of(file.name)
-        if uploader and _owner(file.name) not in owners:
+        if uploader and file.why != _REPLACED and _owner(file.name) not in owners:
             owners.add(_owner(file.name))
             why = Text("sub.tests.none")
             row = Graded(file.name, uploader.name, assignment, None, why)
