@@ -258,9 +258,9 @@ def test_every_format_reports_a_result(desk, name):
 
 @pytest.mark.parametrize("form", [MOODLE, CANVAS], ids=["moodle", "canvas"])
 def test_a_withdrawn_upload_loses_its_score(desk, form):
-    upload(desk, form, "Ana Lima", "election.py", junit(True))
-    upload(desk, form, "Bo Wu", "election.py", junit(True)).unlink()
-    assert imported(desk, form)[:2] == (DONE, {"Ana Lima": "10"})
+    paths = [upload(desk, form, x, "election.py", junit(True)) for x in STUDENTS]
+    paths[0].unlink()
+    assert imported(desk, form)[:2] == (DONE, dict.fromkeys(STUDENTS[1:], "10"))
 
 
 def test_an_upload_that_differs_from_the_tested_copy_has_no_score(desk):
