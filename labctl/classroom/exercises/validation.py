@@ -8,7 +8,7 @@ from typing import Any
 
 from labctl.base.i18n.text import Text
 from labctl.base.system.checked_yaml import CheckedYaml, Field
-from labctl.classroom.exercises.exercise import Form, placeholders_in
+from labctl.classroom.exercises.exercise import REASONING, Form, placeholders_in
 from labctl.classroom.journal import KNOWN_EVENTS
 from node.events.events import EVENTS
 
@@ -232,7 +232,7 @@ class ExerciseFile(CheckedYaml):
             if ids and str(answer).lower() not in (*map(str.lower, ids), *numbers):
                 reason = Text("ex.no-option", {"name": answer, "known": ids})
                 self.warnings.append(self.wrong((*where, "answer"), reason).message)
-        if question.get("basis") not in (None, "reasoning", *ids_of(step["expect"])):
+        if question.get("basis") not in (None, REASONING, *ids_of(step["expect"])):
             self._add_error((*where, "basis"), "ex.no-check", name=question["basis"])
 
     def _check_expectation(self, step: Any, where: Field, check: Any) -> None:

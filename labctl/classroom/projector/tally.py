@@ -19,7 +19,7 @@ from labctl.classroom.exercises.matching import UnresolvedVariable
 from labctl.classroom.grader.downloads import FILES_MAX
 from labctl.classroom.grader.grading import Graded, grade_by_file
 from labctl.classroom.projector.talk import Talk
-from labctl.classroom.reports.class_answers import Answer, class_answers
+from labctl.classroom.reports.class_answers import Answer, class_answers, latest_files
 
 OTHER = "?"  # stands for every answer that has no button, or no equal in this case
 
@@ -57,12 +57,14 @@ def folder_report(talks: Sequence[Talk]) -> list[Text]:
     unread = Text("present.from.unread", {"most": FILES_MAX})
     reasons: dict[str, Text | None] = {path.name: unread for path in _files(folder)}
     for talk in talks:
-        for result in graded_files(talk):
+        graded = graded_files(talk)
+        latest = {result.file for result in latest_files(graded)}
+        for result in graded:
             if (
                 reasons.get(result.file) is unread
                 or result.exercise == talk.exercise.id
             ):
-                reasons[result.file] = _why_left_out(result, talk.exercise)
+                reasons[result.file] = _why_left_out(result, talk.exercise, latest)
     left_out = [
         Text("present.from.left-out", {"file": one_line(name), "why": why})
         for name, why in reasons.items()
@@ -72,7 +74,7 @@ def folder_report(talks: Sequence[Talk]) -> list[Text]:
     return [Text("present.from", {"folder": folder, **counts}), *left_out]
 
 
-def _why_left_out(result: Graded, exercise: Exercise) -> Text | None:
+def _why_left_out(result: Graded, exercise: Exercise, latest: set[str]) -> Text | None:
     if result.exercise and result.exercise != exercise.id:
         return Text("present.from.other", {"name": one_line(result.exercise)})
     if result.why or not result.marks:
@@ -81,6 +83,8 @@ def _why_left_out(result: Graded, exercise: Exercise) -> Text | None:
     if (theirs.name, theirs.version) != (exercise.name, exercise.version):
         params = {"name": theirs.name, "version": theirs.version}
         return Text("present.from.version", params)
+    if result.file not in latest:
+        return Text("present.from.superseded")
     return None if class_answers([result]) else Text("present.from.unpredicted")
 
 

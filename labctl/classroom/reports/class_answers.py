@@ -29,7 +29,7 @@ class QuestionKey(NamedTuple):
 def class_answers(graded: Sequence[Graded]) -> dict[QuestionKey, list[Answer]]:
     """Return the predictions that were made in time, by question."""
     by_question: dict[QuestionKey, list[Answer]] = defaultdict(list)
-    for result in _latest_files(graded):
+    for result in latest_files(graded):
         assert result.marks is not None
         exercise = result.marks.exercise
         for position, mark in enumerate(result.lines):
@@ -39,7 +39,7 @@ def class_answers(graded: Sequence[Graded]) -> dict[QuestionKey, list[Answer]]:
     return by_question
 
 
-def _latest_files(graded: Sequence[Graded]) -> list[Graded]:
+def latest_files(graded: Sequence[Graded]) -> list[Graded]:
     """Return one valid file for each student or team, and exercise."""
     valid = [result for result in graded if result.marks and not result.why]
     # Files of one attempt differ in their names if the student has corrected that.

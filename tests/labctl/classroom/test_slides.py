@@ -8,6 +8,7 @@ from functools import cache, reduce
 
 import pytest
 
+from labctl.base.errors import LabError
 from labctl.base.i18n.text import Text, translations
 from labctl.classroom.exercises import library
 from labctl.classroom.projector import show
@@ -21,7 +22,7 @@ from labctl.web.live.http import HttpRequest
 from labctl.web.live.served_site import announcing
 from labctl.web.pictures.frames import apply_changes
 from tests.labctl.classroom.test_present import ONE_SHOT, all_variants
-from tests.support.messages import says
+from tests.support.messages import says, wording
 
 
 @cache
@@ -214,6 +215,34 @@ def test_only_a_server_that_has_never_run_is_unstarted():
     killed = scene_of(kill.shot())["servers"][1]
     assert killed["state"] == "DOWN"
     assert "unstarted" not in killed
+
+
+REASONED = """
+apiVersion: labctl/v3
+id: twice
+title: Twice
+steps:
+  - id: create
+    say: Two clients create the same znode.
+    predict:
+      - {id: n, type: number, ask: How many succeed, answer: 1, basis: reasoning}
+    do: [labctl up, labctl do --client A "create /x", labctl do --client B "create %s"]
+    expect:
+      - {id: refused, say: B fails, eventually: {event: ClientDid, result: NODE_EXISTS}}
+"""
+
+
+def test_a_reasoned_answer_says_so_and_needs_the_checks_of_its_step(tmp_path):
+    file = tmp_path / "twice.yaml"
+    file.write_text(REASONED % "/x")
+    slides = slides_of(prepare_talk(library.find(str(file)), None))
+    (answer,) = (slide for slide in slides if slide.kind == "answer")
+    assert answer.evidence[-1].what[0] == wording("slides.reasoned")
+    file = tmp_path / "typo.yaml"
+    file.write_text(REASONED % "/y")
+    with pytest.raises(LabError) as refusal:
+        prepare_talk(library.find(str(file)), None)
+    assert refusal.value.message.key == "present.unproven"
 
 
 @pytest.mark.system

@@ -76,14 +76,16 @@ def test_submissions_of_a_presented_file_count_and_others_are_named(tmp_path):
     submit(file, "idle")
     submit(NAME, "other", 3)
     (folder / "noise.sub.gz").write_bytes(b"noise")
+    (folder / "Cy2.sub.gz").write_bytes((folder / "Cy.sub.gz").read_bytes())
     (folder / "notes.txt").write_text("notes")
     talk = find_talk(str(file), "", folder)
     assert count_predictions(talk, "one-of-three", "leader") == {"2": 1, "3": 2}
     total, *left_out = folder_report([talk])
-    assert (total.params["used"], total.params["left"]) == (3, 4)
+    assert (total.params["used"], total.params["left"]) == (3, 5)
     reasons = {x.params["file"]: x.params["why"].key for x in left_out}
     assert reasons.pop("noise.sub.gz").startswith("sub.")
     assert reasons == {
+        "Cy.sub.gz": "present.from.superseded",
         "idle.sub.gz": "present.from.unpredicted",
         "other.sub.gz": "present.from.other",
         "notes.txt": "present.from.unread",
