@@ -40,7 +40,6 @@ from labctl.core.faults.matrix import print_faults
 from labctl.core.faults.outcome import (
     assess_outcome,
     conclude_fault,
-    fault_end_text,
     print_detections,
     print_sides,
     skips_settling,
@@ -190,7 +189,7 @@ def _disrupt(lab: OpenLab, spec: LinkFaultSpec, what: Text, why: Text) -> None:
                 lab.console.field("noticed", Text("noticed.nobody"))
             outcome = assess_outcome(lab, monitor, even_if_unchanged=False)
             print_sides(lab, monitor.cluster)
-    conclude(lab, outcome, fault_end_text(lab, fault))
+    conclude(lab, outcome, fault=fault)
 
 
 def _announce(

@@ -5,7 +5,6 @@ from typing import Any
 from labctl.base.console.theme import Mark
 from labctl.base.i18n.text import Text, text_or_literal
 from labctl.base.system import clock
-from labctl.core.config.fault_ledger import Ledger
 from labctl.core.events.cluster_state import ClusterState
 from labctl.core.events.quorum import need_text, rule_text
 from labctl.core.events.settled import (
@@ -103,17 +102,9 @@ def skips_settling(lab: OpenLab, monitor: EventMonitor) -> bool:
     return True
 
 
-def fault_end_text(lab: OpenLab, fault: str) -> Text | None:
-    """Say when a fault ends by itself; None if it lasts until healed, or is over."""
-    entry = Ledger(lab.folder).get(fault)
-    if entry is None or entry.has_expired or entry.left_ms is None:
-        return None
-    return Text("fault.ends", {"fault": fault, "left": f"{entry.left_ms / 1000:.1f}"})
-
-
 def conclude_fault(lab: OpenLab, fault: str, detail: Text | None = None) -> None:
     """End a command that has set a fault, and does not wait for its effect."""
-    conclude(lab, *overlap_texts(lab, fault), detail, fault_end_text(lab, fault))
+    conclude(lab, *overlap_texts(lab, fault), detail, fault=fault)
 
 
 def print_sides(lab: OpenLab, cluster: ClusterState) -> None:

@@ -7,6 +7,7 @@ from labctl.base.console.content import Content, Styled
 from labctl.base.console.glyphs import GLYPHS
 from labctl.base.console.theme import Mark
 from labctl.base.i18n.text import Text
+from labctl.core.config.fault_ledger import Ledger
 from labctl.core.events.verdict.decision import Verdict
 from labctl.core.lab.open_lab import OpenLab
 from labctl.core.lab.solo_history import solo_history_texts
@@ -28,22 +29,25 @@ def print_verdict(
         console.print(waiting)
 
 
-def conclude(lab: OpenLab, *details: Text | None, is_new: bool = False) -> None:
-    """Print the quorum status with these details, and any warnings."""
+def conclude(
+    lab: OpenLab, *details: Text | None, is_new: bool = False, fault: str = ""
+) -> None:
+    """Print the quorum status with these details, when `fault` ends, and warnings."""
     if not lab.console.is_mute:
         with lab.around_verdict() as is_outdated:
-            _print_conclusion(lab, () if is_outdated else details, is_new=is_new)
+            details = () if is_outdated else details
+            _print_conclusion(lab, details, fault, is_new=is_new)
 
 
 def _print_conclusion(
-    lab: OpenLab, details: Sequence[Text | None], *, is_new: bool
+    lab: OpenLab, details: Sequence[Text | None], fault: str, *, is_new: bool
 ) -> None:
     lab.name_silent_hosts()  # a host may have fallen silent during the command
     console, views = lab.console, lab.look()
     lab.final_views = views
     status = verdict(views, lab.changed_rule())
     print_verdict(console, status, {view.node.sid: view.state for view in views})
-    for detail in filter(None, details):
+    for detail in filter(None, (*details, _fault_end_text(lab, fault))):
         console.print(detail)
     warnings = [*solo_history_texts(lab.runtime, views)]
     is_told = is_new and len(status.voters) > status.need  # by the heading of `up`
@@ -52,6 +56,14 @@ def _print_conclusion(
     others = mixed_code_text(lab.topology, views), lab.full_disk(views)
     for warning in filter(None, (*warnings, *others)):
         console.warning(warning)
+
+
+def _fault_end_text(lab: OpenLab, fault: str) -> Text | None:
+    """Say when a fault ends by itself; None if it lasts until healed, or is over."""
+    entry = Ledger(lab.folder).get(fault) if fault else None
+    if entry is None or entry.has_expired or entry.left_ms is None:
+        return None
+    return Text("fault.ends", {"fault": fault, "left": f"{entry.left_ms / 1000:.1f}"})
 
 
 def quorum_repair(lab: OpenLab, status: Verdict) -> Text | None:

@@ -5,7 +5,8 @@ from itertools import dropwhile
 from posixpath import dirname
 from typing import NamedTuple
 
-from labctl.core.events.lab_events import PROGRAM_EVENTS
+from labctl.core.events.fault_kinds import ClientFault
+from labctl.core.events.lab_events import PROGRAM_EVENTS, FaultHealed, FaultSet
 from labctl.core.events.requests import client_of, command_of, format_reply
 from labctl.core.events.session_owners import Owners
 from labctl.core.narration.harms.harm import Harm
@@ -18,6 +19,7 @@ from labctl.core.narration.timeline import Timeline, start_state
 from labctl.core.narration.why import ChainStep
 from node.events import events
 from node.events.client_events import ClientDid, WatchFired
+from node.zxid import show
 
 _READS = ("get", "exists", "children", "watch")
 _OVERTAKING_MS = 100
@@ -97,9 +99,14 @@ def _is_about_ensemble(beat: Beat) -> bool:
 def _about(subject: Subject, story: Iterable[Beat], owners: Owners) -> Iterator[Beat]:
     """Yield the beats that concern the subject, and those of the ensemble."""
     names = {owners.name_of(session) for session in subject.sessions}
+    others_faults: set[str] = set()
     for beat in story:
         event = beat.record.event
-        if subject == Subject() or _is_about_ensemble(beat):
+        if isinstance(event, FaultSet) and _spares(event, subject, names):
+            others_faults.add(event.fault)
+        elif isinstance(event, FaultHealed) and event.fault in others_faults:
+            others_faults.remove(event.fault)
+        elif subject == Subject() or _is_about_ensemble(beat):
             yield beat
         elif isinstance(event, PROGRAM_EVENTS):
             if event.client in subject.programs:
@@ -112,6 +119,16 @@ def _about(subject: Subject, story: Iterable[Beat], owners: Owners) -> Iterator[
             _is_at(path, subject.path) for path in (*beat.paths, *_paths_of(event))
         ):
             yield beat
+
+
+def _spares(event: FaultSet, subject: Subject, names: set[str]) -> bool:
+    """Return whether a fault is only on other clients than those of the story."""
+    fault = event.what
+    if not (isinstance(fault, ClientFault) and (subject.sessions or subject.programs)):
+        return False
+    by_id = (fault.selects(show(session), "") for session in subject.sessions)
+    by_name = (fault.selects("", name) for name in names | subject.programs)
+    return not (any(by_id) or any(by_name))
 
 
 def _paths_of(event: object) -> tuple[str, ...]:

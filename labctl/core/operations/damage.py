@@ -9,7 +9,6 @@ from labctl.core.faults import node_faults
 from labctl.core.faults.outcome import (
     assess_outcome,
     conclude_fault,
-    fault_end_text,
     skips_settling,
 )
 from labctl.core.faults.waiting import settle
@@ -88,7 +87,7 @@ def inject(lab: OpenLab, targets: Sequence[str], fault: NodeFault, for_ms: int) 
         outcome = assess_outcome(lab, monitor) if exited_sids else None
     if exited_sids:
         struck = Text("fault.struck", {"fault": fault_id, "nodes": exited_sids})
-        conclude(lab, struck, outcome, fault_end_text(lab, fault_id))
+        conclude(lab, struck, outcome, fault=fault_id)
         return
     conclude_fault(lab, fault_id)
     if isinstance(fault, TornTail):

@@ -10,7 +10,6 @@ from labctl.core.events.settled import Goal
 from labctl.core.faults.node_faults import cut_power
 from labctl.core.faults.outcome import (
     assess_outcome,
-    fault_end_text,
     obstacles_text,
     print_detections,
     print_sides,
@@ -263,4 +262,4 @@ def _settle_and_report(
         lab.console.note(remark)
     outcome = assess_outcome(lab, monitor)
     print_sides(lab, monitor.cluster)
-    conclude(lab, outcome, fault_end_text(lab, pause.id) if pause else None)
+    conclude(lab, outcome, fault=pause.id if pause else "")

@@ -11,12 +11,13 @@ from labctl.base.i18n.text import Text
 from labctl.base.system import clock
 from labctl.core.events.recording import parse_with_clients
 from labctl.core.events.settled import blocked_links, settled
+from labctl.core.events.states import LEADING
 from labctl.core.files.program_files import program_names
 from labctl.core.lab.conclusion import conclude
 from labctl.core.lab.monitor import Hooks
 from labctl.core.lab.open_lab import OpenLab
 from labctl.core.lab.runs import current_recording, follow
-from labctl.core.narration.story_rows import ENSEMBLE_EVENTS
+from labctl.core.narration.story_rows import ENSEMBLE_EVENTS, Beat
 from labctl.core.narration.timeline import start_state
 from labctl.core.programs.consequences import Consequences
 from labctl.core.programs.dialing import unnamed_warnings
@@ -25,7 +26,7 @@ from labctl.core.programs.outcome import Outcome
 from labctl.core.programs.rows import Rows
 from labctl.core.runtimes.base import wait_until
 from node.events.client_events import ClientDid
-from node.events.events import Record, SessionRefused
+from node.events.events import Record, ServingClients, SessionRefused
 from node.events.fault_events import ClientDisconnected, SessionRevoked
 
 _QUIET_S = 0.4  # a story ends after so long without news
@@ -227,7 +228,10 @@ class Story:
     def _show(self, record: Record) -> None:
         before = self.state.rows.cluster
         self._records.append(record)
-        for beat in self.state.update(record):
+        beats = self.state.update(record)
+        if isinstance(record.event, ServingClients) and record.event.state != LEADING:
+            beats.append(Beat(record))  # as after a fault whose time is up
+        for beat in beats:
             line = beat.line(before, self.state.sessions.name_of)
             if line is None or line.at_ms < self.since_ms - _LAG_MS:
                 continue  # it has happened while this command was starting
@@ -240,6 +244,8 @@ class Story:
         if isinstance(line.event, ENSEMBLE_EVENTS):
             self.has_server_news |= not self._is_catching_up
             return not self._is_catching_up  # a command on servers has narrated those
+        if isinstance(line.event, ServingClients):
+            return not self._is_catching_up
         is_anonymous = isinstance(line.event, SessionRefused) and not line.event.session
         return is_anonymous or line.client in self.state.latest
 
