@@ -106,7 +106,7 @@ def wait_for_everyones_turn(ensemble: Ensemble, contenders: list[Contender]) -> 
     ensemble.wait_for(all_held_lock_again, "every contender has held the lock again")
 
 
-@pytest.mark.long(in_full=["20"])
+@pytest.mark.long(in_full=["cpython-20"])
 @pytest.mark.parametrize("duration_s", [20, 120])
 def test_lock_stays_exclusive_and_every_client_acquires_it_under_faults(
     tmp_path, seed, duration_s

@@ -15,7 +15,7 @@ from labctl.core.events.session import PAUSED
 from labctl.core.events.sessions import Sessions
 from labctl.core.execution.sandbox import Sandbox
 from labctl.core.faults import waiting
-from labctl.core.lab.open_lab import OpenLab
+from labctl.core.lab import conclusion
 from labctl.core.narration.client_timeline import Subject, story_of
 from labctl.core.narration.timeline import Timeline
 from node.events.events import ClientLost, Record, SessionOpened
@@ -283,7 +283,7 @@ def test_pause_says_whether_it_was_healed_or_its_server_has_ended(box, verb, why
 
 
 def test_time_left_of_a_fault_is_that_after_the_wait_for_the_clients(box, monkeypatch):
-    monkeypatch.setattr(OpenLab, "name_silent_hosts", lambda _: clock.sleep(5))
+    monkeypatch.setattr(conclusion, "print_verdict", lambda *_: clock.sleep(5))
     output = ok(box, "partition", "1", "/", "rest", "--for", "50s")
     (left,) = re.findall(r"by itself in ([\d.]+) s", output)
     (listed,) = re.findall(r"([\d.]+) s left", ok(box, "fault", "ls"))
