@@ -22,7 +22,7 @@ from labctl.core.narration.unanswered import UnansweredWrites
 from node.events import client_events, events, fault_events
 from node.events.client_events import ClientDid
 from node.events.events import Record
-from node.zxid import show
+from node.zxid import counter_of, show
 
 _CLIENT_EVENTS = (
     *lab_events.PROGRAM_EVENTS,
@@ -117,6 +117,10 @@ class StoryRows:
         match event := record.event:
             case ClientDid() if self.sessions.trees.is_stale(event):
                 return Text("story.stale", {"node": event.node})
+            case events.SessionRefused(why="saw-newer-zxid"):
+                zxids = {"seen": show(event.seen_zxid), "last": show(event.last_zxid)}
+                is_write = counter_of(event.seen_zxid) > 0
+                return None if is_write else Text("story.refused.epoch", zxids)
             case events.SessionRefused(why="expired"):
                 is_over = self.sessions.get(event.session).is_over
                 return (

@@ -218,7 +218,8 @@ class Story:
         names = (*self.names, *others)
 
         def is_over() -> bool:
-            return not pending(names) or not self.monitor.cluster.verdict().quorum
+            has_quorum = self.monitor.cluster.verdict().quorum
+            return not pending(names) or (not has_quorum and self._is_settled())
 
         def awaited() -> Text:
             return Text(key, {"names": tuple(it for it in names if pending([it]))})

@@ -17,8 +17,9 @@ from labctl.core.execution.sandbox import Sandbox
 from labctl.core.faults import waiting
 from labctl.core.lab import conclusion
 from labctl.core.narration.client_timeline import Subject, story_of
+from labctl.core.narration.story_rows import StoryRows
 from labctl.core.narration.timeline import Timeline
-from node.events.events import ClientLost, Record, SessionOpened
+from node.events.events import ClientLost, Record, SessionOpened, SessionRefused
 from tests.labctl.classroom.own_exercise import ok
 from tests.support.messages import says
 
@@ -296,3 +297,11 @@ def test_story_leaves_out_the_faults_of_other_clients(box):
     ok(box, "heal", "--all")
     ok(box, "do", "--client", "A", "get /cfg")
     assert re.findall(r"\bf\d", " ".join(rows(box, "A"))) == ["f1", "f3"] * 2
+
+
+@pytest.mark.parametrize(("seen", "is_told"), [(2 << 32, True), ((2 << 32) + 1, False)])
+def test_refusal_says_if_the_newer_zxid_is_only_the_start_of_an_epoch(seen, is_told):
+    event = SessionRefused(7, "a:1", "saw-newer-zxid", seen_zxid=seen, last_zxid=5)
+    rows = StoryRows(initial_state((1,), ()))
+    (beat,) = rows.update(Record("e", "lab", 1, "b", 1, 0, (), "", event))
+    assert (beat.why is not None and beat.why.key == "story.refused.epoch") == is_told
