@@ -24,7 +24,7 @@ CPYTHON_ONLY = (
 )
 
 
-@pytest.mark.full(in_system=["quick"])
+@pytest.mark.full
 @pytest.mark.parametrize("tier", ["quick", "system"])
 def test_tests_of_the_node_pass(tier, tmp_path):
     pytest_command = [pypy.PYTHON, "-m", "pytest", "-q", "--tb=short", "--assert=plain"]

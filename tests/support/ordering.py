@@ -16,7 +16,6 @@ _WAITING_PARTS = ("processes", "java", "docker")
 # These would leave cores idle if they were last.
 _LONGEST = (
     "tests/browser/",
-    "tests/e2e/test_pypy.py",
     "tests/simulator/",
     "tests/systems/test_stand_ins.py",
 )
