@@ -4,7 +4,7 @@ The marking cites the events. The rows add the step's requests with their replie
 what happened to servers and sessions in between.
 """
 
-from collections.abc import Iterator, Sequence, Set
+from collections.abc import Iterator, Mapping, Sequence
 from enum import IntEnum
 from itertools import groupby
 from typing import NamedTuple
@@ -13,6 +13,7 @@ from labctl.base.console.line import Line
 from labctl.base.i18n.text import Text, translations
 from labctl.classroom.attempts.checklist import describe_finding
 from labctl.classroom.projector.film import Cue, Shot, Words, scene_at
+from labctl.classroom.scoring.evidence import repeated_after_up
 from labctl.core.events.lab_events import FaultSet, LabOpened, RecipeDone
 from labctl.core.narration.story_rows import story_line
 from labctl.web.pictures.frames import Scene
@@ -38,7 +39,7 @@ class Rank(IntEnum):
     """Which rows stay if there are too many."""
 
     CITED = 0
-    REQUEST = 1  # made after the question was asked
+    REQUEST = 1  # made after the question was asked, or an event like one of `up`
     CONTEXT = 2  # an earlier request, or a change of a server, a session or a link
 
 
@@ -93,15 +94,18 @@ def evidence_rows(
 
     The commands are those of earlier steps, and the step's own around its questions.
     """
+    records = [record for cue in (*before, *after) for record in cue.records]
     ids = {record.id for record in cited}
+    ranks = {record.id: Rank.REQUEST for record in repeated_after_up(records, ids)}
+    ranks |= dict.fromkeys(ids, Rank.CITED)
     facts: list[Fact] = []
     for cue in earlier:
-        facts += [x for x in _facts(cue, ids, Rank.CONTEXT) if x.rank == Rank.CITED]
+        facts += [x for x in _facts(cue, ranks, Rank.CONTEXT) if x.rank == Rank.CITED]
     for cue in before:
-        own = _facts(cue, ids, Rank.CONTEXT)
+        own = _facts(cue, ranks, Rank.CONTEXT)
         facts += [x for x in own if x.rank == Rank.CITED or cue.verb != "up"]
     for cue in after:
-        facts += _facts(cue, ids, Rank.REQUEST)
+        facts += _facts(cue, ranks, Rank.REQUEST)
     ranked = sorted(facts, key=lambda fact: (fact.rank, -fact.at_ms))
     shown = sorted(ranked[:limit], key=facts.index)
     shown.sort(key=lambda fact: fact.at_ms)
@@ -132,10 +136,10 @@ def _row(fact: Fact, origin_ms: float) -> EvidenceRow:
     )
 
 
-def _facts(cue: Cue, cited: Set[str], request_rank: Rank) -> list[Fact]:
+def _facts(cue: Cue, ranks: Mapping[str, Rank], request_rank: Rank) -> list[Fact]:
     """Return what a command has done; servers that do the same share a fact."""
     facts: list[Fact] = []
-    for _, group in groupby(_single_facts(cue, cited, request_rank), key=_wording):
+    for _, group in groupby(_single_facts(cue, ranks, request_rank), key=_wording):
         same = list(group)
         who = tuple(name for fact in same for name in fact.who)
         if len(set(who)) == len(same):
@@ -149,10 +153,12 @@ def _wording(fact: Fact) -> list[Words]:
     return [translations(x) for x in (fact.what, fact.why) if x]
 
 
-def _single_facts(cue: Cue, cited: Set[str], request_rank: Rank) -> Iterator[Fact]:
+def _single_facts(
+    cue: Cue, ranks: Mapping[str, Rank], request_rank: Rank
+) -> Iterator[Fact]:
     """Yield a command's events, and how it has failed if no reply says that."""
     has_failed_request = False
-    is_summed_up = cue.verb == "recipe" and any(x.id in cited for x in cue.records)
+    is_summed_up = cue.verb == "recipe" and any(x.id in ranks for x in cue.records)
     for record in cue.records:
         event, line = record.event, cue.story.lines.get(record.id)
         if line is None or isinstance(event, LabOpened):
@@ -161,10 +167,9 @@ def _single_facts(cue: Cue, cited: Set[str], request_rank: Rank) -> Iterator[Fac
             has_failed_request = has_failed_request or not event.outcome.is_ok
             if line.client.isdecimal() and cue.recording["subject"] == "servers":
                 line = line._replace(client="")  # this picture numbers no clients
-            rank = Rank.CITED if record.id in cited else request_rank
-            yield _fact(rank, _request_line(event, line))
-        elif record.id in cited:
-            yield _fact(Rank.CITED, _event_line(line, line.why))
+            yield _fact(ranks.get(record.id, request_rank), _request_line(event, line))
+        elif record.id in ranks:
+            yield _fact(ranks[record.id], _event_line(line, line.why))
         elif record.id in cue.story.notable and not is_summed_up:
             links = line.why if isinstance(event, FaultSet) else None
             yield _fact(Rank.CONTEXT, _event_line(line, links))

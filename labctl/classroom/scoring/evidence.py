@@ -1,6 +1,6 @@
 """Selects the records that may be cited as evidence for a check."""
 
-from collections.abc import Sequence
+from collections.abc import Sequence, Set
 
 from labctl.classroom.journal import is_journal_record
 from labctl.core.events.cluster_state import NodeState
@@ -23,6 +23,26 @@ def teardown_ids(records: Sequence[Record]) -> set[str]:
         elif is_teardown and not is_journal_record(record):
             ids.add(record.id)
     return ids
+
+
+def repeated_after_up(records: Sequence[Record], cited: Set[str]) -> list[Record]:
+    """Return the later events of the kinds cited, if `up` caused all that is cited.
+
+    Servers elect and sync at the start too, so a loose pattern may match only that.
+    """
+    kinds: set[type] = set()
+    later = []
+    is_starting = False
+    for record in records:
+        if isinstance(record.event, VerbGiven):
+            is_starting = record.event.verb == "up"
+        if record.id in cited:
+            if not is_starting:
+                return []
+            kinds.add(type(record.event))
+        elif not is_starting and type(record.event) in kinds:
+            later.append(record)
+    return later
 
 
 def split_by_lab(records: Sequence[Record]) -> list[list[Record]]:

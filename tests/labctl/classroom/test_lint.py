@@ -26,7 +26,8 @@ def remarks_on(path: Path):
 def test_bundled_exercise_passes_lint(path: Path) -> None:
     remarks = remarks_on(path)
     assert [text(remark.what, "en") for remark in remarks if not remark.warning] == []
-    assert "lint.doubt.stated" not in [remark.what.key for remark in remarks]
+    keys = {remark.what.key for remark in remarks}
+    assert keys.isdisjoint(["lint.doubt.stated", "lint.doubt.early"])
 
 
 @pytest.mark.parametrize("path", library.files(), ids=lambda path: path.stem)
