@@ -433,7 +433,7 @@ class Requests:
         self.env.send((effect.link,), [packet])
 
     def expire(self) -> None:
-        """Expire the sessions whose timeout has passed without a request or ping."""
+        """Refresh the active sessions, and have `close_expired` look for the others."""
         self.touch(self.service.touched())
         self.has_expired_sessions = True
 

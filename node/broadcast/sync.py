@@ -6,7 +6,7 @@
 
 Transactions that have left the in-memory window may still be in our log: a learner that
 is further behind gets a DIFF from there, if it is small compared with the tree. The
-choice itself is `rules.sync_mode`. Based on ZooKeeper's LearnerHandler.syncFollower.
+usual choice is `rules.sync_mode`. Based on ZooKeeper's LearnerHandler.syncFollower.
 """
 
 from collections.abc import Sequence
