@@ -13,7 +13,6 @@ from labctl.base.console.line import Line
 from labctl.base.i18n.text import Text, translations
 from labctl.classroom.attempts.checklist import describe_finding
 from labctl.classroom.projector.film import Cue, Shot, Words, scene_at
-from labctl.classroom.scoring.evidence import repeated_after_up
 from labctl.core.events.lab_events import FaultSet, LabOpened, RecipeDone
 from labctl.core.narration.story_rows import story_line
 from labctl.web.pictures.frames import Scene
@@ -39,8 +38,9 @@ class Rank(IntEnum):
     """Which rows stay if there are too many."""
 
     CITED = 0
-    REQUEST = 1  # made after the question was asked, or an event like one of `up`
-    CONTEXT = 2  # an earlier request, or a change of a server, a session or a link
+    ALIKE = 1  # of a kind that the answer's check looks for, so it could disprove it
+    REQUEST = 2  # made after the question was asked
+    CONTEXT = 3  # an earlier request, or a change of a server, a session or a link
 
 
 class Fact(NamedTuple):
@@ -87,17 +87,14 @@ def evidence_rows(
     earlier: Sequence[Cue],
     before: Sequence[Cue],
     after: Sequence[Cue],
-    cited: Sequence[Record],
+    ranks: Mapping[str, Rank],
     limit: int,
 ) -> list[EvidenceRow]:
     """Return an answer's rows in the order of time.
 
     The commands are those of earlier steps, and the step's own around its questions.
+    `ranks` has the ids of the events that are cited or alike.
     """
-    records = [record for cue in (*before, *after) for record in cue.records]
-    ids = {record.id for record in cited}
-    ranks = {record.id: Rank.REQUEST for record in repeated_after_up(records, ids)}
-    ranks |= dict.fromkeys(ids, Rank.CITED)
     facts: list[Fact] = []
     for cue in earlier:
         facts += [x for x in _facts(cue, ranks, Rank.CONTEXT) if x.rank == Rank.CITED]
@@ -112,7 +109,8 @@ def evidence_rows(
     rows = [_row(fact, shown[0].at_ms) for fact in shown]
     if count := len(ranked[limit:]):
         note = translations(Text("page.slides.more", {"count": count}))
-        rows.append(EvidenceRow(note, omitted=count))
+        is_context = ranked[limit].rank > Rank.ALIKE
+        rows.append(EvidenceRow(note, is_context=is_context, omitted=count))
     return rows
 
 
@@ -158,7 +156,9 @@ def _single_facts(
 ) -> Iterator[Fact]:
     """Yield a command's events, and how it has failed if no reply says that."""
     has_failed_request = False
-    is_summed_up = cue.verb == "recipe" and any(x.id in ranks for x in cue.records)
+    is_summed_up = cue.verb == "recipe" and Rank.CITED in (
+        ranks.get(x.id) for x in cue.records
+    )
     for record in cue.records:
         event, line = record.event, cue.story.lines.get(record.id)
         if line is None or isinstance(event, LabOpened):

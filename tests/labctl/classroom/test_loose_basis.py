@@ -1,4 +1,4 @@
-"""A check that only an event of `up` passes is no proof of a later answer."""
+"""An author sees the event that a loose `basis` has missed."""
 
 import pytest
 
@@ -6,6 +6,7 @@ from labctl.classroom.exercises import library
 from labctl.classroom.lint.lint import lint
 from labctl.classroom.projector.slides import slides_of
 from labctl.classroom.projector.talk import prepare_talk
+from tests.support.messages import wording
 
 # n3 gets a DIFF at the start, and a SNAP when it returns.
 EXERCISE = """
@@ -49,3 +50,32 @@ def test_answer_slide_shows_the_later_event_too(tmp_path, mode, expected):
     (answer,) = [slide for slide in slides_of(talk) if slide.kind == "answer"]
     syncs = [row for row in answer.evidence if row.what[0].startswith("syncs n3")]
     assert [(row.what[0].split()[-1], row.is_cited) for row in syncs] == expected
+
+
+MISTYPED = """
+apiVersion: labctl/v3
+id: mistyped
+title: A watch
+concepts: [watch]
+steps:
+  - id: watch
+    say: A watches /cfg, and B sets it.
+    predict:
+      - {id: told, type: number, ask: "How often is A notified?", answer: 0, basis: no1}
+    do:
+      - labctl up
+      - labctl do --client A "create /cfg 0" "get -w /cfg"
+      - labctl do --client B WRITES
+    expect:
+      - {id: no1, say: A is not notified, never: {event: WatchFired, path: /cgf}}
+""".replace("WRITES", " ".join(f'"set /cfg {n}"' for n in range(8)))
+
+
+def test_crowded_slide_keeps_the_event_that_a_check_denies(tmp_path):
+    path = tmp_path / "mistyped.yaml"
+    path.write_text(MISTYPED, encoding="utf-8")
+    talk = prepare_talk(library.find(str(path)), None)
+    (answer,) = [slide for slide in slides_of(talk) if slide.kind == "answer"]
+    assert any(row.omitted for row in answer.evidence)
+    assert any(row.what[0].startswith("is notified") for row in answer.evidence)
+    assert answer.evidence[-1].why[0] == wording("slides.whole")
