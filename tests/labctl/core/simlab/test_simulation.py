@@ -179,7 +179,7 @@ def test_source_edit_triggers_a_replay_and_reports_differences(monkeypatch, caps
 
 
 def test_interrupted_command_is_not_recorded(folder: Path, monkeypatch) -> None:
-    def interrupt(*_: object) -> None:
+    def interrupt(*_: object, **__: object) -> None:
         raise KeyboardInterrupt
 
     run_commands(UP_COMMAND)
