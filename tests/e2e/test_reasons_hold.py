@@ -63,8 +63,8 @@ def check_on_real_servers(cli: Cli, runtime: str, story: str) -> Checker:
     return checker
 
 
-@pytest.mark.full(in_system=["process-*"])
-@pytest.mark.long(in_full=["docker-behind-*"])
+@pytest.mark.full(in_system=["process-behind-*"])
+@pytest.mark.long(in_full=["process-*", "docker-behind-*"])
 @pytest.mark.parametrize("story", STORIES)
 @pytest.mark.parametrize(
     "runtime", ["process", pytest.param("docker", marks=pytest.mark.docker)]

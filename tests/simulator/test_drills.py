@@ -29,6 +29,9 @@ DRILL_BY_BUG = {
 }
 
 
+@pytest.mark.full(
+    in_system=["*leader*", "*snapshot*", "better_vote_*", "acked_on_slow_disks"]
+)
 @pytest.mark.parametrize("name", [drill.__name__ for drill in DRILLS])
 def test_correct_servers_pass_every_targeted_fault_sequence(name: str) -> None:
     result = run_schedule(0, drill=name)
@@ -38,6 +41,9 @@ def test_correct_servers_pass_every_targeted_fault_sequence(name: str) -> None:
     assert result.operations > 0
 
 
+@pytest.mark.full(
+    in_system=["ack-*", "*epoch*", "session-*", "snapshot-*", "sync-*", "time-*"]
+)
 @pytest.mark.parametrize("bug", DRILL_BY_BUG)
 def test_targeted_fault_sequence_finds_its_planted_bug(bug: str) -> None:
     with planted(bug):

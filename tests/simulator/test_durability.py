@@ -64,6 +64,7 @@ def test_epoch_without_a_quorum_of_promises_is_found(monkeypatch):
 
 
 @pytest.mark.slow
+@pytest.mark.full
 def test_members_that_go_before_their_reconfig_are_found(monkeypatch):
     def write_members_first(self, config):
         return self.config.accept(config), []

@@ -106,6 +106,7 @@ def test_endless_exchange_of_votes_is_detected(monkeypatch):
 
 
 @pytest.mark.slow
+@pytest.mark.full
 def test_leader_that_counts_no_promoted_observer_is_detected(monkeypatch):
     """Any of the seeds may find it; the likely one only saves time."""
     monkeypatch.setattr(Leader, "_is_being_promoted", lambda *_: False)

@@ -17,6 +17,7 @@ from tests.support.seeds import fresh_seeds
 
 
 @pytest.mark.slow
+@pytest.mark.full(in_system=["0", "1", "856914940"])
 @pytest.mark.parametrize("seed", [*range(10), 856914940, *fresh_seeds(100)])
 def test_guarantees_hold_during_reconfiguration(seed: int) -> None:
     result = run_schedule(seed, reconfiguring=True)
@@ -25,6 +26,7 @@ def test_guarantees_hold_during_reconfiguration(seed: int) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.full(in_system=["the old one"])
 @pytest.mark.parametrize("config_index", [0, 1], ids=["the old one", "the new one"])
 def test_counting_only_one_config_during_reconfig_is_detected(
     config_index: int, monkeypatch: pytest.MonkeyPatch

@@ -57,8 +57,8 @@ def test_lab_works_on_an_engine_behind_a_named_pipe():
     assert "1 passed" in output
 
 
-@pytest.mark.full(in_system=["short"])
-@pytest.mark.long
+@pytest.mark.full
+@pytest.mark.long(in_full=["short"])
 @pytest.mark.parametrize(
     "paths", ["tests/systems tests/e2e/test_tls.py", ""], ids=["short", "whole"]
 )

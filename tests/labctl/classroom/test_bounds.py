@@ -101,6 +101,7 @@ def test_oversized_state_is_refused_at_the_first_excess_event(name: str) -> None
 
 
 @pytest.mark.slow
+@pytest.mark.full(in_system=["reconfig", "rolling-restart"])
 @pytest.mark.parametrize(
     "path",
     [

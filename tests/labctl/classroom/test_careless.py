@@ -125,8 +125,8 @@ def test_template_has_no_findings_and_reports_its_progress(tmp_path):
     assert result.runs > 10
 
 
-@pytest.mark.full(in_system=["kill-leader-*-0", "ambiguous-write-*"])
-@pytest.mark.long(in_full=["first-quorum-*-0", "no-majority-*-0"])
+@pytest.mark.full(in_system=["kill-leader-*-0", "ambiguous-write-named-*"])
+@pytest.mark.long(in_full=["ambiguous-write-*", "first-quorum-*-0", "no-majority-*-0"])
 @pytest.mark.parametrize(("path", "variant", "case", "step"), list(steps_in_use()))
 def test_bundled_exercise_has_no_findings(path, variant, case, step):
     assert findings(load(path, variant, case), steps=[step]) == {}

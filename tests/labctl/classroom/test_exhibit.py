@@ -44,7 +44,7 @@ def test_log_exercise_shows_the_raw_log_and_then_explains_it(
     assert [(c.node, c.line, c.why) for c in leading] == [(2, 16, "higher-id")]
 
 
-@pytest.mark.full(in_system=["en-*"])
+@pytest.mark.full(in_system=["en-bug-sessions"])
 @pytest.mark.parametrize("name", BUG_EXERCISES)
 @pytest.mark.parametrize("lang", ["en", "zh"])
 def test_bug_demonstration_does_not_reveal_the_bug_name(

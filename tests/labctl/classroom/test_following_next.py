@@ -53,7 +53,7 @@ def obey(sandbox, line):
     return typed
 
 
-@pytest.mark.full(in_system=["no-majority", "trunc-*", "stale-read", "ambiguous-*"])
+@pytest.mark.full(in_system=["no-majority", "ambiguous-*"])
 @pytest.mark.parametrize("name", ON_A_LAB)
 def test_next_leads_through_the_exercise(sandbox, name):
     variables = simulated(name, "")

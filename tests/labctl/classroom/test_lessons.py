@@ -23,6 +23,7 @@ def student():
 
 
 @pytest.mark.slow
+@pytest.mark.full(in_system=["split-brain-*"])
 @pytest.mark.parametrize(
     ("name", "step", "question"),
     [

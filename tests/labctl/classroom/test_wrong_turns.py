@@ -86,8 +86,8 @@ def test_every_exercise_has_three_mistake_scenarios():
     assert sorted(name for name, _, _ in MISTAKES) == sorted(ids() * 3)
 
 
-@pytest.mark.full(in_system=["*-1-*"])
-@pytest.mark.long(in_full=["disk-loss-*"])
+@pytest.mark.full(in_system=["ambiguous-write-1-*", "bug-*-1-*", "kill-leader-1-*"])
+@pytest.mark.long(in_full=["*-1-*", "disk-loss-*"])
 @pytest.mark.parametrize(
     ("name", "step", "mistake"),
     [
@@ -129,8 +129,8 @@ def mistype_commands(run):
     return mistype
 
 
-@pytest.mark.full(in_system=["leftover"])
-@pytest.mark.long(in_full=["typos"])
+@pytest.mark.full
+@pytest.mark.long(in_full=["leftover", "typos"])
 @pytest.mark.parametrize(
     "repeated_mistake", ["leftover", "copied", "slow", "typos", "closes"]
 )

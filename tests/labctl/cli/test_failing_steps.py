@@ -233,6 +233,7 @@ def fail_each_step(engine, setup, line, failure):
 
 
 @pytest.mark.slow
+@pytest.mark.full(in_system=["*-outage"])
 @pytest.mark.parametrize("failure", FAILURES)
 @pytest.mark.parametrize(("setup", "line"), CASES, ids=str)
 def test_lab_stays_truthful_whichever_step_fails(engine, setup, line, failure):

@@ -50,7 +50,7 @@ def marks_of(tab):
     }
 
 
-@pytest.mark.full(in_system=["session-expiry", "broken-ensemble", "bug-counting"])
+@pytest.mark.full(in_system=["bug-counting"])
 @pytest.mark.parametrize("name", folders.ids())
 def test_buttons_run_the_listed_commands_and_earn_what_typing_does(name, tmp_path):
     start = f"ex start {name} --student Ada"

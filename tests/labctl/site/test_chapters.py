@@ -202,6 +202,7 @@ def narration(entries):
 
 # Long simulations need no lab, and the test of their transcript runs them.
 @pytest.mark.slow
+@pytest.mark.full(in_system=["why-zookeeper", "election", "watches-and-locks"])
 @pytest.mark.parametrize("name", CHAPTER_IDS[: CHAPTER_IDS.index("simulation")])
 def test_pictures_show_the_run_that_prints_the_books_lines(name, recorder, tmp_path):
     item = course("en")[CHAPTER_IDS.index(name)]
@@ -241,7 +242,7 @@ def outcome_of(tab, link):
     return scene["blocks"], scene["leader"], scene["epoch"]
 
 
-@pytest.mark.system
+@pytest.mark.full
 def test_time_passes_normally_in_every_experiment(tmp_path):
     labs = [x for item in course("en") for x in item.pictures if x.kind == "lab"]
     assert not [x for x in labs if "patient" in (x.experiment or x.link)]

@@ -71,6 +71,7 @@ def test_paused_holder_only_thinks_that_it_holds_the_lock():
 
 
 @pytest.mark.slow
+@pytest.mark.full(in_system=["counter-*", "fencing-*", "lock-orphan", "watcher-*"])
 @pytest.mark.parametrize("name", RECIPE_BY_HARM.values())
 def test_last_frame_shows_the_violation(name):
     report = check(source_of(name))

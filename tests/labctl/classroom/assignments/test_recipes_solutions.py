@@ -71,6 +71,7 @@ def test_wrong_recipe_fails_in_a_few_steps(name):
     assert all(text(part, lang) for part in texts for lang in LANGUAGES)
 
 
+@pytest.mark.full(in_system=["counter-*", "lock-orphan", "reader-*", "watcher-*"])
 @pytest.mark.parametrize("name", WRONG_RECIPES)
 def test_simulated_lab_gives_the_replies_of_the_counterexample(name):
     """If the lab's replies match the checker's, it reproduces the same violation."""

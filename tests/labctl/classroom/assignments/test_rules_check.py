@@ -146,10 +146,16 @@ def test_incomplete_recorded_answers_are_refused():
 
 
 @pytest.mark.full(
-    in_system=["vote-*", "quorum-half", "sync-never-*", "ack-before-fsync"]
+    in_system=["vote-id-only", "quorum-half", "sync-never-trunc", "ack-before-fsync"]
 )
 @pytest.mark.long(
-    in_full=["epoch-before-history", "commit-first-disk", "session-in-ticks"]
+    in_full=[
+        "vote-*",
+        "sync-never-*",
+        "epoch-before-history",
+        "commit-first-disk",
+        "session-in-ticks",
+    ]
 )
 @pytest.mark.parametrize("name", WRONG_RULES | SUBTLY_WRONG_RULES)
 def test_typical_rules_mistake_fails_both_the_check_and_its_replay(name):

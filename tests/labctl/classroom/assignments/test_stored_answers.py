@@ -20,6 +20,7 @@ SOLUTIONS = {
 
 
 @pytest.mark.slow
+@pytest.mark.full(in_system=["server-election"])
 @pytest.mark.parametrize("name", SOLUTIONS)
 def test_stored_answers_still_pass(name, pytestconfig):
     track, (text, path) = TRACKS[name], SOLUTIONS[name]

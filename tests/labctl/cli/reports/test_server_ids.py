@@ -116,6 +116,7 @@ def comparable(text, ids):
 
 
 @pytest.mark.slow
+@pytest.mark.full(in_system=["*-from-1"])
 @pytest.mark.parametrize("ids", [(0, 1, 2), (1, 2, 3)], ids=["from-0", "from-1"])
 @pytest.mark.parametrize("scenario", SCENARIOS)
 def test_output_and_pictures_differ_only_in_the_ids(scenario, ids, monkeypatch):

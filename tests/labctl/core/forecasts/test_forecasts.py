@@ -141,6 +141,7 @@ def test_every_promise_wait_and_repair_in_the_catalog_is_carried_out():
 
 
 @pytest.mark.slow
+@pytest.mark.full(in_system=["verdict.*", "why.*", "files.*", "waiting.Silent*"])
 @pytest.mark.parametrize("keys", SITUATIONS, ids=lambda keys: keys.split()[0])
 def test_sentence_comes_true(keys):
     assert search.carry_out(["up", *SITUATIONS[keys]]) >= set(keys.split())
@@ -152,7 +153,7 @@ PROMOTION = ["up --dynamic --patient --observers 1", "pause 3,4; reconfig 4=vote
 
 
 @pytest.mark.slow
-@pytest.mark.full(in_system=["demotion", "promotion"])
+@pytest.mark.full(in_system=["demotion"])
 @pytest.mark.parametrize(
     "lines",
     [

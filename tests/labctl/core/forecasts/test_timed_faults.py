@@ -56,6 +56,7 @@ FAULTS = [
 
 
 @pytest.mark.slow
+@pytest.mark.full(in_system=["delay *"])
 @pytest.mark.parametrize("row", FAULTS, ids=lambda row: row[0])
 def test_only_a_fault_that_lasts_gets_the_forecast(row):
     fault, short_s, long_s, brief, lasting = row

@@ -132,7 +132,7 @@ TRACES = {
 }
 
 
-@pytest.mark.full(in_system=["kill", "partition", "client"])
+@pytest.mark.full(in_system=["partition"])
 @pytest.mark.sim
 @pytest.mark.parametrize("kind", KINDS)
 def test_every_simulator_fault_is_applied_to_the_lab_and_healed(kind: str) -> None:

@@ -36,6 +36,7 @@ def receipts(scene):
 
 
 @pytest.mark.slow
+@pytest.mark.full(in_system=["two-*", "amnesia", "read-the-past", "make-it-*"])
 @pytest.mark.parametrize("level_id", level_ids())
 def test_a_solution_raises_the_alarm_that_its_goal_describes(level_id):
     recording, last = solve(level_id)

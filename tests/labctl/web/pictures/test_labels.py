@@ -14,8 +14,8 @@ EVENTS_PER_RUN = 160
 STYLES_DIR = Path(__file__).parents[4] / "labctl" / "web" / "frontend"
 
 
-@pytest.mark.full(in_system=["0"])
-@pytest.mark.long
+@pytest.mark.full
+@pytest.mark.long(in_full=["0"])
 @pytest.mark.sim
 @pytest.mark.parametrize("first", range(0, SEED_COUNT, SEEDS_PER_TEST))
 def test_labels_do_not_overlap_in_generated_diagrams(first: int) -> None:

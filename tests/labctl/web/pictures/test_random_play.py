@@ -236,10 +236,8 @@ def game(level_id, monkeypatch):
         yield CheckedGame(level_id, box, Probe(monkeypatch))
 
 
-@pytest.mark.full(
-    in_system=["two-*-0", "read-the-past-0", "rounding-down-0", "amnesia-0"]
-)
-@pytest.mark.long(in_full=["*-0"])
+@pytest.mark.full(in_system=["two-*-0"])
+@pytest.mark.long(in_full=["read-the-past-0", "rounding-down-0", "amnesia-0", "*-0"])
 @pytest.mark.parametrize("seed", range(4))
 @pytest.mark.parametrize("level_id", level_ids())
 def test_picture_matches_the_servers_in_random_play(game, level_id, seed):

@@ -86,9 +86,7 @@ def test_every_planted_bug_is_observable_or_documented_as_unobservable():
         assert [bug for bug in UNOBSERVED_BUGS if f"`{bug}`" not in guide_text] == []
 
 
-@pytest.mark.full(
-    in_system=["half-is-enough", "ack-before-*", "accepted-epoch-ignored"]
-)
+@pytest.mark.full(in_system=["half-is-enough", "ack-before-sync"])
 @pytest.mark.parametrize("bug", VIOLATIONS_BY_BUG)
 def test_violation_is_reported_with_a_planted_bug_but_not_without(bug):
     kind, commands = VIOLATIONS_BY_BUG[bug]
