@@ -245,7 +245,7 @@ def test_a_chinese_assignment_fails_in_chinese(tmp_path, monkeypatch):
     output = run_pytest(folder, "-k", "released_lock", "--zk-program", command).stdout
     assert output.partition(" FAILURES ")[2].splitlines()[2:8] == [
         "A 必须输出 LEAVE，因为它已读到一行输入。",
-        "A 已经结束，但没有输出“^LEAVE$”。",
+        "A 已经结束，但没有再输出与“^LEAVE$”匹配的行。",
         "它最后输出的几行：",
         "  ENTER",
         "标准错误输出：",
