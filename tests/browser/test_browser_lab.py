@@ -64,8 +64,8 @@ def answer(reader: Reader, choice: int) -> list[str]:
     return list(dict.fromkeys(captions))
 
 
-@pytest.mark.full(in_system=["chromium*"])
-@pytest.mark.long
+@pytest.mark.full
+@pytest.mark.long(in_full=["chromium*"])
 def test_clicked_step_of_a_lesson_stays_in_view(any_reader, url):
     reader = any_reader
     reader.visit(f"{url}#story=return", (1440, 700))
@@ -176,6 +176,7 @@ def test_a_double_click_answers_no_second_question_and_makes_one_move(
     assert reader.texts(".receipt b") == ["x=1"]
 
 
+@pytest.mark.full(in_system=["chromium"])
 def test_explain_finds_the_courses_answers(reader):
     reader.click("#to-lab")
     assert "connect string" in reader.type("explain what is a chroot")
@@ -263,7 +264,7 @@ def test_shared_link_reproduces_the_run_in_another_browser(browsers, url, tmp_pa
         assert reader.texts("img[src=x]") == []
 
 
-@pytest.mark.full(in_system=["chromium*"])
+@pytest.mark.full
 @pytest.mark.parametrize("browser", BROWSERS)
 def test_reopened_tab_restores_its_lab_offline(browser, site, tmp_path):
     with open_reader(browser, tmp_path) as reader:
@@ -638,6 +639,7 @@ CUT_CACHED_FILES_JS = """(async () => {
 })()"""
 
 
+@pytest.mark.full
 def test_site_starts_although_its_cached_files_were_cut_short(url, tmp_path):
     with open_reader("chromium", tmp_path) as reader:
         reader.visit(url)

@@ -201,6 +201,7 @@ def await_entry(reader, index):
     settle(reader)
 
 
+@pytest.mark.full(in_system=["button"])
 @pytest.mark.parametrize(
     ("way_out", "reloads"),
     [("#aside", False), (STEP_BUTTON, False), ("#aside", True)],
@@ -220,6 +221,7 @@ def test_experiment_that_has_ended_costs_no_press_of_back(reader, way_out, reloa
     assert travel(reader, "back") == ("#course=partitions", False)
 
 
+@pytest.mark.full(in_system=["screen"])
 @pytest.mark.parametrize(
     "way_out",
     [["#to-levels"], ["#to-course"], ["#contents", "#sections a"], ["#chapter h3 a"]],

@@ -37,6 +37,7 @@ def progress(step, score):
     return wording("tab.ex.step", step=step, steps=5, score=score, most=15)
 
 
+@pytest.mark.full
 def test_starter_code_fails_and_the_page_can_explain_and_undo_the_run(reader, url):
     reader.visit(f"{url}#code=rules", (1366, 650))
     assert "def" in reader.texts("#editor .keyword")
@@ -72,6 +73,7 @@ def test_starter_code_fails_and_the_page_can_explain_and_undo_the_run(reader, ur
     assert says(lesson(reader), "guarantee.lost", "zh", path="/a")
 
 
+@pytest.mark.full
 def test_recipe_is_drawn_in_step_with_its_code_and_the_transport(reader, url):
     reader.visit(f"{url}#code=lock", (1366, 650))
     reader.click("#code-check")
@@ -110,6 +112,7 @@ def test_recipe_is_drawn_in_step_with_its_code_and_the_transport(reader, url):
     assert not reader.texts("#editor :is(.current, .at)")
 
 
+@pytest.mark.full
 def test_endless_loop_typed_on_a_phone_is_reported_and_saved(reader, url):
     reader.visit(f"{url}#code=rules", (390, 844))
     reader.paste("#source", "def is_quorum(servers, voters):")
@@ -245,6 +248,7 @@ def test_election_starter_fails_its_first_stage_and_plays_the_run(reader, url):
     assert says(output, "election.began", sid=1, file="server_election.py")
 
 
+@pytest.mark.full
 def test_zab_shows_its_passed_stage_and_its_trace_in_a_short_window(reader, url):
     reader.visit(f"{url}#code=server-replication", (1366, 650))
     reader.paste("#source", WRONG["commit-on-too-few"].source)

@@ -36,8 +36,10 @@ CASES = [
 RECIPES_DIR = Path(__file__).parents[1] / "data" / "recipes" / "right"
 
 
-@pytest.mark.full(in_system=["chromium-kill-leader"])
-@pytest.mark.long(in_full=["firefox-read-the-log", "webkit-first-quorum"])
+@pytest.mark.full
+@pytest.mark.long(
+    in_full=["chromium-kill-leader", "firefox-read-the-log", "webkit-first-quorum"]
+)
 @pytest.mark.parametrize(("browser", "name"), CASES)
 def test_browser_solution_of_each_exercise_earns_full_marks(
     browser, name, url, tmp_path
@@ -106,6 +108,7 @@ def test_browser_solution_of_a_code_exercise_earns_full_marks(name, url, tmp_pat
     assert grade(submission, Console("en")).score == points
 
 
+@pytest.mark.full
 def test_goal_and_level_are_shown_after_their_predictions(still_reader, url):
     reader = still_reader
     reader.visit(f"{url}#lab")

@@ -121,6 +121,7 @@ def test_seeking_backwards_and_forwards_shows_the_same_scenes(page: Page) -> Non
     assert mismatches == 0
 
 
+@pytest.mark.full
 def test_log_view_shows_an_uncommitted_write_being_truncated(
     page: Page,
 ) -> None:

@@ -45,6 +45,7 @@ def test_saving_an_unfinished_exercise_says_so_on_its_card(reader):
     assert is_inside(reader, "#ex-saved", "#exercises")
 
 
+@pytest.mark.full
 def test_step_that_went_wrong_can_be_started_again_with_a_button(reader):
     begin(reader, "kill-leader")
     reader.click(".question button")
@@ -79,6 +80,7 @@ def test_verdicts_wait_for_the_picture_and_the_reader_may_skip_ahead(reader):
     assert reader.texts("#ex-explanation")
 
 
+@pytest.mark.full
 def test_finished_exercise_leads_on_and_the_name_is_asked_once(reader):
     open_chapter(reader, "three-config-files", "exercise")
     place = address(reader)
@@ -151,6 +153,7 @@ def test_refused_write_is_one_sentence(reader):
     assert reader.texts("#notice") == [wording("page.refused.node", node=1)]
 
 
+@pytest.mark.full(in_system=["size0"])
 @pytest.mark.parametrize("size", [LAPTOP_SIZES[0], VIEWPORT_SIZES["phone"]])
 def test_moves_keep_their_places_as_others_come_and_go(reader, size):
     reader.page.set_size(*size)

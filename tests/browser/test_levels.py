@@ -133,6 +133,7 @@ def test_level_page_shows_exhausted_moves_and_the_reply_to_a_claim(
     assert reader.texts(".silence") == []
 
 
+@pytest.mark.full
 def test_attempt_survives_the_map_and_the_solution_costs_the_star(still_reader, url):
     reader = still_reader
     page = reader.page

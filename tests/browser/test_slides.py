@@ -111,6 +111,7 @@ def walk_through_lesson(page, folder):
     assert page.console_errors == []
 
 
+@pytest.mark.full(in_system=["no-preference"])
 @pytest.mark.parametrize("motion", ["reduce", "no-preference"])
 def test_a_click_plays_the_answer_without_a_network(browser, tmp_path, motion):
     browser.open_fresh_tab()
@@ -158,6 +159,7 @@ def test_an_exercise_s_text_stays_text(browser, tmp_path):
     assert browser.console_errors == []
 
 
+@pytest.mark.full
 def test_notes_follow_the_slides_in_their_own_window(browser, tmp_path):
     browser.open_fresh_tab()
     slides = open_slides(browser, tmp_path, "lesson")
@@ -230,6 +232,7 @@ def test_a_question_shows_the_expiry_that_it_is_about(browser, tmp_path):
     assert browser.evaluate(cards_js) == ["A", "B", "3"]  # the read that decides
 
 
+@pytest.mark.full
 def test_printing_shows_every_slide_with_its_picture_and_notes(browser, tmp_path):
     browser.open_fresh_tab()
     slides = open_slides(browser, tmp_path, "lesson")

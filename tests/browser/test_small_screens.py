@@ -47,6 +47,7 @@ def resize(page, size):
     )
 
 
+@pytest.mark.full
 def test_open_terminal_leaves_room_for_the_picture_and_the_course(animated_reader, url):
     reader, browser = animated_reader, animated_reader.page
     reader.visit(f"{url}#course=election")
@@ -79,6 +80,7 @@ def test_open_terminal_leaves_room_for_the_picture_and_the_course(animated_reade
         assert box_of(browser, ".server")["height"] >= 80, size
 
 
+@pytest.mark.full
 def test_partition_is_two_labelled_places_and_links_appear_when_wanted(
     animated_reader, url
 ):
@@ -110,6 +112,7 @@ def test_partition_is_two_labelled_places_and_links_appear_when_wanted(
     assert reader.texts(".side")[1] == side_label("running", 3, "majority.false")
 
 
+@pytest.mark.full
 def test_protocol_depth_and_the_answer_of_why_fit_a_laptop(animated_reader, url):
     reader, browser = animated_reader, animated_reader.page
     reader.visit(f"{url}#do=up&do=kill+2", LAPTOP_SIZES[0])

@@ -93,8 +93,8 @@ def marks_and_journal(file):
     return graded["score"], marks, [type(event).__name__ for event in journal], words
 
 
-@pytest.mark.full(in_system=["kill-leader-1"])
-@pytest.mark.long
+@pytest.mark.full
+@pytest.mark.long(in_full=["kill-leader-1"])
 @pytest.mark.parametrize(
     ("name", "seed"), [("kill-leader", 1), ("no-majority", 2), ("stale-read", 3)]
 )

@@ -97,7 +97,7 @@ EMPTY_DATA_NOTICE = "quorumlab: /data has no data: this server starts empty"
 
 
 # Current compose refuses conda-forge's buildx, which reports its version as 0.0.0.
-@pytest.mark.full(in_system=["installed-buildkit"])
+@pytest.mark.full
 @pytest.mark.parametrize(
     ("version", "builder"),
     [("installed", "buildkit"), ("installed", "classic"), ("current", "classic")],
@@ -194,6 +194,7 @@ def test_the_guides_offline_steps_build_from_wheels(project: ComposeProject) -> 
     wait_for(lambda: has_quorum(project), "a quorum", project.states)
 
 
+@pytest.mark.full
 def test_compose_project_is_a_lab_that_labctl_never_removes(project, cli):
     cli.environment["LABCTL_LAB"] = project.variables["LABCTL_LAB"]
     project.run("build", "zoo1")

@@ -27,7 +27,7 @@ def disconnect(ensemble, *sids):
         docker("network", "disconnect", ensemble.name, f"{ensemble.name}-{sid}")
 
 
-@pytest.mark.full(in_system=["mixed"])
+@pytest.mark.full
 @pytest.mark.parametrize("kind", ["mixed", *KINDS])
 def test_advised_removal_keeps_the_data_on_named_volumes(kind, ensemble, cli):
     start(ensemble, kind, storage="named")

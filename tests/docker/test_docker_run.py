@@ -13,6 +13,7 @@ from tools.harness.waiting import wait_for
 pytestmark = [pytest.mark.docker, pytest.mark.slow]
 
 
+@pytest.mark.full
 def test_failover_is_narrated_and_a_repair_restores_address_and_aliases(ensemble, cli):
     for sid in SIDS:
         ensemble.run(sid)

@@ -18,6 +18,7 @@ COMPOSE_FILES = sorted(Path(__file__).with_name("healthy").glob("*.yml"))
 
 
 @pytest.mark.compose
+@pytest.mark.full(in_system=["status"])
 @pytest.mark.parametrize("file", COMPOSE_FILES, ids=lambda file: file.stem)
 def test_a_service_starts_once_zookeeper_is_healthy(file, image, tmp_path):
     compose_path = tmp_path / "docker-compose.yml"

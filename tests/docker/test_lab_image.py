@@ -49,6 +49,7 @@ def up_options(cli, runtime="docker"):
     return "up", "--runtime", runtime, "--base-port", str(cli.base_port)
 
 
+@pytest.mark.full(in_system=["process"])
 @pytest.mark.parametrize("runtime", ["docker", "process"])
 def test_started_servers_run_the_edited_source(cli, copy, runtime):
     rules, labctl = copy

@@ -98,6 +98,7 @@ def test_doctor_predicts_the_failure_of_a_docker_run_in_a_unit(image, cli):
 
 @pytest.mark.docker
 @pytest.mark.engine
+@pytest.mark.full
 def test_saved_image_is_loaded_on_another_host(image, tmp_path):
     load, save = map(words, documented_lines("image_transfer"))
     with ExitStack() as cleanup:

@@ -98,8 +98,8 @@ def solutions() -> list[tuple[str, str]]:
     return found
 
 
-@pytest.mark.full(in_system=["stale-read-", "broken-ensemble-"])
-@pytest.mark.long(in_full=["reconfig-", "trunc-uncommitted-"])
+@pytest.mark.full(in_system=["stale-read-"])
+@pytest.mark.long(in_full=["broken-ensemble-", "reconfig-", "trunc-uncommitted-"])
 @pytest.mark.parametrize(("name", "variant"), solutions())
 def test_reference_solution_earns_full_marks_on_real_servers(
     cli: Cli, name: str, variant: str

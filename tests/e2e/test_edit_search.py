@@ -115,7 +115,7 @@ def run_case(cli, seed, *up_options):
     return {sid: state for sid, state in states.items() if writes[sid]}
 
 
-@pytest.mark.full(in_system=["0", "1", "2"])
+@pytest.mark.full(in_system=["1", "2"])
 @pytest.mark.parametrize("seed", [*range(5), *fresh_seeds(95, step=7)])
 def test_status_and_why_agree_with_srvr_and_a_write_on_each_server(cli, seed):
     run_case(cli, seed)
@@ -124,7 +124,7 @@ def test_status_and_why_agree_with_srvr_and_a_write_on_each_server(cli, seed):
 # Seed 0 gives n2 a majority alone, and our n2 elects itself. Java's peers repeat their
 # votes from the finished election, so Java's n2 adopts their vote and stays LOOKING.
 @pytest.mark.interop
-@pytest.mark.full(in_system=["1"])
+@pytest.mark.full
 @pytest.mark.long(in_full=["1", "4"])
 @pytest.mark.parametrize("seed", range(1, 11))
 def test_java_servers_come_to_the_same_outcome_on_the_same_files(cli, seed):

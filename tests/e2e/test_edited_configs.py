@@ -46,6 +46,7 @@ def assert_refuses_the_malformed_file(result, path, exit_code):
     assert "Malformed" in result.stderr
 
 
+@pytest.mark.full(in_system=["sim", "process"])
 @pytest.mark.parametrize("runtime", RUNTIMES)
 def test_up_keeps_edits(cli, runtime):
     cli.runtime = runtime
@@ -59,6 +60,7 @@ def test_up_keeps_edits(cli, runtime):
 
 
 @pytest.mark.interop
+@pytest.mark.full(in_system=["process"])
 @pytest.mark.parametrize("runtime", RUNTIMES[1:])
 def test_java_server_with_a_malformed_edit_starts_once_it_is_corrected(cli, runtime):
     cli.runtime = runtime
@@ -89,6 +91,7 @@ def test_up_writes_a_deleted_config_and_myid_again(lab_cli):
     assert says(lab_cli.ok("up"), "verdict.yes", have=3, voters=3)
 
 
+@pytest.mark.full(in_system=["process"])
 @pytest.mark.parametrize("runtime", RUNTIMES[1:])
 def test_restart_without_the_config_discards_its_edit(cli, runtime):
     cli.runtime = runtime
@@ -193,6 +196,7 @@ def test_edit_inside_a_container_is_believed_and_then_saved(cli, containers):
 
 
 @pytest.mark.docker
+@pytest.mark.full
 def test_advice_discards_an_edit_inside_a_dynamic_container_and_keeps_data(cli):
     cli.runtime = "docker"
     cli.up("--dynamic")

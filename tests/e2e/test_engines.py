@@ -43,6 +43,7 @@ def remote_cli(cli: Cli, engine: DisposableEngine) -> Cli:
     return cli
 
 
+@pytest.mark.full
 def test_lab_handles_a_remote_engine_that_restarts_fills_up_and_disappears(
     remote_cli: Cli, engine: DisposableEngine
 ) -> None:

@@ -53,6 +53,7 @@ def test_broken_ensemble_exercise_is_recoverable_after_mistakes(student, turn, c
     assert says(student.causes[0], cause)
 
 
+@pytest.mark.full
 def test_exercise_tolerates_a_slow_student_and_a_removed_lab(student):
     lines = commands(student.type("labctl ex start stale-read"))
     student.type(*lines[:-1])

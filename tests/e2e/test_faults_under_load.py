@@ -120,6 +120,7 @@ def test_tolerated_faults_violate_no_guarantee_under_load(cli: Cli) -> None:
     assert says(cli.ok("check", "history"), "data.check.good")
 
 
+@pytest.mark.full
 def test_every_fault_set_by_a_killed_labctl_is_listed_and_healed(cli: Cli) -> None:
     for number, words in enumerate(NODE_FAILURES, start=1):
         cli.kill_after_fault(*words.split())

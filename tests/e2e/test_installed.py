@@ -103,6 +103,7 @@ def test_wheel_is_typed_and_its_readme_links_are_absolute(wheel: Path):
     assert re.findall(r"\]\((?!https://|#).*", page) == []
 
 
+@pytest.mark.full(in_system=["node/"])
 def test_installed_lab_works_beside_another_module_named_node(
     installed: InstalledProject,
 ):

@@ -13,6 +13,7 @@ from tools.harness.labs import Cli
 pytestmark = [pytest.mark.docker, pytest.mark.slow]
 
 
+@pytest.mark.full
 def test_crash_wipe_and_step_work_in_containers(cli: Cli) -> None:
     ports = ("--runtime", "docker", "--base-port", str(cli.base_port))
     cli.ok("up", "--nodes", "3", *ports)

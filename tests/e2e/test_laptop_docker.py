@@ -81,6 +81,7 @@ def without_redials(output):
     return lines
 
 
+@pytest.mark.full
 def test_narration_is_unaffected_by_docker_engine_clock_skew(cli):
     cli.runtime = "docker"
     cli.up()  # builds the image, which is narrated only once

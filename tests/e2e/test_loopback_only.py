@@ -63,6 +63,7 @@ def listening(pids):
     ]
 
 
+@pytest.mark.full(in_system=["ours-*", "java-unset"])
 @pytest.mark.parametrize("addresses", ADDRESSES)
 @pytest.mark.parametrize(
     "impl", ["ours", pytest.param("java", marks=pytest.mark.interop)]

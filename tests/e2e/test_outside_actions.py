@@ -32,7 +32,7 @@ def cleanup():
         yield stack
 
 
-@pytest.mark.full(in_system=["process-*", "docker-watching"])
+@pytest.mark.full(in_system=["process-afterwards"])
 @pytest.mark.parametrize("watching", [True, False], ids=["watching", "afterwards"])
 @pytest.mark.parametrize("runtime", RUNTIMES)
 def test_every_outside_action_is_told_truly(cli, cleanup, runtime, watching):
@@ -103,6 +103,7 @@ def docker(cli):
 
 
 @pytest.mark.docker
+@pytest.mark.full
 def test_server_that_returns_under_another_address_joins_the_election(cli, docker):
     def address(sid):
         template = "{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}"
@@ -119,6 +120,7 @@ def test_server_that_returns_under_another_address_joins_the_election(cli, docke
 
 
 @pytest.mark.docker
+@pytest.mark.full
 def test_views_agree_on_disconnected_servers_that_do_not_run(cli, docker):
     for sid, action in ((1, "kill"), (3, "pause")):
         docker(f"network disconnect quorumlab-{cli.environment['LABCTL_LAB']}", sid)
@@ -169,6 +171,7 @@ def test_recording_outlives_container_and_volume_and_stays_out_of_the_log(cli, d
 
 
 @pytest.mark.docker
+@pytest.mark.full
 def test_running_out_of_memory_is_named(cli, docker):
     docker("update --memory 64m --memory-swap 64m", 1)
     docker("exec", 1, "sh", "-c", "echo 1000 >/proc/1/oom_score_adj")
@@ -186,6 +189,7 @@ def test_running_out_of_memory_is_named(cli, docker):
 
 @pytest.mark.docker
 @pytest.mark.usefixtures("docker")
+@pytest.mark.full
 def test_lab_settles_beside_an_unplugged_server(cli):
     cli.ok("cut", "1", "--real")
     assert says(cli.ok("kill", "leader"), "verdict.no")

@@ -114,8 +114,15 @@ def check_chapter(outputs: Outputs) -> None:
             assert all_answers[-len(answers) :] == answers, output
 
 
-@pytest.mark.full(in_system=["*/06-partitions.md-process"])
-@pytest.mark.long(in_full=["*/05-*-docker", "*/07-*-process", "*/12-*-process"])
+@pytest.mark.full
+@pytest.mark.long(
+    in_full=[
+        "*/06-partitions.md-process",
+        "*/05-*-docker",
+        "*/07-*-process",
+        "*/12-*-process",
+    ]
+)
 @pytest.mark.parametrize(
     "runtime", ["process", pytest.param("docker", marks=pytest.mark.docker)]
 )

@@ -87,6 +87,7 @@ def test_real_cut_and_resource_limits_apply_to_a_java_container(cli: Cli) -> Non
     assert docker(*inspect_args).endswith(" -1")
 
 
+@pytest.mark.full
 def test_real_fault_expires_even_if_labctl_is_killed(cli: Cli) -> None:
     cli.runtime = "docker"
     cli.up()

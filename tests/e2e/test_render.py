@@ -39,6 +39,7 @@ def assert_serves(connection: str) -> None:
 
 @pytest.mark.docker
 @pytest.mark.compose
+@pytest.mark.full
 def test_the_compose_file_starts_the_lab(cli: Cli, tmp_path: Path) -> None:
     cli.runtime = "docker"
     folder = tmp_path / cli.environment["LABCTL_LAB"]  # compose names its own after it

@@ -57,6 +57,7 @@ def test_compressed_snapshot_names_are_recognized() -> None:
 
 @pytest.mark.interop
 @pytest.mark.slow
+@pytest.mark.full(in_system=["snappy"])
 @pytest.mark.parametrize("method", ["gz", "snappy"])
 def test_our_server_starts_from_java_compressed_snapshots(
     method: str, tmp_path: Path

@@ -15,8 +15,10 @@ def base_port(tmp_path):
         yield cli.base_port
 
 
-@pytest.mark.full(in_system=["no-admin-port", "quorum-shared", "bom"])
-@pytest.mark.long(in_full=["gbk-comment", "ids-from-0"])
+@pytest.mark.full(in_system=["bom"])
+@pytest.mark.long(
+    in_full=["no-admin-port", "quorum-shared", "gbk-comment", "ids-from-0"]
+)
 @pytest.mark.parametrize("name", slips.names())
 def test_java_gives_the_stored_verdict(name, tmp_path, request, base_port):
     verdict = java_verdict(slips.generate(name), tmp_path, base_port)

@@ -12,6 +12,7 @@ from tests.interop.log_scenario import run_all_transitions
 pytestmark = [pytest.mark.interop, pytest.mark.slow]
 
 
+@pytest.mark.full
 def test_log_of_a_live_java_ensemble_is_explained(
     tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ):

@@ -205,6 +205,7 @@ def test_a_dead_leader_is_replaced_and_returns_as_a_follower(mixed: Ensemble):
 
 @pytest.mark.slow
 @every_layout
+@pytest.mark.full(in_system=["* two of *"])
 def test_leader_killed_without_pending_writes_rejoins_by_diff(mixed: Ensemble):
     with connected(mixed.hosts) as client:
         _create_many(client, 20)

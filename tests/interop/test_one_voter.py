@@ -18,6 +18,7 @@ SCENARIOS = (
 )
 
 
+@pytest.mark.full(in_system=["ours *"])
 @pytest.mark.parametrize("scenario", SCENARIOS, ids=lambda scenario: scenario.__name__)
 @pytest.mark.parametrize(
     "kinds", [(java, ours, ours), (ours, java, java)], ids=["Java votes", "ours votes"]

@@ -241,8 +241,8 @@ def ports(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[list[int]]
         yield [tested[sid].ports.client, reference[1].ports.client]
 
 
-@pytest.mark.full(in_system=["leader", "Java follower*"])
-@pytest.mark.long(in_full=["our follower*", "Java observer*"])
+@pytest.mark.full(in_system=["leader"])
+@pytest.mark.long(in_full=["Java follower*", "our follower*", "Java observer*"])
 def test_random_requests_are_answered_as_java_answers_them(ports: list[int]) -> None:
     for seed in range(SEED, SEED + SEQUENCE_COUNT):
         assert difference(ports, seed) is None

@@ -36,6 +36,7 @@ def isolated():
     return in_own_network()
 
 
+@pytest.mark.full(in_system=["peer_*", "client_*", "myid_*"])
 @pytest.mark.parametrize("fault", FIRST_FINDING_BY_FAULT)
 def test_first_log_finding_names_the_injected_fault(
     fault, isolated, tmp_path, pytestconfig

@@ -7,8 +7,8 @@ from tests.interop.workload import servers, under_load
 pytestmark = [pytest.mark.interop, pytest.mark.slow]
 
 
-@pytest.mark.full(in_system=["3"])
-@pytest.mark.long
+@pytest.mark.full
+@pytest.mark.long(in_full=["3"])
 @pytest.mark.parametrize("size", [3, 5])
 def test_rolling_swap_between_java_and_python_loses_no_writes(cli, size):
     cli.up("--nodes", str(size), "--impl", "java", "--together")

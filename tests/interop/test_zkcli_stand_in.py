@@ -213,8 +213,8 @@ def events_so_far(cli: Shell, marker: str) -> list[str]:
     return sorted(events)
 
 
-@pytest.mark.full(in_system=["few-1", "many-1"])
-@pytest.mark.long(in_full=["*-2"])
+@pytest.mark.full(in_system=["few-1"])
+@pytest.mark.long(in_full=["many-1", "*-2"])
 @pytest.mark.parametrize("seed", range(1, 9))
 @pytest.mark.parametrize("padding_bytes", [0, 1_500_000], ids=["few", "many"])
 def test_reconnection_reports_the_same_events_as_apache(padding_bytes, seed, tmp_path):

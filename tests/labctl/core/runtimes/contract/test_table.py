@@ -92,8 +92,19 @@ def test_commands_give_their_specified_outcomes_in_a_sandbox(
         assert repr(decode(encode(record))) == repr(record)
 
 
-@pytest.mark.full(in_system=["*-life", "process-pauses", "process-steps"])
-@pytest.mark.long(in_full=["sim-*", "process-clients", "process-disks", "docker-links"])
+@pytest.mark.full(
+    in_system=["sim-life", "process-life", "process-steps", "docker-life"]
+)
+@pytest.mark.long(
+    in_full=[
+        "*-life",
+        "process-pauses",
+        "sim-*",
+        "process-clients",
+        "process-disks",
+        "docker-links",
+    ]
+)
 @pytest.mark.parametrize("scene", SCENES)
 @pytest.mark.parametrize("runtime", RUNTIMES)
 def test_commands_give_their_specified_outcomes_through_the_cli(
