@@ -185,6 +185,7 @@ def test_attempt_of_an_earlier_release_keeps_its_goal_after_the_solution(
     assert handed_in_score(reader, "next-leader") == 3.5
 
 
+@pytest.mark.full
 def test_solved_level_is_handed_in_later_with_its_moves_and_all_hints(
     still_reader, url
 ):

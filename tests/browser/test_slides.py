@@ -178,6 +178,7 @@ def test_notes_follow_the_slides_in_their_own_window(browser, tmp_path):
     browser.evaluate("open('', 'notes').close()")
 
 
+@pytest.mark.full
 def test_typed_hands_outlive_the_page_and_an_arrow_leaves_their_box(browser, tmp_path):
     browser.open_fresh_tab()
     open_slides(browser, tmp_path, "lesson")

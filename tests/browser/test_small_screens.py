@@ -127,6 +127,7 @@ def test_protocol_depth_and_the_answer_of_why_fit_a_laptop(animated_reader, url)
     assert browser.evaluate(FIND_UNREADABLE_TEXT_JS) == []
 
 
+@pytest.mark.full
 def test_short_window_shows_a_whole_story_and_a_level_s_move_count(
     animated_reader, url
 ):

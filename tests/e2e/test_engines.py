@@ -93,6 +93,7 @@ def test_lab_handles_a_remote_engine_that_restarts_fills_up_and_disappears(
     assert says(result.stdout, "up.rolled-back.no-logs")
 
 
+@pytest.mark.full
 def test_engine_crash_during_up_is_reported_and_down_recovers(
     remote_cli: Cli, engine: DisposableEngine
 ) -> None:

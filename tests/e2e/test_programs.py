@@ -62,6 +62,7 @@ def join(lab, *names):
     return programs
 
 
+@pytest.mark.full(in_system=["process"])
 @pytest.mark.parametrize(
     "runtime", ["process", pytest.param("docker", marks=pytest.mark.docker)]
 )

@@ -37,8 +37,8 @@ def events_of_command(cli, number):
     return recorded[starts[number] : starts[number + 1]]
 
 
-@pytest.mark.full(in_system=["process-1", "docker-0"])
-@pytest.mark.long
+@pytest.mark.full(in_system=["process-1"])
+@pytest.mark.long(in_full=["docker-0"])
 @pytest.mark.parametrize("seed", [0, 1, *fresh_seeds(28)])
 def test_real_servers_agree_with_the_simulator(real_cli, seed):
     def run(line):

@@ -17,6 +17,7 @@ LAYOUTS: dict[str, list[Launcher]] = {
 }
 
 
+@pytest.mark.full(in_system=["Java leads, ours joins"])
 @pytest.mark.parametrize("kinds", LAYOUTS.values(), ids=LAYOUTS.keys())
 def test_a_mixed_ensemble_grows_and_shrinks(
     kinds: list[Launcher], tmp_path: Path

@@ -61,6 +61,7 @@ def copy_as_own(name, folder, monkeypatch):
 
 
 @pytest.mark.slow
+@pytest.mark.full(in_system=["kill-leader-*", "stale-read-*", "bug-*"])
 @pytest.mark.parametrize(("name", "variant"), SIMULATED)
 def test_pasting_earns_little_and_understanding_earns_all(name, variant):
     for exercise, records in performed_cases(name, variant):

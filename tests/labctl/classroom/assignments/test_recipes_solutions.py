@@ -36,16 +36,11 @@ def report_on(name):
 
 
 @pytest.mark.full(
-    in_system=[
-        "counter-list",
-        "election-queue",
-        "fencing-czxid",
-        "lock-queue",
-        "reader-sync",
-        "watcher-loop",
-    ]
+    in_system=["counter-list", "lock-queue", "reader-sync", "watcher-loop"]
 )
-@pytest.mark.long(in_full=["*-polls", "*-retry-class"])
+@pytest.mark.long(
+    in_full=["election-queue", "fencing-czxid", "*-polls", "*-retry-class"]
+)
 @pytest.mark.parametrize("name", CORRECT_RECIPES)
 def test_correct_recipe_passes(name):
     report = check(source_of(name))
