@@ -151,7 +151,7 @@ class StoryRows:
         record, before, after, _ = change
         match event := record.event:
             case events.SessionOpened():
-                why = _why_opened(event) or self._earlier_session(event)
+                why = _why_opened(record, before) or self._earlier_session(event)
                 yield Beat(record, why, self._naming(after))
             case events.SessionClosed():
                 naming, paths = (
@@ -225,9 +225,12 @@ def _ends_of_faults(
         yield Beat(record._replace(event=healed))
 
 
-def _why_opened(event: events.SessionOpened) -> Text | None:
+def _why_opened(record: Record, before: Session) -> Text | None:
+    event: events.SessionOpened = record.event
     if event.is_abandoned:
         return Text("story.opened.abandoned")
+    if event.reattached and before.is_over:
+        return Text("story.opened.ended", {"node": record.node})
     if event.reattached or event.asked_ms in (-1, event.timeout_ms):
         return None
     is_raised = event.asked_ms < event.timeout_ms

@@ -6,6 +6,7 @@ import re
 import pytest
 
 from labctl.base.errors import NO_MATCH
+from labctl.base.i18n.text import Text
 from labctl.base.system import clock
 from labctl.core.events.cluster_state import initial_state
 from labctl.core.events.lab_events import NodePaused, NodeResumed
@@ -19,7 +20,13 @@ from labctl.core.lab import conclusion
 from labctl.core.narration.client_timeline import Subject, story_of
 from labctl.core.narration.story_rows import StoryRows
 from labctl.core.narration.timeline import Timeline
-from node.events.events import ClientLost, Record, SessionOpened, SessionRefused
+from node.events.events import (
+    ClientLost,
+    Record,
+    SessionClosed,
+    SessionOpened,
+    SessionRefused,
+)
 from tests.labctl.classroom.own_exercise import ok
 from tests.support.messages import says
 
@@ -305,3 +312,15 @@ def test_refusal_says_if_the_newer_zxid_is_only_the_start_of_an_epoch(seen, is_t
     rows = StoryRows(initial_state((1,), ()))
     (beat,) = rows.update(Record("e", "lab", 1, "b", 1, 0, (), "", event))
     assert (beat.why is not None and beat.why.key == "story.refused.epoch") == is_told
+
+
+@pytest.mark.parametrize("has_ended", [True, False])
+def test_reconnection_says_if_its_server_has_missed_the_sessions_end(has_ended):
+    opened = SessionOpened(7, 4000, reattached=False, client="a:1")
+    ends = [(2, SessionClosed(7, 0))] if has_ended else []
+    rows = StoryRows(initial_state((1,), ()))
+    for sid, event in [(1, opened), *ends, (1, opened._replace(reattached=True))]:
+        beats = rows.update(Record("e", "lab", sid, "b", 1, 0, (), "", event))
+    expected = Text("story.opened.ended", {"node": 1}) if has_ended else None
+    (beat,) = [it for it in beats if isinstance(it.record.event, SessionOpened)]
+    assert beat.why == expected
