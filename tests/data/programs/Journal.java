@@ -54,6 +54,7 @@ public class Journal implements Watcher {
         String name = Map.of("stat", "exists", "ls", "children").getOrDefault(op, op);
         CreateMode mode = words[1].equals("-e") ? CreateMode.EPHEMERAL : CreateMode.PERSISTENT;
         if (!Set.of("create", "delete", "set").contains(op)) write("watches", path);
+        write("sent", name, path);
         try {
             switch (op) {
                 case "create": zk.create(path, new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, mode); break;

@@ -52,6 +52,7 @@ def send(op, *arguments):
         "stat": ("exists", lambda: zk.exists(path, on_event)),
         "ls": ("children", lambda: zk.get_children(path, on_event)),
     }[op]
+    write("sent", name, path)
     try:
         result = "NO_NODE" if call() is None else "ok"
     except (ConnectionLoss, SessionExpiredError):

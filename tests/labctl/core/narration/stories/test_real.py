@@ -78,8 +78,15 @@ class JournalledPrograms:
             lines = (self.folder / f"{program.name}.out").read_text().splitlines()
             if program.state not in ("running", "paused"):
                 lines.append('["started", 0, []]')
-            own = []
+            own, unanswered = [], []
             for what, session, detail in map(json.loads, lines):
+                if what == "sent":  # it may take effect although its program is killed
+                    reply = (*detail, "unknown")
+                    unanswered = [Entry(program.name, "replied", session, reply)]
+                    continue
+                if what in ("replied", "started"):
+                    own += unanswered if what == "started" else []
+                    unanswered = []
                 ended = connections_of(own) if what == "started" else ()
                 own += [Entry(program.name, "killed", it) for it in ended]
                 own.append(Entry(program.name, what, session, tuple(detail)))
