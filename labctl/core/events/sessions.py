@@ -204,7 +204,7 @@ class Sessions:
             case SessionOpened():
                 self._connect(record, session, is_up=peer is None or peer.up)
             case events.SessionExpired() | fault_events.SessionRevoked():
-                if not (session.is_over or _is_deposed(record.node, cluster)):
+                if not (session.is_over or is_deposed(record.node, cluster)):
                     self._put(session._replace(expiry=record))
             case SessionClosed():
                 is_serving = peer is None or peer.serving
@@ -331,7 +331,7 @@ class Sessions:
             self._disconnect(record._replace(node=session.server), session, LEFT)
         told = self.get(session.id)._replace(is_told=True)
         self._put(told)
-        if not (told.is_over or told.expiry or _is_deposed(record.node, cluster)):
+        if not (told.is_over or told.expiry or is_deposed(record.node, cluster)):
             self._put(
                 told._replace(is_lost=not self.trees.java)
             )  # Java's close is unseen
@@ -425,7 +425,7 @@ class Sessions:
         return [self.by_id[session_id] for session_id in self._present]
 
 
-def _is_deposed(sid: int, cluster: ClusterState) -> bool:
+def is_deposed(sid: int, cluster: ClusterState) -> bool:
     """Return whether a server has yet to learn of a newer leader."""
     epochs = {it: peer.epoch for it, peer in cluster.peers.items()}
     # Not the lab's highest epoch ever, since wiped servers begin again with 1.

@@ -2,6 +2,7 @@
 
 from labctl.core.events.cluster_state import ClusterState
 from labctl.core.events.session import UNSEEN
+from labctl.core.events.sessions import is_deposed
 from labctl.core.narration.narrator.narration import (
     Narration,
     Narrators,
@@ -13,9 +14,13 @@ from labctl.core.narration.narrator.narration import (
 from node.events import events, login_events, service_events
 
 
-def _narrate_session_opened(event: events.SessionOpened) -> Narration:
+def _narrate_session_opened(
+    cluster: ClusterState, sid: int, event: events.SessionOpened
+) -> Narration:
     if event.reattached and event.is_abandoned:
         return detail("SessionOpened.abandoned")
+    if event.reattached and is_deposed(sid, cluster):
+        return story("SessionOpened.stale", "SessionOpened.stale.why")
     if event.reattached:
         return story("SessionOpened.resumed", "SessionOpened.resumed.why")
     return detail("SessionOpened")
@@ -55,7 +60,7 @@ def _quota_exceeded(event: service_events.QuotaExceeded) -> Narration:
 
 
 NARRATORS: Narrators = {
-    events.SessionOpened: _narrate_session_opened,
+    events.SessionOpened: StatefulNarrator(_narrate_session_opened),
     events.SessionRefused: _narrate_refusal,
     events.SessionExpired: StatefulNarrator(_narrate_expiry),
     events.SessionClosed: detail("SessionClosed", "SessionClosed.why"),

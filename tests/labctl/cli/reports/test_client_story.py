@@ -8,7 +8,7 @@ import pytest
 from labctl.base.errors import NO_MATCH
 from labctl.base.i18n.text import Text
 from labctl.base.system import clock
-from labctl.core.events.cluster_state import initial_state
+from labctl.core.events.cluster_state import initial_state, with_peer
 from labctl.core.events.lab_events import NodePaused, NodeResumed
 from labctl.core.events.recording import Recording
 from labctl.core.events.requests import shortened
@@ -18,6 +18,7 @@ from labctl.core.execution.sandbox import Sandbox
 from labctl.core.faults import waiting
 from labctl.core.lab import conclusion
 from labctl.core.narration.client_timeline import Subject, story_of
+from labctl.core.narration.narrator.narrate import narrate
 from labctl.core.narration.story_rows import StoryRows
 from labctl.core.narration.timeline import Timeline
 from node.events.events import (
@@ -324,3 +325,13 @@ def test_reconnection_says_if_its_server_has_missed_the_sessions_end(has_ended):
     expected = Text("story.opened.ended", {"node": 1}) if has_ended else None
     (beat,) = [it for it in beats if isinstance(it.record.event, SessionOpened)]
     assert beat.why == expected
+
+
+@pytest.mark.parametrize(("sid", "key"), [(1, "stale"), (2, "resumed")])
+def test_reconnection_in_an_old_epoch_does_not_promise_a_live_session(sid, key):
+    cluster = initial_state((1, 2, 3), ())
+    for number, epoch in {1: 1, 2: 2, 3: 2}.items():
+        cluster = with_peer(cluster, cluster.peers[number]._replace(epoch=epoch))
+    event = SessionOpened(7, 4000, reattached=True, client="a:1")
+    line = narrate(cluster, Record("e", "lab", sid, "b", 1, 0, (), "", event))
+    assert line.what.key == f"SessionOpened.{key}"
