@@ -613,8 +613,8 @@ def test_the_page_says_when_a_link_or_a_saved_lab_replays_differently(url, tmp_p
         )
 
 
-@pytest.mark.full(in_system=["chromium*"])
-@pytest.mark.long(in_full=["webkit"])
+@pytest.mark.full
+@pytest.mark.long(in_full=["chromium*", "webkit"])
 @pytest.mark.parametrize("browser", ALL_BROWSERS)
 def test_second_visit_loads_python_from_a_memory_snapshot(browser, url, tmp_path):
     link = f"{url}#do=up&do=kill+leader"

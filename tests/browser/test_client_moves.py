@@ -13,6 +13,7 @@ from tools.harness.browser.site import open_reader
 pytestmark = pytest.mark.browser
 
 
+@pytest.mark.full
 def test_lock_passes_on_by_release_and_by_silence(url, tmp_path):
     with open_reader("chromium", tmp_path) as reader:
 

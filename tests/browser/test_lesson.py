@@ -66,6 +66,7 @@ def vote_by_phone(link, folder):
         assert phone.console_errors == []
 
 
+@pytest.mark.full
 def test_slides_count_phone_votes_and_raised_hands_before_the_answer(
     browser, links, tmp_path
 ):

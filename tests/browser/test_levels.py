@@ -36,6 +36,7 @@ def handed_in_score(reader, level):
     return json.loads(report)["submissions"][0]["score"]
 
 
+@pytest.mark.full
 def test_level_screen_supports_undo_hints_claims_and_challenge_links(
     animated_reader, url
 ):

@@ -109,6 +109,7 @@ def members(image: str) -> Iterator[MemberContainers]:
         containers.end()
 
 
+@pytest.mark.full
 def test_recreated_container_keeps_the_reconfigured_quorum(
     members: MemberContainers,
 ) -> None:

@@ -34,8 +34,8 @@ def test_java_page_has_the_current_wording(page: str) -> None:
     assert messages - cells == set()
 
 
-@pytest.mark.full(in_system=["docs/guides/apache-zookeeper.md"])
-@pytest.mark.long
+@pytest.mark.full
+@pytest.mark.long(in_full=["docs/guides/apache-zookeeper.md"])
 @pytest.mark.interop
 @pytest.mark.parametrize("page", JAVA_PAGES)
 def test_java_page_transcripts_match_real_output(

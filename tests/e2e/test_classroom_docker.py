@@ -15,8 +15,8 @@ from tools.harness.labs import Cli
 pytestmark = [pytest.mark.docker, pytest.mark.slow]
 
 
-@pytest.mark.full(in_system=["kill-leader"])
-@pytest.mark.long(in_full=["session-expiry"])
+@pytest.mark.full
+@pytest.mark.long(in_full=["kill-leader", "session-expiry"])
 @pytest.mark.parametrize("name", ["kill-leader", "stale-read", "session-expiry"])
 def test_an_exercise_is_solved_in_containers(cli: Cli, name: str) -> None:
     assert "docker" in library.find(name).runtimes

@@ -127,6 +127,7 @@ def test_without_a_lab():
 
 
 @pytest.mark.slow
+@pytest.mark.full
 def test_replies_to_reads_are_lost_only_on_request(tmp_path):
     files = {
         "conftest.py": examples()["conftest.py"],

@@ -118,6 +118,7 @@ def test_engine_crash_during_up_is_reported_and_down_recovers(
     assert says(remote_cli.ok("down", "--yes"), "down.done")
 
 
+@pytest.mark.full
 def test_docker_lab_survives_a_lost_folder_and_rejects_another_home(
     cli: Cli, tmp_path: Path
 ) -> None:

@@ -55,7 +55,7 @@ def test_random_mix_of_actions_is_told_truly(cli, cleanup, runtime, seed):
     game.check_recording()
 
 
-@pytest.mark.full(in_system=["process-0", "docker-0"])
+@pytest.mark.full(in_system=["process-0"])
 @pytest.mark.parametrize("seed", [0, 1, 856914912, *fresh_seeds(10)])
 @pytest.mark.parametrize("runtime", RUNTIMES)
 def test_views_agree_before_the_timeout_and_advice_works(cli, cleanup, runtime, seed):
@@ -142,6 +142,7 @@ def test_views_agree_on_disconnected_servers_that_do_not_run(cli, docker):
 
 
 @pytest.mark.docker
+@pytest.mark.full
 def test_restart_keeps_active_faults_and_not_healed_ones(cli, docker):
     cli.ok("delay", "1->2", "1ms")
     cli.ok("restart", "1")

@@ -65,7 +65,7 @@ def test_nobody_is_elected_between_the_parts_of_one_command(real_cli, line):
     assert not kinds & {events.VoteChanged, events.ElectionDecided}
 
 
-@pytest.mark.full(in_system=["docker-kill"])
+@pytest.mark.full
 @pytest.mark.parametrize("command", ["kill", "stop"])
 def test_paused_server_ends_without_rejoining_first(real_cli, command):
     real_cli.up()

@@ -92,11 +92,10 @@ def test_commands_give_their_specified_outcomes_in_a_sandbox(
         assert repr(decode(encode(record))) == repr(record)
 
 
-@pytest.mark.full(
-    in_system=["sim-life", "process-life", "process-steps", "docker-life"]
-)
+@pytest.mark.full(in_system=["sim-life", "process-life", "process-steps"])
 @pytest.mark.long(
     in_full=[
+        "docker-life",
         "*-life",
         "process-pauses",
         "sim-*",
